@@ -7,6 +7,7 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.proxy.Place.Way;
+import io.miso.sdk.binding.watch.Told;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -6,6 +6,7 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.proxy.Place.Way;
+import io.miso.sdk.binding.watch.Watches;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -17,6 +17,7 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.proxy.Place.Way;
+import io.miso.sdk.binding.watch.Told;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -182,7 +183,7 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
     }
 
     @Override
-    void changed(CrdtRef crdt, @Nullable OpResult value) {
+    protected void changed(CrdtRef crdt, @Nullable OpResult value) {
       OpResult before = value == null ? last.remove(crdt) : last.put(crdt, value);
       if (!Objects.equals(value, before)) {
         watcher.changed(new BoundChange(Place.of(way, crdt), value));

@@ -10,6 +10,8 @@ import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.watch.Told;
+import io.miso.sdk.binding.watch.Watches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

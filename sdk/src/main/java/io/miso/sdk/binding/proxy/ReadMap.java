@@ -7,6 +7,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.watch.PatchedMap;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -4,6 +4,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.watch.Told;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,7 @@ abstract class ToldContent<A, C extends Map<?, ?>, V> extends Told<V> {
   }
 
   @Override
-  final void changed(CrdtRef crdt, @Nullable OpResult value) {
+  protected final void changed(CrdtRef crdt, @Nullable OpResult value) {
     OpResult here = inside(value, path);
     if (here instanceof OpResult.Refused refused) {
       isTold = false;
@@ -61,7 +62,7 @@ abstract class ToldContent<A, C extends Map<?, ?>, V> extends Told<V> {
 
   /** There is a first value, also where nothing was written. */
   @Override
-  final void complete() {
+  protected final void complete() {
     if (!isTold && !isRefused) {
       become(content);
     }

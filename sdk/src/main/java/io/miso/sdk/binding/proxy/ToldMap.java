@@ -11,6 +11,7 @@ import io.miso.sdk.binding.ElementOrder;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.watch.PatchedMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -60,7 +61,7 @@ abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Null
   }
 
   @Override
-  final void differs(Feed.FieldsDiffer difference) {
+  protected final void differs(Feed.FieldsDiffer difference) {
     if (!path.isEmpty()) { // of a map that this one is in
       super.differs(difference);
     } else if (difference.isBeginning()) {

@@ -6,6 +6,7 @@ import io.miso.sdk.SetChange;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.binding.watch.PatchedSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,7 +51,7 @@ abstract class ToldSet<E, V> extends ToldContent<PatchedSet<Element>, Map<Elemen
   }
 
   @Override
-  final void differs(Feed.Differs difference) {
+  protected final void differs(Feed.Differs difference) {
     if (difference.isBeginning()) {
       become(NOTHING.with(difference.changes()));
     } else {

@@ -1,4 +1,4 @@
-package io.miso.sdk.binding.proxy;
+package io.miso.sdk.binding.watch;
 
 import io.miso.sdk.Watch;
 import io.miso.sdk.binding.Binding;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The watches of a function, and the threads that tell their watchers: as many as are told at a time, so that a slow one holds up nobody else.
  * Threads that nobody needs end by themselves.
  */
-final class Watches {
+public final class Watches {
 
   private static final int IDLE_SECONDS = 10;
 
@@ -30,7 +30,7 @@ final class Watches {
       Watches::thread,
       new ThreadPoolExecutor.DiscardPolicy()); // closed: nobody is told any more
 
-  Watch begin(Binding binding, Binding.Scope scope, Told<?> told) {
+  public Watch begin(Binding binding, Binding.Scope scope, Told<?> told) {
     BoundWatch watch = new BoundWatch(told);
     watch.begin(binding, scope);
     open.add(watch);
@@ -40,7 +40,7 @@ final class Watches {
     return watch;
   }
 
-  void close() {
+  public void close() {
     threads.shutdown();
     open.forEach(BoundWatch::close);
   }

@@ -1,4 +1,4 @@
-package io.miso.sdk.binding.proxy;
+package io.miso.sdk.binding.watch;
 
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
@@ -15,23 +15,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What one watcher was told. Used by one thread at a time. */
-abstract class Told<V> {
+public abstract class Told<V> {
 
-  final Watcher<? super V> watcher;
+  protected final Watcher<? super V> watcher;
 
   /** Into the fields of maps; empty means whole CRDTs. */
-  final List<Op.Field> path;
+  protected final List<Op.Field> path;
 
   // Of which the node tells what changed.
   private final Map<CrdtRef, PatchedSet<Element>> largeSets = new HashMap<>();
   private final Map<CrdtRef, PatchedMap> largeMaps = new HashMap<>();
 
-  Told(List<Op.Field> path, Watcher<? super V> watcher) {
+  protected Told(List<Op.Field> path, Watcher<? super V> watcher) {
     this.path = path;
     this.watcher = watcher;
   }
 
-  final void tell(Feed.Event event) {
+  public final void tell(Feed.Event event) {
     if (event instanceof Feed.Changed changed) {
       largeSets.remove(changed.crdt());
       largeMaps.remove(changed.crdt());
@@ -55,10 +55,10 @@ abstract class Told<V> {
    *
    * @param value null where there is no content any more
    */
-  abstract void changed(CrdtRef crdt, @Nullable OpResult value);
+  protected abstract void changed(CrdtRef crdt, @Nullable OpResult value);
 
   /** As {@link #changed}, of a large set; made of all its elements, unless a subclass knows better. */
-  void differs(Feed.Differs difference) {
+  protected void differs(Feed.Differs difference) {
     PatchedSet<Element> before = difference.isBeginning()
         ? PatchedSet.of(List.of())
         : largeSets.getOrDefault(difference.crdt(), PatchedSet.of(List.of()));
@@ -68,7 +68,7 @@ abstract class Told<V> {
   }
 
   /** As of a large set. Who is told of one field needs no other. */
-  void differs(Feed.FieldsDiffer difference) {
+  protected void differs(Feed.FieldsDiffer difference) {
     CrdtRef map = difference.crdt();
     if (path.isEmpty()) {
       PatchedMap before = difference.isBeginning()
@@ -87,10 +87,10 @@ abstract class Told<V> {
   }
 
   /** Before the watcher hears of it. */
-  void complete() {}
+  protected void complete() {}
 
   /** What is in fields of maps, outermost first; null where there is nothing. */
-  static @Nullable OpResult inside(@Nullable OpResult value, List<Op.Field> path) {
+  public static @Nullable OpResult inside(@Nullable OpResult value, List<Op.Field> path) {
     OpResult here = value;
     for (Op.Field field : path) {
       here = here == null || here instanceof OpResult.Refused ? here : inside(here, field);
@@ -108,13 +108,13 @@ abstract class Told<V> {
   }
 
   /** One value: that of a CRDT, or of a field of maps in it. */
-  static final class Value<V> extends Told<V> {
+  public static final class Value<V> extends Told<V> {
 
     private final OpResult absent;
     private final Function<OpResult, V> read;
     private @Nullable OpResult last;
 
-    Value(
+    public Value(
         List<Op.Field> path,
         CrdtKind kind,
         Watcher<? super V> watcher,
@@ -125,14 +125,14 @@ abstract class Told<V> {
     }
 
     @Override
-    void changed(CrdtRef crdt, @Nullable OpResult value) {
+    protected void changed(CrdtRef crdt, @Nullable OpResult value) {
       OpResult here = inside(value, path);
       tell(here == null ? absent : here);
     }
 
     /** There is a first value, also where nothing was written. */
     @Override
-    void complete() {
+    protected void complete() {
       if (last == null) {
         tell(absent);
       }

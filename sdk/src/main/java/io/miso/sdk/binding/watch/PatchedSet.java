@@ -1,4 +1,4 @@
-package io.miso.sdk.binding.proxy;
+package io.miso.sdk.binding.watch;
 
 import java.util.AbstractSet;
 import java.util.Collection;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * An unmodifiable set that shares with those before and after it what they have in common: what is told of a large set at each change. It is a set that
  * never changes, and what is different; once that is much, the next one is made anew.
  */
-final class PatchedSet<E> extends AbstractSet<E> {
+public final class PatchedSet<E> extends AbstractSet<E> {
 
   private static final int MOST_DIFFERENT = 1_000;
 
@@ -35,13 +35,13 @@ final class PatchedSet<E> extends AbstractSet<E> {
   }
 
   /** Of different elements or not, in their order. */
-  static <E> PatchedSet<E> of(Collection<E> elements) {
+  public static <E> PatchedSet<E> of(Collection<E> elements) {
     Set<E> base = new LinkedHashSet<>(elements);
     return new PatchedSet<>(base, new LinkedHashMap<>(), base.size());
   }
 
   /** With some elements and without others, as is said of each. */
-  PatchedSet<E> with(Map<E, Boolean> changes) {
+  public PatchedSet<E> with(Map<E, Boolean> changes) {
     Map<E, Boolean> different = new LinkedHashMap<>(patch);
     int count = size;
     for (Map.Entry<E, Boolean> change : changes.entrySet()) {

@@ -1,4 +1,4 @@
-package io.miso.sdk.binding.proxy;
+package io.miso.sdk.binding.watch;
 
 import io.miso.sdk.binding.ElementOrder;
 import io.miso.sdk.binding.Op;
@@ -11,9 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of a map with what is in them; never changes. It shares with those before and after it what they have in common, as a {@link PatchedSet} does. */
-final class PatchedMap {
+public final class PatchedMap {
 
-  static final PatchedMap EMPTY = ofOrdered(List.of());
+  public static final PatchedMap EMPTY = ofOrdered(List.of());
 
   private static final int MOST_DIFFERENT = 1_000;
 
@@ -35,14 +35,14 @@ final class PatchedMap {
   }
 
   /** Of fields that are in the order in which nodes have them. */
-  static PatchedMap ofOrdered(List<OpResult.Entry> entries) {
+  public static PatchedMap ofOrdered(List<OpResult.Entry> entries) {
     Map<Op.Field, OpResult> base = new LinkedHashMap<>();
     entries.forEach(entry -> base.put(entry.field(), entry.value()));
     return new PatchedMap(base, Map.of());
   }
 
   /** With other values in some fields; null where there is none any more. */
-  PatchedMap with(Map<Op.Field, @Nullable OpResult> changes) {
+  public PatchedMap with(Map<Op.Field, @Nullable OpResult> changes) {
     // In this order, which mostly is theirs: so little is left to sort.
     Map<Op.Field, @Nullable OpResult> different = new LinkedHashMap<>(patch);
     different.putAll(changes);
@@ -52,13 +52,12 @@ final class PatchedMap {
         : changed;
   }
 
-  @Nullable
-  OpResult get(Op.Field field) {
+  public @Nullable OpResult get(Op.Field field) {
     return patch.containsKey(field) ? patch.get(field) : base.get(field);
   }
 
   /** All fields with something in them, in order. */
-  List<OpResult.Entry> entries() {
+  public List<OpResult.Entry> entries() {
     List<OpResult.Entry> added = new ArrayList<>();
     patch.forEach((field, value) -> {
       if (value != null) {

@@ -1,4 +1,4 @@
-package io.miso.sdk.binding.proxy;
+package io.miso.sdk.binding.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
