@@ -1,4 +1,4 @@
-/** A MISO node: {@link io.miso.node.MisoNode} starts one. */
+/** A MISO node: {@link io.miso.node.MisoNode} starts one. In: settings. Out: its operations, status and metrics. */
 @NullMarked
 package io.miso.node;
 

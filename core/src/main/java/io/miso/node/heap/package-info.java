@@ -1,4 +1,4 @@
-/** How full the heap is, so that a node refuses what would make it grow before it ends for want of memory. */
+/** How full the heap is, so that a node refuses what would make it grow before it ends for want of memory. In: what the collector tells. Out: whether there is room. */
 @NullMarked
 package io.miso.node.heap;
 

@@ -1,4 +1,4 @@
-/** Sessions of function instances: one stream each, of which nothing is applied twice (docs/adr/0016-session-protocol.md). */
+/** Sessions of function instances: one stream each, of which nothing is applied twice (docs/adr/0016-session-protocol.md). In: frames of a function. Out: operations, and frames with their results. */
 @NullMarked
 package io.miso.node.session;
 

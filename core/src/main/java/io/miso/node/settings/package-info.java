@@ -1,4 +1,4 @@
-/** Settings of a node, read once and validated. */
+/** Settings of a node, read once and validated. In: configuration and variables. Out: immutable settings, or an error that names the key. */
 @NullMarked
 package io.miso.node.settings;
 
