@@ -109,7 +109,8 @@ final class ObjectNames {
 
   private static final String WHOLE_OBJECT = "";
 
-  private final Map<String, Name> names = new HashMap<>();
+  private Map<String, Name> names = new HashMap<>();
+  private int mostNames;
   private final Consumer<String> askPeers;
   private final Function<String, List<CrdtHandle>> aside;
   private int asked;
@@ -143,7 +144,13 @@ final class ObjectNames {
     Name name = names.get(copy.key().name());
     boolean leaves = name != null && name.hasOnly(copy) && putAside.test(name.restored);
     if (leaves) {
+      mostNames = Math.max(mostNames, names.size());
       names.remove(copy.key().name());
+      if (names.size() < mostNames / 16) {
+        // The table of a map never shrinks.
+        names = new HashMap<>(names);
+        mostNames = 0;
+      }
     }
     return leaves;
   }

@@ -1,8 +1,9 @@
 package io.miso.node.operation;
 
-import com.dynatrace.hash4j.hashing.HashStream64;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * The 64-bit hash of a CRDT's key, under which nodes compare what they hold. The same on every node and in every release: it is part of the
@@ -13,13 +14,25 @@ public final class KeyHash {
 
   private KeyHash() {}
 
+  /** Of each name its UTF-16 code units and their number, then the number of the type, all little-endian. A stream of the hasher would take 600 bytes for each key. */
   public static long of(CrdtKey key) {
-    HashStream64 stream = XXH3.hashStream();
-    stream.putString(key.object().function());
-    stream.putString(key.object().objectId());
-    stream.putString(key.name());
-    stream.putInt(key.type().number());
-    return stream.getAsLong();
+    String function = key.object().function();
+    String object = key.object().objectId();
+    int units = function.length() + object.length() + key.name().length();
+    byte[] bytes = new byte[Character.BYTES * units + 4 * Integer.BYTES];
+    ByteBuffer rest = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    put(function, rest);
+    put(object, rest);
+    put(key.name(), rest);
+    rest.putInt(key.type().number());
+    return XXH3.hashBytesToLong(bytes);
+  }
+
+  private static void put(String name, ByteBuffer bytes) {
+    for (int i = 0; i < name.length(); i++) {
+      bytes.putChar(name.charAt(i));
+    }
+    bytes.putInt(name.length());
   }
 
   /** The hash of a key and the digest of its state, to be summed. */

@@ -134,6 +134,9 @@ public final class AsideCopies implements DigestIndex.Aside {
     private @Nullable Aside[] slots = new Aside[4];
     private int size;
 
+    /** A bit for each type of which there was one: a name is looked for under all types, and most objects have few. */
+    private volatile int types;
+
     /** At most when some of the first of them is over. */
     private long nextMs = Expiries.NEVER;
 
@@ -151,6 +154,10 @@ public final class AsideCopies implements DigestIndex.Aside {
 
     private @Nullable SavedCrdt read(long place) {
       return durability.read(place);
+    }
+
+    private @Nullable Aside get(CrdtKey crdt) {
+      return (types & (1 << crdt.type().number())) == 0 ? null : get(KeyHash.of(crdt));
     }
 
     private synchronized @Nullable Aside get(long hash) {
@@ -172,7 +179,7 @@ public final class AsideCopies implements DigestIndex.Aside {
     }
 
     private synchronized void put(Aside copy) {
-      if (2 * (size + 1) > slots.length) {
+      if (4L * (size + 1) > 3L * slots.length) {
         @Nullable Aside[] before = slots;
         slots = new Aside[2 * before.length];
         for (Aside each : before) {
@@ -182,6 +189,7 @@ public final class AsideCopies implements DigestIndex.Aside {
         }
       }
       slots[at(copy.hash)] = copy;
+      types |= 1 << copy.type().number();
       size++;
       nextMs = Math.min(nextMs, copy.nextMs());
       total.incrementAndGet();
@@ -239,7 +247,7 @@ public final class AsideCopies implements DigestIndex.Aside {
     private NameSlot slot(String name) {
       NameSlot slot = new NameSlot();
       for (CrdtType type : CrdtType.values()) {
-        if (get(KeyHash.of(new CrdtKey(key, name, type))) != null) {
+        if (get(new CrdtKey(key, name, type)) != null) {
           slot.note(type, true);
         }
       }
@@ -320,7 +328,7 @@ public final class AsideCopies implements DigestIndex.Aside {
   @Override
   public @Nullable Aside get(CrdtKey key) {
     OfObject object = objects.get(key.object().objectId());
-    return object == null ? null : object.get(KeyHash.of(key));
+    return object == null ? null : object.get(key);
   }
 
   /**
