@@ -25,6 +25,15 @@ public final class HeapWatch implements Runnable {
   /** Copies leave one after the other while there are some that nobody uses. */
   private static final long LEAVING_MS = 2_000;
 
+  /** Of a small CRDT with its actor, and what is under way of it. */
+  private static final long ACTOR_BYTES = 4_096;
+
+  /** For so many there is room in what the limit leaves free. */
+  private static final long FEWEST_ACTORS = 1_000;
+
+  /** The part of what may be in use that actors leave free, for what else comes until the next collection. */
+  private static final int MARGIN = 10;
+
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
 
   private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
@@ -68,8 +77,12 @@ public final class HeapWatch implements Runnable {
       gauge.look(use, clock.steadyMillis(), room.isEmptying());
     }
     boolean wasFull = room.isFull();
-    room.see(use, gauge.isFull());
     long allowed = use.most() / 100 * percent;
+    if (use.most() > 0 && use.collections() != room.seen().use().collections()) {
+      long spare = allowed - allowed / MARGIN - use.live();
+      room.allow(Math.max(FEWEST_ACTORS, room.actors() + spare / ACTOR_BYTES));
+    }
+    room.see(use, gauge.isFull());
     room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
     if (gauge.isFull() && !wasFull) {
       LOG.warn(

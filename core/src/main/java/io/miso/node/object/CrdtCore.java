@@ -408,7 +408,6 @@ public final class CrdtCore implements Core<CrdtCommand> {
           scope.heap().isTight() ? SHORT_FORWARDING : FORWARDING,
           new CrdtCommand.Quiet());
     } else if (command instanceof CrdtCommand.Quiet) {
-      scope.heap().left();
       runner.stop();
     }
   }
@@ -423,6 +422,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
 
   @Override
   public void stopped() {
+    scope.heap().left();
     if (voting != null) {
       voting.vote.ballot().broken(new NodeLeftException());
     }

@@ -25,6 +25,7 @@ import io.miso.node.settings.NodeSettings.Limits;
 import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.CrdtTable;
 import io.miso.node.state.SavedCrdt;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
   private final Leftovers leftovers;
   private final Batches batches;
   private final WaitingForRoom forRoom;
+  private final WaitingForRoom forActor;
 
   /** How many copies have a core. */
   private int started;
@@ -81,8 +83,8 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     this.unwritten = new Unwritten(scope.table(), names, mostCrdts());
     this.leftovers = new Leftovers(scope, names, mostCrdts());
     this.batches = new Batches(this, names, together, scope);
-    this.forRoom =
-        new WaitingForRoom(scope, runner, (crdt, operation) -> deliver(crdt, operation, false));
+    this.forRoom = new WaitingForRoom(scope, runner, true, this::waited);
+    this.forActor = new WaitingForRoom(scope, runner, false, this::waited);
     this.era = scope.table().era(key.function());
     this.idle = scope.table().countAside(key);
   }
@@ -95,6 +97,10 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
   /** Hands a command to a CRDT, which is started where it is not yet. */
   void deliver(CrdtKey crdt, CrdtCommand command) {
     deliver(crdt, command, true);
+  }
+
+  private void waited(CrdtKey crdt, Operation operation) {
+    deliver(crdt, operation, false);
   }
 
   /** @param mayWait whether an operation may wait for room on the heap */
@@ -110,8 +116,12 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
         drop(known);
       }
       names.forgetUnknown(crdt.name());
-    } else if (!(command instanceof Operation operation) || (known != null && known.hasContent())) {
+    } else if (!(command instanceof Operation operation)) {
       start(crdt, command);
+    } else if (known != null && known.hasContent()) {
+      if (!mayWait || !forActor.takes(crdt, operation)) {
+        start(crdt, operation);
+      }
     } else if (Unwritten.leavesEmpty(crdt.type(), operation)) {
       answerEmpty(crdt, operation);
     } else if (mayWait && forRoom.takes(crdt, operation)) {
@@ -269,11 +279,15 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     Mailbox<CrdtCommand> mailbox =
         runner.startLasting("crdt", CrdtCore.of(handle, scope, new Owner(handle)));
     started++;
+    scope.heap().came();
     deleted.addAndGet(handle.isLeftover() ? 1 : 0);
     idle -= handle.hasContent() ? 1 : 0;
     names.get(handle.key().name()).handles.put(handle);
     boolean isJoin = first instanceof CrdtCommand.Join;
-    if (first != null && !isJoin) {
+    List<CrdtCommand> waited = new ArrayList<>(forActor.release(handle.key()));
+    waited.addAll(forRoom.release(handle.key()));
+    waited.forEach(mailbox::tell);
+    if (first != null && !isJoin && !waited.contains(first)) {
       mailbox.tell(first);
     }
     handle.startedAs(mailbox);

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Objects {
   private final CrdtTable table;
   private final Mailbox<Consumer<ObjectsCore>> registry;
+
+  /** How many operations are on their way to the object of a CRDT: later ones follow them, though the first has started an actor by then. */
+  private final Map<CrdtKey, Integer> onDetour = new ConcurrentHashMap<>();
 
   public Objects(CrdtTable table, Mailbox<Consumer<ObjectsCore>> registry) {
     this.table = table;
@@ -42,10 +46,15 @@ public final class Objects {
   /** Has a CRDT do something for a function of this node, which counts as used by it. */
   public void submit(CrdtKey key, Operation operation) {
     @Nullable CrdtHandle handle = table.here(key);
-    if (handle != null && handle.tell(operation)) {
+    if (handle != null
+        && (onDetour.isEmpty() || !onDetour.containsKey(key))
+        && handle.tell(operation)) {
       handle.use().touch();
     } else {
-      registry.tell(objects -> objects.submit(key, operation));
+      onDetour.merge(key, 1, Integer::sum);
+      Runnable arrived =
+          () -> onDetour.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
+      registry.tell(objects -> objects.submit(key, operation, arrived));
     }
   }
 

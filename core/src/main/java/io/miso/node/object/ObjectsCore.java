@@ -93,17 +93,22 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
     message.accept(this);
   }
 
-  /** Hands an operation of a function of this node to a CRDT; object and CRDT are started where they are not yet. */
-  void submit(CrdtKey key, Operation operation) {
+  /** Hands an operation of a function of this node to a CRDT; object and CRDT are started where they are not yet. The action runs once the object has taken it, or it is refused. */
+  void submit(CrdtKey key, Operation operation, Runnable arrived) {
     Optional<FunctionUse> use = uses.local(key.object().function());
     if (use.isEmpty()) {
+      arrived.run();
       operation.answer(new Refused(Reason.LIMIT, NameFields.FUNCTION, tooManyFunctions()));
       return;
     }
     use.get().touch();
     try {
-      local(key.object()).tell(object -> object.deliver(key, operation));
+      local(key.object()).tell(object -> {
+        object.deliver(key, operation);
+        arrived.run();
+      });
     } catch (LimitException e) {
+      arrived.run();
       operation.answer(
           new Refused(Reason.LIMIT, NameFields.OBJECT, String.valueOf(e.getMessage())));
     }
@@ -185,7 +190,7 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
       Map<ObjectKey, List<CrdtHandle>> unused = new HashMap<>();
       int woken = 0;
       boolean isOffered = !holders.wantedHere() && !holders.wanting().isEmpty();
-      if (isOffered && !isTight) {
+      if (isOffered && (!isTight || scope.table().here(function).size() < MOST_WOKEN)) {
         back(function);
       }
       for (CrdtHandle handle : scope.table().here(function)) {

@@ -2,35 +2,45 @@ package io.miso.node.object;
 
 import io.miso.node.copy.CrdtCommand.Operation;
 import io.miso.node.core.Runner;
+import io.miso.node.heap.HeapRoom;
 import io.miso.node.operation.CrdtKey;
-import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * First operations on CRDTs of one object that come while the heap is full and copies that nobody uses are leaving it: they wait a moment, in order, instead of being
- * refused.
+ * Operations on CRDTs of one object that need an actor while the heap has no room, and copies that nobody uses are leaving it: they wait a moment, in order, instead of
+ * being refused or filling it.
  */
 final class WaitingForRoom {
-  private static final Duration INTERVAL = Duration.ofMillis(50);
 
-  /** Of an operation; then it is refused, or goes on. */
+  /** Of an operation that would be refused. */
   private static final long PATIENCE_MS = 5_000;
 
-  private record Waiting(CrdtKey crdt, Operation operation, long untilMs) {}
+  private record Waiting(CrdtKey crdt, Deque<Operation> operations, long sinceMs) {}
 
   private final ObjectScope scope;
   private final Runner<Consumer<ObjectCore>> runner;
   private final BiConsumer<CrdtKey, Operation> deliver;
-  private final Deque<Waiting> all = new ArrayDeque<>(0);
+  private final boolean creates;
+  private final Map<CrdtKey, Waiting> all = new LinkedHashMap<>();
+  private int count;
 
-  /** @param deliver takes an operation that has waited */
+  /**
+   * @param creates whether the CRDTs are new, so that a full heap refuses them
+   * @param deliver takes an operation that has waited
+   */
   WaitingForRoom(
       ObjectScope scope,
       Runner<Consumer<ObjectCore>> runner,
+      boolean creates,
       BiConsumer<CrdtKey, Operation> deliver) {
+    this.creates = creates;
     this.scope = scope;
     this.runner = runner;
     this.deliver = deliver;
@@ -38,26 +48,59 @@ final class WaitingForRoom {
 
   /** Whether the operation waits; false where it is to be done, or refused, now. */
   boolean takes(CrdtKey crdt, Operation operation) {
-    boolean hasToWait = scope.heap().isFull() && scope.heap().isEmptying();
-    if ((!hasToWait && all.isEmpty())
-        || all.size() >= scope.settings().limits().stashedOperations()) {
+    boolean hasToWait = scope.heap().isCrowded() || (isRefused() && scope.heap().isEmptying());
+    if ((!hasToWait && all.isEmpty()) || count >= scope.settings().limits().stashedOperations()) {
       return false;
     }
     if (all.isEmpty()) {
-      runner.tellAfter(this, INTERVAL, object -> goOn());
+      runner.tellAfter(this, HeapRoom.LOOK_AGAIN, object -> goOn());
     }
-    all.add(new Waiting(crdt, operation, nowMs() + PATIENCE_MS));
+    all.computeIfAbsent(crdt, key -> new Waiting(key, new ArrayDeque<>(1), nowMs()))
+        .operations()
+        .add(operation);
+    count++;
     return true;
   }
 
+  /** A CRDT gets an actor, for whatever reason: answers what waits for it, which nothing may overtake. The operation that is being delivered is among it. */
+  Collection<Operation> release(CrdtKey crdt) {
+    Waiting released = all.remove(crdt);
+    if (released == null) {
+      return List.of();
+    }
+    count -= released.operations().size();
+    return released.operations();
+  }
+
   private void goOn() {
-    while (!all.isEmpty() && (!scope.heap().isFull() || all.element().untilMs() <= nowMs())) {
-      Waiting first = all.remove();
-      deliver.accept(first.crdt(), first.operation());
+    while (!all.isEmpty()) {
+      Waiting first = all.values().iterator().next();
+      if (first.operations().isEmpty()) {
+        all.remove(first.crdt());
+      } else if (nowMs() - first.sinceMs() < patienceMs()) {
+        break;
+      } else {
+        deliver.accept(first.crdt(), first.operations().element());
+        if (all.containsKey(first.crdt())) { // answered without an actor
+          first.operations().remove();
+          count--;
+        }
+      }
     }
     if (!all.isEmpty()) {
-      runner.tellAfter(this, INTERVAL, object -> goOn());
+      runner.tellAfter(this, HeapRoom.LOOK_AGAIN, object -> goOn());
     }
+  }
+
+  private long patienceMs() {
+    if (isRefused()) {
+      return PATIENCE_MS;
+    }
+    return scope.heap().isCrowded() ? HeapRoom.CROWDED_PATIENCE_MS : 0;
+  }
+
+  private boolean isRefused() {
+    return creates && scope.heap().isFull();
   }
 
   private long nowMs() {

@@ -168,6 +168,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
+  /** A batch with fewer holds up nothing. */
+  private static final int MANY_STATES = 100;
+
   private final Scope scope;
   private final PeersCore.Listeners listeners;
   private final Runner<Command> runner;
@@ -303,17 +306,27 @@ public final class PeerCore implements Core<PeerCore.Command> {
             intake.take(batch, decode(batch.getUpdatesList()), peer::isAlwaysTaken);
         BatchRefusal untaken = taken.untaken();
         traffic.refused(Intake.count(untaken));
+        Runnable next =
+            taken.states().size() < MANY_STATES ? handled : () -> readOn(handled, now());
         scope
             .objects()
             .join(
-                taken.states(),
-                () -> runner.tell(core -> core.count(link, frame, untaken, handled)));
+                taken.states(), () -> runner.tell(core -> core.count(link, frame, untaken, next)));
       }
       case RESTORE_ANSWER ->
         scope.objects().join(decode(frame.getRestoreAnswer().getUpdatesList()), counted);
       case RIGHTS_ANSWER ->
         scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
       default -> count(link, frame, Intake.NOTHING, handled);
+    }
+  }
+
+  /** A peer that has much to tell is heard no faster than the actors end that its states need. */
+  private void readOn(Runnable next, long sinceMs) {
+    if (scope.heap().isCrowded() && now() - sinceMs < HeapRoom.CROWDED_PATIENCE_MS) {
+      runner.tellAfter(next, HeapRoom.LOOK_AGAIN, core -> core.readOn(next, sinceMs));
+    } else {
+      next.run();
     }
   }
 

@@ -8,9 +8,12 @@ import io.miso.crdt.EWFlag;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.TestNodes;
+import io.miso.node.copy.CrdtCommand.Operation;
 import io.miso.node.dropping.Holders;
 import io.miso.node.function.FunctionUses;
+import io.miso.node.heap.HeapRoom;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Refused;
@@ -20,6 +23,7 @@ import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
 import io.miso.node.state.CrdtHandle;
+import io.miso.node.state.CrdtTable;
 import io.miso.node.state.Intake.Incoming;
 import io.miso.node.state.RecordedReplication;
 import io.miso.node.storage.MemoryDisk;
@@ -31,6 +35,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** CRDTs that nobody uses are on disk alone. */
@@ -45,6 +50,7 @@ final class AsideCoreTest {
   private final RecordedReplication replication = new RecordedReplication(true);
   private final List<Outcome> answers = new ArrayList<>();
   private final MemoryDisk disk = new MemoryDisk();
+  private final HeapRoom heap = new HeapRoom();
   private long nowMs = 1_000;
   private long scheduled;
   private Storage storage;
@@ -85,6 +91,56 @@ final class AsideCoreTest {
 
     assertThat(replication.asked).hasSize(asked + 1);
     assertThat(value()).isEqualTo(7);
+  }
+
+  @Test
+  void whileActorsCrowdTheHeap_whatNeedsAnotherWaitsASecond_andWhatHasOneGoesOn()
+      throws IOException {
+    CrdtKey busy = key("busy", CrdtType.PNCOUNTER);
+    update(COUNTER, new Update.CounterAdd(5));
+    passes(90);
+    update(busy, new Update.CounterAdd(1));
+    heap.emptying(true);
+    heap.allow(0);
+    answers.clear();
+
+    update(COUNTER, new Update.CounterAdd(2));
+    update(key("new", CrdtType.PNCOUNTER), new Update.CounterAdd(1));
+    update(busy, new Update.CounterAdd(1));
+
+    assertThat(answers).hasSize(1);
+    passes(1);
+    assertThat(answers).hasSize(3).hasOnlyElementsOfType(Outcome.Done.class);
+    assertThat(value()).isEqualTo(7);
+  }
+
+  @Test
+  void operation_doesNotOvertakeOneThatFoundNoActor() throws IOException {
+    List<Consumer<ObjectsCore>> onDetour = new ArrayList<>();
+    Objects slow = new Objects(objects.table(), onDetour::add);
+    CompletableFuture<Outcome> later = new CompletableFuture<>();
+    slow.submit(COUNTER, new Operation.Read(Deadline.NONE, new CompletableFuture<>()));
+    update(COUNTER, new Update.CounterAdd(5));
+
+    slow.submit(COUNTER, new Operation.Read(Deadline.NONE, later));
+
+    assertThat(onDetour).hasSize(2);
+    assertThat(later).isNotDone();
+  }
+
+  @Test
+  void whatWaitsForAnActor_goesFirstAndOnce_whereAPeerHasOneStarted() throws IOException {
+    update(COUNTER, new Update.CounterAdd(5));
+    passes(90);
+    heap.emptying(true);
+    heap.allow(-1);
+    update(COUNTER, new Update.CounterAdd(2));
+
+    join(COUNTER, PNCounter.empty().add(new ReplicaId(9, 9, 1), 3).state());
+
+    assertThat(value()).isEqualTo(10);
+    passes(2);
+    assertThat(value()).isEqualTo(10);
   }
 
   @Test
@@ -177,11 +233,13 @@ final class AsideCoreTest {
         TestNodes.settings(settings),
         storage.node().births(),
         () -> nowMs,
+        new CrdtTable(),
         new FunctionUses(() -> nowMs, 9),
         replication,
         storage.node().durability(),
         (delayMs, action) -> due.add(new Due(nowMs + delayMs, scheduled++, action)),
-        ObjectScope.Observer.NOBODY);
+        ObjectScope.Observer.NOBODY,
+        heap);
     objects.load(storage.node().copies().take());
   }
 
