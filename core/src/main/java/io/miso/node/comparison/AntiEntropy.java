@@ -50,7 +50,7 @@ public final class AntiEntropy {
   private final Offers offers;
   private final Leftovers leftovers;
   private final Withheld withheld;
-  private final Reconciliation reconciliation = new Reconciliation(new PeerView());
+  private final Reconciliation reconciliation;
 
   /** What of the copies that are compared the peer was not seen to have. */
   private final Unsettled differing = new Unsettled();
@@ -60,6 +60,9 @@ public final class AntiEntropy {
   private long nowMs;
   private long nextRoundMs;
   private long nextOffersMs;
+
+  /** Of how many copies something was known or withheld after {@link #forgetDropped}. */
+  private int remembered;
 
   /** Who is told what the peer has of copies that may be needed no more. */
   @FunctionalInterface
@@ -88,6 +91,7 @@ public final class AntiEntropy {
     this.copies = copies;
     this.withheld = new Withheld(settings.repairInterval());
     this.offers = new Offers(outbox, copies, sharing, withheld);
+    this.reconciliation = new Reconciliation(new PeerView(), (outbox.bounds().mostAside() + 1) / 2);
     this.random = random;
     this.peer = peer;
     this.acknowledged = acknowledged;
@@ -161,6 +165,7 @@ public final class AntiEntropy {
   /** Until its row comes, nothing is known of what the peer wants. */
   public void streamLost() {
     withheld.clear().forEach(outbox.known()::forget);
+    reconciliation.mayFindMore();
     sharing.peerUnknown();
     forgetUnshared();
   }
@@ -226,14 +231,40 @@ public final class AntiEntropy {
     return leftovers;
   }
 
-  /** Compares and offers, where it is time to. */
+  /** As below, on a node that has room. */
   public void tick(long now) {
+    tick(now, false);
+  }
+
+  /**
+   * Compares and offers, where it is time to.
+   *
+   * @param isFull whether the heap here is: then copies go on differing, however often they are compared
+   */
+  public void tick(long now, boolean isFull) {
     long interval = settings.repairInterval().toMillis();
     if (!sharing.isPeerKnown()) {
       return;
     }
-    if (now >= nextRoundMs || nextRoundMs - now > 2 * interval) {
+    long mostAside = outbox.bounds().mostAside();
+    boolean goesOn = reconciliation.mayHaveLeftSome()
+        && !isFull
+        && !withheld.isFull()
+        && outbox.waiting() <= mostAside / 8;
+    if (goesOn || now >= nextRoundMs || nextRoundMs - now > 2 * interval) {
       startRound(now);
+    }
+    if (outbox.waiting() >= mostAside) {
+      reconciliation.mayFindMore();
+    }
+    outbox
+        .undelivered()
+        .caughtUp(function -> sharing.compared().contains(function)
+            ? reconciliation.findsNoMore()
+            : !sharing.offers(function));
+    differing.letGo(function -> copies.digests(function).live());
+    if (outbox.known().size() + withheld.size() > remembered + mostAside) {
+      forgetDropped();
     }
     // Rounds that the peer begins put off those of this node, for ever where it is always first.
     if (now >= nextOffersMs || nextOffersMs - now > interval) {
@@ -263,6 +294,7 @@ public final class AntiEntropy {
     if (withheld.size() > held) {
       withheld.forgetIf(key -> !copies.isHere(key));
     }
+    remembered = outbox.known().size() + withheld.size();
   }
 
   /** Whether the peer's row came on this stream. */

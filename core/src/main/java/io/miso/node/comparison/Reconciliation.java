@@ -21,6 +21,8 @@ import java.util.Set;
  *
  * <p>A CRDT that differs because of a change that is on its way, or of which the peer is known to have all, is left out, but for no longer
  * than a change is on its way and not twice in succession: a link that delivers nothing must not hide behind changes that keep coming.
+ *
+ * <p>Where very much differs, a frame is followed in part, and the next one from another place: what never rests must not hide what stands behind it.
  */
 public final class Reconciliation {
 
@@ -56,21 +58,64 @@ public final class Reconciliation {
   /** Of one frame; the rest waits for the next round. */
   private static final int MOST_RANGES = 4096;
 
+  /** The fractions of its multiples spread evenly, whichever of them are taken in step. */
+  private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
   private static final long LAST = -1;
 
   private final View view;
+  private final long mostAside;
 
   /** Hashes that are left out, and until when. */
   private final Map<Long, Long> leftOut = new HashMap<>();
 
   private long nowMs;
 
+  /** How many frames were followed in part. */
+  private long partial;
+
+  /** How many more copies that are on disk alone this frame may list or repair. */
+  private long asideLeft;
+
+  /** How many of them this round has repaired. */
+  private long asideRepaired;
+
+  /** How many rounds began since one did. */
+  private long fruitless;
+
   public Reconciliation(View view) {
+    this(view, Long.MAX_VALUE);
+  }
+
+  /** @param mostAside about so many copies that are on disk alone are listed, or read to be repaired, for one frame */
+  Reconciliation(View view, long mostAside) {
     this.view = view;
+    this.mostAside = mostAside;
+  }
+
+  /** Whether this round repaired so much of what is on disk alone that it may have left some. */
+  boolean mayHaveLeftSome() {
+    return asideRepaired > mostAside / LISTED;
+  }
+
+  /** Whether the last two rounds and this one found nothing on disk alone that the peer lacks. */
+  boolean findsNoMore() {
+    return fruitless > 2 && asideRepaired == 0;
+  }
+
+  /** What rounds found so far says nothing of what the peer lacks now. */
+  void mayFindMore() {
+    fruitless = 0;
+  }
+
+  private void begin() {
+    fruitless = asideRepaired == 0 ? fruitless + 1 : 1;
+    asideRepaired = 0;
   }
 
   /** The first frame of a round. */
   public Digests start(DigestTable table) {
+    begin();
     leftOut.keySet().removeIf(hash -> table.get(hash) == null);
     return Digests.newBuilder().addRanges(fingerprint(table, 0, LAST)).build();
   }
@@ -87,8 +132,18 @@ public final class Reconciliation {
   Optional<Digests> take(Digests frame, DigestTable table, long now) {
     nowMs = now;
     Digests.Builder answer = Digests.newBuilder();
-    for (DigestRange range :
-        frame.getRangesList().subList(0, Math.min(MOST_RANGES, frame.getRangesCount()))) {
+    asideLeft = mostAside;
+    if (isStart(frame)) {
+      begin();
+    }
+    int count = frame.getRangesCount();
+    int from = (int) (partial * GOLDEN_RATIO % 1 * count);
+    for (int i = 0; i < count; i++) {
+      if (Math.max(i, answer.getRangesCount()) >= MOST_RANGES || asideLeft <= 0) {
+        partial++;
+        break;
+      }
+      DigestRange range = frame.getRanges((from + i) % count);
       switch (range.getContentCase()) {
         case FINGERPRINT -> compare(range, table, answer);
         case EQUAL -> {
@@ -204,7 +259,17 @@ public final class Reconciliation {
   /** Where the peer has nothing at all, no change that is on its way is enough. */
   private void lacking(DigestEntry entry) {
     leftOut.remove(entry.hash());
-    entry.copies().forEach(view::repairAll);
+    if (!entry.isAside() || asideLeft > 0) {
+      toRepair(entry).forEach(view::repairAll);
+    }
+  }
+
+  private List<CopyDigest> toRepair(DigestEntry entry) {
+    if (entry.isAside()) {
+      asideLeft--;
+      asideRepaired++;
+    }
+    return entry.copies();
   }
 
   /** @param changing whether the peer has changes of it that are on their way here */
@@ -217,7 +282,7 @@ public final class Reconciliation {
       leftOut.put(entry.hash(), Math.max(nowMs + 1, settledMs(entry)));
     } else if (until == null || nowMs >= until) {
       leftOut.remove(entry.hash());
-      entry.copies().forEach(view::repair);
+      toRepair(entry).forEach(view::repair);
     }
   }
 
@@ -246,6 +311,7 @@ public final class Reconciliation {
       if (isOnItsWay(entry)) {
         list.addBusy(list.getHashesCount());
       }
+      asideLeft -= entry.isAside() ? 1 : 0;
       list.addHashes(entry.hash()).addDigests(entry.digest());
     }
     return list.build();

@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -23,7 +24,16 @@ final class Unsettled {
   private static final class Copies {
     private Trie<DigestEntry> looked = Trie.empty();
     private Trie<DigestEntry> open = Trie.empty();
+
+    /** About how many of those are in a tree of their own, which shares nothing with the other. */
+    private int apart;
   }
+
+  /** So many copies are not worth a thought. */
+  private static final int FEW = 20_000;
+
+  /** Of all copies: where so many changed, going through all does not cost much more. */
+  private static final int PART = 32;
 
   private final Map<String, Copies> functions = new HashMap<>();
 
@@ -49,6 +59,24 @@ final class Unsettled {
       }
     }
     close(copies, done);
+  }
+
+  /**
+   * Lets go of what copies were, where there are many: it would take as much memory as what they are. Where very much changed and was not settled, nothing is
+   * settled any more.
+   *
+   * @param now all copies of a function
+   */
+  void letGo(Function<String, Trie<DigestEntry>> now) {
+    functions.forEach((function, copies) -> {
+      if (copies.looked.count() > FEW) {
+        look(copies, now.apply(function));
+        if (copies.apart > FEW + copies.looked.count() / PART) {
+          copies.open = copies.looked;
+          copies.apart = 0;
+        }
+      }
+    });
   }
 
   /** Whether this is what was looked at last, and nothing has to be done of it. */
@@ -85,7 +113,10 @@ final class Unsettled {
     if (copies.looked.isEmpty()) {
       copies.open = now;
     } else if (copies.looked != now) {
-      now.forEachNew(copies.looked, entry -> copies.open = copies.open.plus(entry));
+      now.forEachNew(copies.looked, entry -> {
+        copies.open = copies.open.plus(entry);
+        copies.apart++;
+      });
     }
     copies.looked = now;
   }
@@ -102,5 +133,6 @@ final class Unsettled {
     } else {
       done.forEach(entry -> copies.open = copies.open.minus(entry.hash()));
     }
+    copies.apart = Math.min(copies.apart, copies.open.count());
   }
 }

@@ -271,10 +271,14 @@ public final class Peer {
     outbox.stopWaiting(over);
   }
 
-  /** Runs the action once what waits and is covered is acknowledged, or nobody waits for this peer any more. */
+  /** Runs the action once what waits and is covered is acknowledged, or nobody waits for this peer any more. Never where some was left to comparisons: the caller has a timeout. */
   public void drain(Predicate<CrdtKey> covers, Runnable drained, long nowMs) {
     if (reachable(nowMs)) {
-      outbox.whenAcknowledged(covers, acknowledged -> drained.run());
+      outbox.whenAcknowledged(covers, acknowledged -> {
+        if (!acknowledged || !outbox.undelivered().hasShed(covers)) {
+          drained.run();
+        }
+      });
       ship(nowMs);
     } else {
       drained.run();
@@ -406,6 +410,7 @@ public final class Peer {
 
   /** The heartbeat is due. The stream of a peer that was silent for too long is taken for broken instead, which leads to a new one. */
   public void tick(long nowMs) {
+    outbox.shed(copies::isHere);
     StreamLink open = stream.link();
     if (open == null) {
       if (stream.isNextMissing(nowMs)) {
@@ -419,7 +424,7 @@ public final class Peer {
     } else {
       send(heartbeat());
       outbox.resendOverdue(nowMs);
-      antiEntropy.tick(nowMs);
+      antiEntropy.tick(nowMs, effects.isFull());
       ship(nowMs);
     }
   }

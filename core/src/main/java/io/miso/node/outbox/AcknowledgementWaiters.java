@@ -39,6 +39,11 @@ final class AcknowledgementWaiters {
     return waits.size();
   }
 
+  /** Whether somebody waits for what is queued of a CRDT. */
+  boolean isUnsent(CrdtKey key) {
+    return waits.stream().anyMatch(wait -> wait.unsent.contains(key));
+  }
+
   /**
    * A new wait.
    *

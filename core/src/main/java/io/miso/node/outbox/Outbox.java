@@ -58,6 +58,14 @@ public final class Outbox {
    */
   public record Bounds(int window, long batchBytes, long pendingBytes, long resendMs) {
 
+    /** What a small delta that waits takes of the heap, with its names and all that is known of it. */
+    private static final int BYTES_OF_ENTRY = 1024;
+
+    /** Of how many copies that are not in memory something may wait. */
+    public long mostAside() {
+      return Math.max(1, pendingBytes / BYTES_OF_ENTRY);
+    }
+
     /** Those of the settings, towards a peer that accepts frames of so many bytes. Sizes are estimates: encoded, text may take three times as much. */
     public static Bounds of(NodeSettings.Replication settings, long maxFrameBytes) {
       return new Bounds(
@@ -76,6 +84,9 @@ public final class Outbox {
   private final AcknowledgementWaiters waits = new AcknowledgementWaiters();
   private final Undelivered undelivered = new Undelivered();
   private final Packing packing;
+
+  /** The fewest CRDTs that waited since {@link #shed} went through them. */
+  private int fewest;
 
   public Outbox(Bounds bounds) {
     this.bounds = bounds;
@@ -104,6 +115,40 @@ public final class Outbox {
   /** The full state is to be sent, as it is when its turn comes. */
   public void addFull(CrdtKey key) {
     pending.mark(key);
+  }
+
+  /**
+   * Leaves to comparisons what waits of copies that are not in memory, beyond the oldest {@link Bounds#mostAside}: else a peer that is away or slow would
+   * cost memory for each CRDT that ever changed. The peer is then known to have nothing of them, so a sync sends them whole.
+   */
+  public void shed(Predicate<CrdtKey> isHere) {
+    fewest = Math.min(fewest, pending.size());
+    if (pending.size() <= Math.max(bounds.mostAside(), fewest + fewest / 4)) {
+      return;
+    }
+    // The acknowledgement of an earlier change must not pass for that of all.
+    Set<CrdtKey> underWay = new HashSet<>(transfers.active());
+    inFlight.keys().forEach(underWay::add);
+    List<CrdtKey> beyond = pending.entries().stream()
+        .map(Map.Entry::getKey)
+        .filter(key -> !isHere.test(key) && !underWay.contains(key) && !waits.isUnsent(key))
+        .skip(bounds.mostAside())
+        .toList();
+    for (CrdtKey key : beyond) {
+      pending.remove(key);
+      undelivered.shed(key);
+      known.forget(key);
+    }
+    fewest = pending.size();
+  }
+
+  public Bounds bounds() {
+    return bounds;
+  }
+
+  /** Of how many CRDTs something waits for a batch. */
+  public int waiting() {
+    return pending.size();
   }
 
   /** Which versions the peer is known to have. */

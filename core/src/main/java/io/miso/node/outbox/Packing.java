@@ -29,6 +29,9 @@ public final class Packing {
   /** About what a summary takes: a state that is no larger is sent without asking. */
   public static final int DIRECT_BYTES = 2048;
 
+  /** The peer may start an actor for each before it can look at its heap again. */
+  private static final int MOST_ITEMS = 2_000;
+
   private final Outbox.Bounds bounds;
   private final Pending pending;
   private final Transfers transfers;
@@ -101,7 +104,7 @@ public final class Packing {
     long weight = 0;
     for (Map.Entry<CrdtKey, Optional<Pending.Changes>> entry : pending.entries()) {
       CrdtKey key = entry.getKey();
-      if (weight >= bounds.batchBytes()) {
+      if (weight >= bounds.batchBytes() || items.size() >= MOST_ITEMS) {
         break;
       }
       if (items.containsKey(key)) {

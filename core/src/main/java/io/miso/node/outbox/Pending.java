@@ -67,6 +67,11 @@ final class Pending {
     large.add(key);
   }
 
+  /** Of {@link #entries}. */
+  int size() {
+    return entries.size();
+  }
+
   int largeCount() {
     return large.size();
   }

@@ -41,6 +41,10 @@ public final class Undelivered {
   private final Map<CrdtKey, Change> waiting = new HashMap<>();
   private final Map<CrdtKey, Change> transferring = new HashMap<>();
   private final Map<Long, Map<CrdtKey, Change>> inFlight = new HashMap<>();
+
+  /** Of each function the first that was left to comparisons, which stands for all. */
+  private final Map<String, Map.Entry<CrdtKey, Change>> shed = new HashMap<>();
+
   private List<Delivered> delivered = new ArrayList<>();
 
   /** A local update of a CRDT is queued. */
@@ -56,6 +60,24 @@ public final class Undelivered {
   /** There is nothing to tell of a CRDT after all. */
   void settled(CrdtKey key) {
     waiting.remove(key);
+  }
+
+  /** What was queued of a CRDT is left to comparisons. */
+  void shed(CrdtKey key) {
+    Change change = takeWaiting(key);
+    if (change.isLocal()) {
+      shed.putIfAbsent(key.object().function(), Map.entry(key, change));
+    }
+  }
+
+  /** Whether the peer may lack local updates that were left to comparisons; what is covered has to be whole functions. */
+  public boolean hasShed(Predicate<CrdtKey> covers) {
+    return shed.values().stream().map(Map.Entry::getKey).anyMatch(covers);
+  }
+
+  /** Comparisons have no more to bring of these functions. */
+  public void caughtUp(Predicate<String> functions) {
+    shed.keySet().removeIf(functions);
   }
 
   /** What was queued of a CRDT goes out in parts. */
@@ -143,8 +165,10 @@ public final class Undelivered {
   }
 
   private Stream<Map.Entry<CrdtKey, Change>> changes() {
-    return Stream.concat(Stream.of(waiting, transferring), inFlight.values().stream())
-        .flatMap(changes -> changes.entrySet().stream())
+    Stream<Map.Entry<CrdtKey, Change>> queued = Stream.concat(
+            Stream.of(waiting, transferring), inFlight.values().stream())
+        .flatMap(changes -> changes.entrySet().stream());
+    return Stream.concat(queued, shed.values().stream())
         .filter(entry -> entry.getValue().isLocal());
   }
 

@@ -99,6 +99,17 @@ public final class SimulatedPeers {
     return first(peer -> PeerBounds.leftOver(peer.peer(), copies));
   }
 
+  /** How many CRDTs have something that a peer has not acknowledged, summed over the peers. */
+  public int unacknowledged() {
+    int[] sum = {0};
+    table
+        .all()
+        .values()
+        .forEach(each -> each.tell(peer ->
+            sum[0] += peer.peer().status(scope.clock().steadyMillis()).getUnacknowledged()));
+    return sum[0];
+  }
+
   private Optional<String> first(Function<PeerCore, Optional<String>> look) {
     List<String> found = new ArrayList<>();
     for (Map.Entry<NodeId, Mailbox<PeerCore.Command>> each : table.all().entrySet()) {

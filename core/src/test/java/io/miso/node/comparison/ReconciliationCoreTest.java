@@ -48,6 +48,29 @@ final class ReconciliationCoreTest {
   }
 
   @Test
+  void moreRangesThanAFrameMayHave_areAllFollowedInTime_thoughTheFirstGoOnDiffering() {
+    for (int i = 0; i < 5_000; i++) {
+      mine.put(i, 1);
+    }
+    DigestTable table = mine.table();
+    Digests.Builder lacking = Digests.newBuilder();
+    table
+        .within(0, -1)
+        .forEach(entry -> lacking
+            .addRangesBuilder()
+            .setFirst(entry.hash())
+            .setLast(entry.hash())
+            .getFingerprintBuilder()
+            .setCount(0));
+
+    for (int round = 0; round < 3; round++) {
+      mine.reconciliation.take(lacking.build(), table, 0);
+    }
+
+    assertThat(names(mine.view.repaired)).hasSize(5_000);
+  }
+
+  @Test
   void oneDifferenceInTenThousand_isFoundWithFewKilobytes() {
     for (int i = 0; i < 10_000; i++) {
       mine.put(i, 1);

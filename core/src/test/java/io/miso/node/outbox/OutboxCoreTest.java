@@ -606,6 +606,31 @@ final class OutboxCoreTest {
     assertThat(outbox.known().takeAcknowledged()).isEmpty();
   }
 
+  @Test
+  void ofCopiesOutOfMemory_theOldestWait_andNothingIsKnownOfTheRest() {
+    Outbox ofOne = outbox(2, ROOMY, 1024);
+    ofOne.known().same(B, 1);
+    List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
+
+    ofOne.shed(C::equals);
+
+    assertThat(ofOne.unacknowledgedKeys()).containsOnly(A, C);
+    assertThat(ofOne.known().get(B)).isNull();
+  }
+
+  @Test
+  void whatIsAwaited_orFollowsAChangeInFlight_isNotShed() {
+    Outbox ofOne = outbox(2, ROOMY, 1024);
+    ofOne.add(B, delta(1, 0, 1));
+    shipment(ofOne);
+    List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
+    ofOne.whenAcknowledged(C::equals, over -> {});
+
+    ofOne.shed(key -> false);
+
+    assertThat(next(ofOne)).extracting(Item::key).containsExactly(A, B, C);
+  }
+
   private static Delta delta(long amount, long from, long to) {
     return new Delta(counted(amount), 0, new Versions(from, to));
   }

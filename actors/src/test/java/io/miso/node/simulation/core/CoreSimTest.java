@@ -119,6 +119,17 @@ final class CoreSimTest {
             assertThat(report.dropped).as("copies dropped").isGreaterThan(CASES_OF_DEPARTURES));
   }
 
+  /** Copies leave memory between two changes, and of one of them alone may something wait for a peer. */
+  @Test
+  void whatIsLeftToComparisons_arrives() {
+    NodeSettings narrow = TestNodes.settings(
+        "functions.idle-after = 1 ms, replication { pending-bytes = 1000, repair-interval = 1 s }");
+    runs(
+        CASES_OF_DEPARTURES,
+        seed -> run(seed, narrow, CoreVariant.SOUND),
+        report -> assertThat(report.batches).isPositive());
+  }
+
   /** Full nodes take no CRDT that they do not have, and get all of it once there is room. */
   @Test
   void whatFullNodesDoNotTake_comesOnceThereIsRoom() {
