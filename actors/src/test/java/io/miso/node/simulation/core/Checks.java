@@ -60,6 +60,13 @@ final class Checks {
     return changes.remove(state);
   }
 
+  /** For runs whose history would not fit in memory: what comes later is not checked against what was before. */
+  void forgetHistory() {
+    asked.clear();
+    writers.clear();
+    changes.clear();
+  }
+
   private static boolean isIdle(Update update, Crdt<?> before) {
     if (update instanceof Update.SetRemove remove) {
       return !((ORSet) before).contains(remove.element());

@@ -233,6 +233,11 @@ final class NodeLife {
     dropped.put(key, last);
   }
 
+  /** See {@link Checks#forgetHistory}. */
+  void forgetHistory() {
+    dropped.clear();
+  }
+
   /** Its time of day. */
   long timeMs() {
     return clock.millis();
