@@ -100,9 +100,13 @@ choose_flags() {
   case ${1:-} in
     # Out of heap a node ends at once, with code 3: what it still says to peers could be anything, and a supervisor starts it again.
     # The optimizing compiler begins ten times as late as usual: during the start it takes a third of the processor, for code that runs once.
+    # States last, so four fifths of the heap are for what lasts, and garbage that a collection leaves there would count as state.
+    # glibc keeps what each of its arenas once held, and makes eight for a core.
     node)
-      flags+=(-XX:+ExitOnOutOfMemoryError -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
+      export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
+      flags+=(-XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
         -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
+      if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;
     # Short runs: quick to start, and no file in the temporary directory even when killed.
     *) flags+=(-XX:-UsePerfData -XX:TieredStopAtLevel=1) ;;
