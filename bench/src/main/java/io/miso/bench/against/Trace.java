@@ -28,13 +28,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * What one addition passes, in three processes: a function, its node, and another node. A debugger is told of each method that begins; what begins anyway,
  * heartbeats for one, is left out by its methods, and so is what was generated. Nodes compare their copies by a timer, which is no part of the way: it does not run out.
+ *
+ * <p>Two additions are followed: the first finds the counter idle, so that both nodes start an actor for it, and the second finds it in use.
  */
 public final class Trace {
   /** Longer than the pause between any two things that a node does by itself, but for some that have nothing to do with an addition. */
   private static final Duration IDLE = Duration.ofSeconds(25);
 
-  /** By then the other node has the addition. */
-  private static final Duration UNDER_WAY = Duration.ofSeconds(3);
+  /** By then the other node has the addition, and the counter still has its actors. */
+  private static final Duration UNDER_WAY = Duration.ofMillis(1_700);
 
   private final Set<String> methods = ConcurrentHashMap.newKeySet();
 
@@ -65,22 +67,32 @@ public final class Trace {
       }
       Thread.sleep(IDLE.toMillis());
       Set<String> anyway = Set.copyOf(methods);
-      methods.clear();
-      function.ask(SessionClient.BLOCKING + 1);
-      Thread.sleep(UNDER_WAY.toMillis());
-      Map<String, Set<String>> classes = new TreeMap<>();
-      methods.stream()
-          .filter(method -> !anyway.contains(method))
-          .filter(
-              method -> !method.startsWith("io.miso.grpc.") && !method.startsWith("io.miso.bench."))
-          .map(method -> method.split(" ", 2))
-          .forEach(method -> classes
-              .computeIfAbsent(method[0], type -> new TreeSet<>())
-              .add(method[1].replaceAll("^.*[.](.*)\\(.*$", "$1")));
-      classes.forEach(
+      Map<String, Set<String>> woken = addition(function, anyway);
+      Map<String, Set<String>> inUse = addition(function, anyway);
+      inUse.forEach(
           (type, entered) -> System.out.println(type + ": " + String.join(", ", entered)));
-      System.out.println(classes.size() + " classes");
+      System.out.println(inUse.size() + " classes for a counter in use");
+      System.out.println(woken.size() + " classes for one that was idle, among them:");
+      woken.keySet().stream().filter(type -> !inUse.containsKey(type)).forEach(System.out::println);
     }
+  }
+
+  /** The classes that one addition passes, each with its methods. */
+  private Map<String, Set<String>> addition(MeasuredProcess function, Set<String> anyway)
+      throws IOException, InterruptedException {
+    methods.clear();
+    function.ask(SessionClient.BLOCKING + 1);
+    Thread.sleep(UNDER_WAY.toMillis());
+    Map<String, Set<String>> classes = new TreeMap<>();
+    methods.stream()
+        .filter(method -> !anyway.contains(method))
+        .filter(
+            method -> !method.startsWith("io.miso.grpc.") && !method.startsWith("io.miso.bench."))
+        .map(method -> method.split(" ", 2))
+        .forEach(method -> classes
+            .computeIfAbsent(method[0], type -> new TreeSet<>())
+            .add(method[1].replaceAll("^.*[.](.*)\\(.*$", "$1")));
+    return classes;
   }
 
   private static Map<String, String> debugged(int port) {
