@@ -7,6 +7,15 @@ import java.util.Set;
 /** What follows the name of a benchmark: options, each with a value. */
 public final class Arguments {
 
+  /** Its message is a line for the user. */
+  public static final class Wrong extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    public Wrong(String message) {
+      super(message);
+    }
+  }
+
   private record Option(String name, String value) {}
 
   private final List<Option> options = new ArrayList<>();
@@ -20,10 +29,10 @@ public final class Arguments {
   public Arguments(Set<String> known, String... args) {
     for (int i = 0; i < args.length; i += 2) {
       if (!known.contains(args[i])) {
-        throw new IllegalArgumentException("'" + args[i] + "' is not known");
+        throw new Wrong("'" + args[i] + "' is not known");
       }
       if (i + 1 == args.length) {
-        throw new IllegalArgumentException("'" + args[i] + "' wants a value");
+        throw new Wrong("'" + args[i] + "' wants a value");
       }
       options.add(new Option(args[i], args[i + 1]));
     }
@@ -44,11 +53,20 @@ public final class Arguments {
    * @throws IllegalArgumentException with a line for the user
    */
   public int number(String name, int least, int otherwise) {
+    List<Integer> given = numbers(name, least, List.of(otherwise));
+    return given.get(given.size() - 1);
+  }
+
+  /** As {@link #number}, of an option that may be repeated. */
+  public List<Integer> numbers(String name, int least, List<Integer> otherwise) {
     List<String> given = all(name);
-    if (given.isEmpty()) {
-      return otherwise;
-    }
-    String text = given.get(given.size() - 1);
+    return given.isEmpty()
+        ? otherwise
+        : given.stream().map(text -> number(name, least, text)).toList();
+  }
+
+  /** A number that somebody typed. */
+  public static int number(String name, int least, String text) {
     try {
       int number = Integer.parseInt(text);
       if (number >= least) {
@@ -57,7 +75,6 @@ public final class Arguments {
     } catch (NumberFormatException e) {
       // Said below.
     }
-    throw new IllegalArgumentException(
-        name + ": '" + text + "' is not a number of at least " + least);
+    throw new Wrong(name + ": '" + text + "' is not a number of at least " + least);
   }
 }

@@ -1,12 +1,12 @@
 package io.miso.bench.comparison;
 
+import io.miso.sdk.Miso;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** A daemon as users start it, without peers. It keeps nothing on disk unless the variable {@code MISO_STORAGE_MODE} of this process says so. */
 public final class Daemon {
@@ -27,29 +27,43 @@ public final class Daemon {
 
   /** Blocks until what this command starts listens. */
   public static MeasuredProcess start(ProcessBuilder command) throws IOException {
-    Path data = Files.createTempDirectory("miso-bench-data");
+    return start(command, directory(), Map.of(STORAGE, storage()));
+  }
+
+  /** One with the settings that users have, its disk among them, but for these variables; it finds only the peers that they name. */
+  public static MeasuredProcess start(
+      ProcessBuilder command, Path data, Map<String, String> variables) throws IOException {
     Map<String, String> environment = command.environment();
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("MISO_GRPC_PORT", "0");
     environment.putIfAbsent("MISO_MANAGEMENT_PORT", "0");
     environment.put("MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config");
-    environment.put(STORAGE, storage());
     environment.put("MISO_DATA_DIR", data.toString());
-    return MeasuredProcess.start("daemon", command, READY, () -> remove(data))
-        .telling(System.err::println);
+    environment.putAll(variables);
+    return MeasuredProcess.start("daemon", command, READY).telling(System.err::println);
+  }
+
+  /** The command for one of this checkout. */
+  public static List<String> command() {
+    return List.of(Path.of(System.getenv("BENCH_ROOT"), "miso").toString(), "node");
+  }
+
+  /** An empty directory, which {@code bench/prepare} removes at the end. */
+  public static Path directory() throws IOException {
+    return Files.createTempDirectory(Path.of(System.getenv("BENCH_WORK")), "data");
+  }
+
+  /** The function of all experiments, in this process. */
+  public static Miso connect(String host, int port) {
+    return Miso.builder()
+        .environment(Map.of())
+        .host(host)
+        .port(port)
+        .function("bench")
+        .connect();
   }
 
   public static String storage() {
     return System.getenv().getOrDefault(STORAGE, "none");
-  }
-
-  private static void remove(Path data) {
-    try (Stream<Path> all = Files.walk(data)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    } catch (IOException e) {
-      System.err.println("cannot remove " + data + ": " + e);
-    }
   }
 }

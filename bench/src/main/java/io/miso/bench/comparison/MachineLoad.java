@@ -25,7 +25,7 @@ public final class MachineLoad {
   private MachineLoad() {}
 
   /** Says how busy others keep the machine, for a while in which nothing is measured. */
-  public static void report() throws IOException, InterruptedException {
+  public static OptionalDouble report() throws IOException, InterruptedException {
     OptionalDouble others = whileIdle(LISTEN_MILLIS);
     if (others.isPresent()) {
       double busy = others.getAsDouble();
@@ -33,6 +33,7 @@ public final class MachineLoad {
           "other processes keep %.0f %% of this machine busy%s%n",
           busy * 100, busy > QUIET ? ": take more rounds, or a quiet moment" : "");
     }
+    return others;
   }
 
   /** What is runnable beside us right now: the share of time that the processors do not idle while we wait. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,17 +69,8 @@ public final class MeasuredProcess implements AutoCloseable {
    */
   public static MeasuredProcess start(String name, ProcessBuilder command, Pattern ready)
       throws IOException {
-    return start(name, command, ready, () -> {});
-  }
-
-  /** The same for one that leaves something behind, which is cleared once it is gone. */
-  static MeasuredProcess start(
-      String name, ProcessBuilder command, Pattern ready, Runnable afterwards) throws IOException {
     Process process = command.redirectError(Redirect.INHERIT).start();
-    Runnable ending = () -> {
-      end(process);
-      afterwards.run();
-    };
+    Runnable ending = () -> end(process);
     Thread hook = new Thread(ending);
     Runtime.getRuntime().addShutdownHook(hook);
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
@@ -92,6 +84,20 @@ public final class MeasuredProcess implements AutoCloseable {
       before.append(line).append('\n');
     }
     throw new IOException("'" + name + "' did not start; it said:\n" + before);
+  }
+
+  /** Runs a command to its end, and answers what it printed. */
+  public static String output(List<String> command) throws IOException, InterruptedException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    try {
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.waitFor() != 0) {
+        throw new IOException(command.get(0) + " failed:\n" + output);
+      }
+      return output;
+    } finally {
+      process.destroy();
+    }
   }
 
   public String name() {
@@ -137,6 +143,20 @@ public final class MeasuredProcess implements AutoCloseable {
         .totalCpuDuration()
         .orElseThrow(() -> new IllegalStateException(
             "'" + name + "' is gone, or this system does not tell CPU times"));
+  }
+
+  /** The most that it had of the machine's memory so far, in MiB, as {@code -Xmx} counts. Linux only. */
+  public double mostResidentMegabytes() throws IOException {
+    return mostResidentMegabytes(process.toHandle());
+  }
+
+  /** The same of any process. */
+  public static double mostResidentMegabytes(ProcessHandle process) throws IOException {
+    return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
+        .filter(line -> line.startsWith("VmHWM:"))
+        .mapToDouble(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) / 1024.0)
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Ends it before this JVM does. */

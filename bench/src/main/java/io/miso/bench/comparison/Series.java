@@ -16,6 +16,25 @@ public final class Series {
     return new Series(rounds.stream().mapToDouble(figure).toArray());
   }
 
+  public static Series of(double... figures) {
+    return new Series(figures.clone());
+  }
+
+  public double[] figures() {
+    return figures.clone();
+  }
+
+  public int size() {
+    return figures.length;
+  }
+
+  /** The least figure that this share of all does not exceed. */
+  public double quantile(double share) {
+    return Arrays.stream(figures)
+        .sorted()
+        .toArray()[Math.max(0, (int) Math.ceil(share * figures.length) - 1)];
+  }
+
   public double median() {
     return median(figures);
   }
@@ -35,11 +54,16 @@ public final class Series {
 
   /** The median of the rounds' own ratios, which a change of the machine's mood moves less: targets are compared with it. */
   public double toByRound(Series baseline) {
+    return over(baseline).median();
+  }
+
+  /** The rounds' own ratios. */
+  public Series over(Series baseline) {
     double[] ratios = new double[figures.length];
     for (int i = 0; i < ratios.length; i++) {
       ratios[i] = figures[i] / baseline.figures[i];
     }
-    return median(ratios);
+    return new Series(ratios);
   }
 
   static double median(double... values) {

@@ -5,7 +5,6 @@ import io.miso.bench.session.Contender.Load;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ final class Redis {
     command.add(Integer.toString(operations));
     command.addAll(LOAD);
     Duration before = server.cpu();
-    double perSecond = rate(output(command));
+    double perSecond = rate(MeasuredProcess.output(command));
     return new Load(perSecond, Contender.micros(before, server.cpu(), operations));
   }
 
@@ -57,20 +56,8 @@ final class Redis {
   long value() throws IOException, InterruptedException {
     // The name that redis-benchmark uses where it was not asked to make up others.
     return Long.parseLong(
-        output(List.of("redis-cli", "-p", port, "get", "counter:__rand_int__")).strip());
-  }
-
-  private static String output(List<String> command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try {
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new IOException(command.get(0) + " failed:\n" + output);
-      }
-      return output;
-    } finally {
-      process.destroy();
-    }
+        MeasuredProcess.output(List.of("redis-cli", "-p", port, "get", "counter:__rand_int__"))
+            .strip());
   }
 
   /** Redis takes no port of its own choice. */

@@ -1,7 +1,7 @@
 package io.miso.bench.unary;
 
+import io.miso.bench.comparison.MeasuredProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,16 +63,7 @@ public final class H2load {
     if (!token.isEmpty()) {
       command.addAll(1, List.of("-H", "authorization: Bearer " + token));
     }
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try {
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new IOException("h2load failed:\n" + output);
-      }
-      return Run.parse(output);
-    } finally {
-      process.destroy();
-    }
+    return Run.parse(MeasuredProcess.output(command));
   }
 
   private List<String> command(int port, String path, long requests) {

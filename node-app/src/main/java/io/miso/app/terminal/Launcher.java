@@ -22,6 +22,7 @@ public final class Launcher {
     if (command().equals(IN_A_CHECKOUT)) {
       lines.add(
           "  ./miso build              builds where sources changed; all but node do so by themselves");
+      lines.add("  ./miso bench              lists and runs experiments");
     }
     if (isJavaItself()) {
       lines.add("  JAVA_TOOL_OPTIONS         further JVM options, separated by blanks");

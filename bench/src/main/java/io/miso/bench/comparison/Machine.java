@@ -1,0 +1,90 @@
+package io.miso.bench.comparison;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A network namespace with two links: one to a switch, over which machines reach each other, and one to this process, which is never cut or slow. The experiment
+ * has to run by {@code apart} of {@code bench/prepare}, so that all of it ends with the experiment.
+ *
+ * @param number from 1 to 250
+ */
+public record Machine(int number) {
+  /** The port of a daemon on any machine. */
+  public static final int PORT = 5001;
+
+  /** One whose link to the switch takes no time. */
+  public static Machine create(int number) throws IOException, InterruptedException {
+    Machine machine = bare(number);
+    ip("link add wire%1$d type veth peer name lan%1$d".formatted(number));
+    machine.plugIn();
+    return machine;
+  }
+
+  private static Machine bare(int number) throws IOException, InterruptedException {
+    ip("""
+        netns add m%1$d
+        -n m%1$d link set lo up
+        link add near%1$d type veth peer name near netns m%1$d
+        address add 10.1.%1$d.1/24 dev near%1$d
+        link set near%1$d up
+        -n m%1$d address add 10.1.%1$d.2/24 dev near
+        -n m%1$d link set near up""".formatted(number));
+    return new Machine(number);
+  }
+
+  private void plugIn() throws IOException, InterruptedException {
+    ip("""
+        link set wire%1$d master switch up
+        link set lan%1$d netns m%1$d
+        -n m%1$d address add 10.2.0.%1$d/24 dev lan%1$d
+        -n m%1$d link set lan%1$d up""".formatted(number));
+  }
+
+  /** Where other machines reach it. */
+  public String address() {
+    return "10.2.0." + number;
+  }
+
+  /** Where this process reaches it. */
+  public String nearAddress() {
+    return "10.1." + number + ".2";
+  }
+
+  /** Cuts it off from other machines, or ends that. */
+  public void cut(boolean isCut) throws IOException, InterruptedException {
+    ip("link set wire" + number + (isCut ? " down" : " up"));
+  }
+
+  /** A command that runs there. */
+  public ProcessBuilder run(List<String> command) {
+    return new ProcessBuilder(
+        Stream.concat(Stream.of("ip", "netns", "exec", "m" + number), command.stream())
+            .toList());
+  }
+
+  /** The variables of a node there, which joins the one that has the same port on the seed. */
+  public Map<String, String> node(Machine seed, int port) {
+    return Map.of(
+        "MISO_NODE_NAME",
+        "m" + number,
+        "MISO_GRPC_HOST",
+        "0.0.0.0",
+        "MISO_GRPC_PORT",
+        Integer.toString(port),
+        "MISO_NODE_IP",
+        address(),
+        "MISO_OVERLAY_DISCOVERY_NODE_TYPE",
+        "config",
+        "MISO_SEEDS",
+        equals(seed) ? "" : seed.address() + ":" + port);
+  }
+
+  private static void ip(String commands) throws IOException, InterruptedException {
+    for (String command : commands.lines().toList()) {
+      MeasuredProcess.output(List.of(("ip " + command).split(" ", -1)));
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package io.miso.bench.memory;
+
+import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Machine;
+import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
+import io.miso.bench.session.Outstanding;
+import io.miso.sdk.Miso;
+import io.miso.sdk.PNCounter;
+import io.miso.sdk.StatefulObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+
+/**
+ * Very many small counters on daemons with a small heap, as users start and reach them. One daemon is filled, restarted and read. Then a second one gets all
+ * counters, the two are cut apart, each adds to every counter, and both have to have every sum.
+ */
+public final class MillionBenchmark {
+  /** As many as a node allows unless it is told otherwise. */
+  private static final int PER_OBJECT = 10_000;
+
+  private static final int UNDER_WAY = 100;
+  private static final int LOOKS = 5_000;
+
+  /** Counters that tell whether the nodes agree yet. */
+  private static final int PROBES = 500;
+
+  private final Report report;
+  private final int counters;
+  private final int heap;
+  private final Random random = new Random(1);
+  private final Machine first = Machine.create(1);
+  private final Table steps;
+  private final Plot memory;
+  private long stepBegan;
+
+  private MillionBenchmark(Report report, Arguments arguments)
+      throws IOException, InterruptedException {
+    this.report = report;
+    this.counters = report.setting("counters", arguments.number("--counters", LOOKS, 1_000_000));
+    this.heap = report.setting("heap, MiB", arguments.number("--heap", 32, 256));
+    this.steps =
+        report.table("step", "seconds", "resident memory of a daemon until then, MiB at most");
+    this.memory =
+        report.plot("memory", new Plot("Resident memory of a daemon at most, MiB", "step"));
+  }
+
+  public static void main(String[] args) {
+    Report.of(report -> {
+      Arguments arguments = new Arguments(Set.of("--counters", "--heap", "--nodes"), args);
+      new MillionBenchmark(report, arguments)
+          .run(report.setting("nodes", arguments.number("--nodes", 1, 2)) > 1);
+    });
+  }
+
+  private void run(boolean withPeer) throws Exception {
+    Path data = Daemon.directory();
+    double resident;
+    try (MeasuredProcess daemon = start(first, data);
+        Miso miso = connect(first)) {
+      stepBegan = System.nanoTime();
+      addToAll(miso);
+      resident = done("fill", daemon);
+    }
+    stepBegan = System.nanoTime();
+    try (MeasuredProcess daemon = start(first, data);
+        Miso miso = connect(first)) {
+      report.atMost(
+          "from the start of the launcher to a session with the ready daemon, s",
+          Series.of(Wait.millisSince(stepBegan) / 1e3),
+          5);
+      done("restart", daemon);
+      report.atMost("first read of a counter, p99, ms", Series.of(look(miso).quantile(0.99)), 5);
+      resident = Math.max(resident, done("first reads", daemon));
+      report.atMost("resident memory of a daemon alone, MiB", Series.of(resident), 400);
+      if (withPeer) {
+        report.atMost(
+            "resident memory of a daemon with a peer, MiB",
+            Series.of(cutAndHeal(daemon, miso)),
+            400);
+      }
+    }
+  }
+
+  private Series look(Miso miso) {
+    double[] millis = random
+        .ints(0, counters)
+        .distinct()
+        .limit(LOOKS)
+        .mapToDouble(number -> {
+          long began = System.nanoTime();
+          require(number, counter(miso, number).getValue(), 1);
+          return Wait.millisSince(began);
+        })
+        .toArray();
+    return report.samples("first reads, ms", Series.of(millis));
+  }
+
+  private double cutAndHeal(MeasuredProcess daemon, Miso here) throws Exception {
+    Machine second = Machine.create(2);
+    try (MeasuredProcess peer = start(second, Daemon.directory());
+        Miso there = connect(second)) {
+      sync(here);
+      done("second copy", daemon, peer);
+      cut(second, here, there);
+      addToAll(here, there);
+      done("add while cut", daemon, peer);
+      second.cut(false);
+      Wait.until("the nodes agree", Duration.ofSeconds(5), () -> agree(here, there));
+      sync(here);
+      sync(there);
+      done("heal", daemon, peer);
+      // Or a read could fetch from the peer what replication did not bring.
+      cut(second, here, there);
+      forAll(
+          List.of(here, there),
+          (counter, number) -> counter.getValueAsync().thenAccept(sum -> require(number, sum, 3)));
+      return done("check all sums", daemon, peer);
+    }
+  }
+
+  private static void cut(Machine machine, Miso... functions) throws Exception {
+    machine.cut(true);
+    for (Miso miso : functions) {
+      Wait.until(
+          "the cut is noticed",
+          Duration.ofSeconds(1),
+          () -> !miso.statefulObject().sync(Duration.ofSeconds(1)).unreachable().isEmpty());
+    }
+  }
+
+  private boolean agree(Miso here, Miso there) {
+    long right = random
+        .ints(PROBES, 0, counters)
+        .filter(number ->
+            counter(here, number).getValue() == 3 && counter(there, number).getValue() == 3)
+        .count();
+    report.progress(right + " of " + PROBES + " sums are right on both nodes");
+    return right == PROBES;
+  }
+
+  private void sync(Miso miso) throws Exception {
+    for (int number = 0; number < counters; number += PER_OBJECT) {
+      StatefulObject object = object(miso, number);
+      Wait.until(
+          "the peer has an object",
+          Duration.ofSeconds(1),
+          () -> !object.sync(Duration.ofMinutes(1)).acknowledged().isEmpty());
+      tell(number + PER_OBJECT);
+    }
+  }
+
+  /** A single refusal ends the experiment. */
+  private void addToAll(Miso... functions) throws InterruptedException {
+    forAll(List.of(functions), (counter, number) -> counter.addAsync(1));
+  }
+
+  private void forAll(
+      List<Miso> functions, BiFunction<PNCounter, Integer, CompletionStage<?>> operation)
+      throws InterruptedException {
+    AtomicInteger next = new AtomicInteger();
+    var unused = new Outstanding(
+            () -> {
+              int number = next.getAndIncrement();
+              tell(number + 1);
+              return CompletableFuture.allOf(functions.stream()
+                  .map(miso -> operation.apply(counter(miso, number), number).toCompletableFuture())
+                  .toArray(CompletableFuture[]::new));
+            },
+            counters)
+        .run(UNDER_WAY);
+  }
+
+  private void tell(int done) {
+    if (done % (counters / 5) == 0) {
+      report.progress(Table.text(done) + " counters");
+    }
+  }
+
+  /** Answers the most resident memory of one of them. */
+  private double done(String step, MeasuredProcess... daemons) throws IOException {
+    double resident = 0;
+    for (MeasuredProcess daemon : daemons) {
+      resident = Math.max(resident, daemon.mostResidentMegabytes());
+    }
+    steps.row(
+        step, report.samples(step + ", s", Series.of(Wait.millisSince(stepBegan) / 1e3)), resident);
+    memory.add("resident", step, resident);
+    report.progress("done: " + step + ", " + Table.text(resident) + " MiB");
+    stepBegan = System.nanoTime();
+    return resident;
+  }
+
+  private static void require(int number, long sum, long right) {
+    if (sum != right) {
+      throw new IllegalStateException("counter " + number + " is " + sum + ", not " + right);
+    }
+  }
+
+  private MeasuredProcess start(Machine machine, Path data) throws IOException {
+    ProcessBuilder command = machine.run(Daemon.command());
+    command.environment().merge("MISO_JAVA_OPTS", " -Xmx" + heap + "m", String::concat);
+    return Daemon.start(command, data, machine.node(first, Machine.PORT));
+  }
+
+  private static Miso connect(Machine machine) {
+    return Daemon.connect(machine.nearAddress(), Machine.PORT);
+  }
+
+  private static StatefulObject object(Miso miso, int number) {
+    return miso.statefulObject("devices-" + number / PER_OBJECT);
+  }
+
+  private static PNCounter counter(Miso miso, int number) {
+    return object(miso, number).getPNCounter("counter-" + number);
+  }
+}

@@ -1,0 +1,52 @@
+package io.miso.bench.report;
+
+import io.miso.bench.comparison.Series;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.function.ToDoubleFunction;
+
+/** Contenders that take turns, in another order in each round, so that the mood of the machine falls on all of them alike. */
+public final class Turns<K, R> {
+  private final Map<K, Callable<R>> contenders = new LinkedHashMap<>();
+  private final Map<K, List<R>> results = new HashMap<>();
+
+  public Turns<K, R> add(K contender, Callable<R> turn) {
+    contenders.put(contender, turn);
+    return this;
+  }
+
+  public List<K> contenders() {
+    return List.copyOf(contenders.keySet());
+  }
+
+  /** Keeps the results of the rounds after those that warm up. */
+  public Turns<K, R> run(Report report, int warmup, int rounds) throws Exception {
+    List<Map.Entry<K, Callable<R>>> order = new ArrayList<>(contenders.entrySet());
+    Random random = new Random(1);
+    for (int round = -warmup; round < rounds; round++) {
+      report.progress(
+          round < 0
+              ? "warming up, " + -round + " to go"
+              : "round " + (round + 1) + " of " + rounds);
+      Collections.shuffle(order, random);
+      for (Map.Entry<K, Callable<R>> contender : order) {
+        R result = contender.getValue().call();
+        if (round >= 0) {
+          results.computeIfAbsent(contender.getKey(), key -> new ArrayList<>()).add(result);
+        }
+      }
+    }
+    return this;
+  }
+
+  public Series of(K contender, ToDoubleFunction<R> figure) {
+    return Series.of(Objects.requireNonNull(results.get(contender), "had no turn"), figure);
+  }
+}
