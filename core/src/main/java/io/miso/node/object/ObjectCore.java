@@ -15,6 +15,7 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Step;
@@ -119,7 +120,12 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     } else if (!(command instanceof Operation operation)) {
       start(crdt, command);
     } else if (known != null && known.hasContent()) {
-      if (!mayWait || !forActor.takes(crdt, operation)) {
+      Optional<Crdt<?>> read = asksForTheState(operation) && !forActor.has(crdt)
+          ? known.readable(scope.copies().clock())
+          : Optional.empty();
+      if (read.isPresent()) {
+        operation.answer(new Done(read.get()));
+      } else if (!mayWait || !forActor.takes(crdt, operation)) {
         start(crdt, operation);
       }
     } else if (Unwritten.leavesEmpty(crdt.type(), operation)) {
@@ -137,6 +143,12 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
         start(crdt, operation);
       }
     }
+  }
+
+  /** Then a copy that just came from the disk needs no actor, as one in memory needs none. */
+  private static boolean asksForTheState(Operation operation) {
+    return operation instanceof Operation.Read
+        || (operation instanceof Operation.Perform perform && perform.steps().askForTheState());
   }
 
   /** Nothing is started for a name that is only asked for: peers are asked once, and the answer is kept as long as there is room. */

@@ -62,6 +62,10 @@ final class WaitingForRoom {
     return true;
   }
 
+  boolean has(CrdtKey crdt) {
+    return all.containsKey(crdt);
+  }
+
   /** A CRDT gets an actor, for whatever reason: answers what waits for it, which nothing may overtake. The operation that is being delivered is among it. */
   Collection<Operation> release(CrdtKey crdt) {
     Waiting released = all.remove(crdt);

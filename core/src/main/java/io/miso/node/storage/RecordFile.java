@@ -325,6 +325,9 @@ final class RecordFile implements AutoCloseable {
   static final class ForcedFileStore extends SingleFileStore {
     static final int BLOCK_BYTES = 4 * 1024;
 
+    /** The JDK copies what is written to memory beside the heap, and each thread keeps as much as it once needed. */
+    private static final int WRITTEN_AT_ONCE = 128 * 1024;
+
     private Collection<SFChunk> emptied = List.of();
     private boolean opened;
 
@@ -393,7 +396,13 @@ final class RecordFile implements AutoCloseable {
       if (commit == null) {
         sync();
       }
-      super.writeFully(commit, position, bytes);
+      long at = position;
+      while (bytes.hasRemaining()) {
+        int length = Math.min(WRITTEN_AT_ONCE, bytes.remaining());
+        super.writeFully(commit, at, bytes.slice(bytes.position(), length));
+        bytes.position(bytes.position() + length);
+        at += length;
+      }
     }
 
     @Override

@@ -144,6 +144,17 @@ final class AsideCoreTest {
   }
 
   @Test
+  void readOfACopyOnDisk_startsNoActor() throws IOException {
+    update(COUNTER, new Update.CounterAdd(5));
+    passes(90);
+
+    objects.read(COUNTER, answers::add);
+
+    assertThat(answers).hasSize(2).last().isEqualTo(new Outcome.Done(counter()));
+    assertThat(objects.table().here("f")).hasSize(1).noneMatch(copy -> copy.isStarted());
+  }
+
+  @Test
   void whatPeersSend_isJoinedToWhatIsOnDisk() throws IOException {
     update(COUNTER, new Update.CounterAdd(5));
     passes(90);
