@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A counter for each user and minute, as a rate limiter has it: nodes have no more of them after hours than after some minutes. {@code -Dmiso.hours=N} goes on for
- * that long, with {@code -Dmiso.rate=N} counters a second, on {@code -Dmiso.nodes=N} nodes.
+ * that long, with {@code -Dmiso.rate=N} counters a second, on {@code -Dmiso.nodes=N} nodes, each lasting {@code -Dmiso.window=N} seconds.
  */
 final class RateLimiterSimTest {
   private static final long HOURS = Long.getLong("miso.hours", 1);
@@ -26,7 +26,7 @@ final class RateLimiterSimTest {
   private static final long TICK_MS = 1_000;
   private static final long SAMPLE_MS = Duration.ofMinutes(10).toMillis();
   private static final Update ADDITION = new Update.Lasting(
-      new Update.CounterAdd(1), new Update.Expire(Duration.ofMinutes(1).toMillis(), true));
+      new Update.CounterAdd(1), new Update.Expire(Long.getLong("miso.window", 60) * TICK_MS, true));
 
   /** The checks keep some kilobytes for each counter that there ever was. */
   private static final long MOST_REMEMBERED = 50_000;
