@@ -1,8 +1,10 @@
 package io.miso.bench.comparison;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +25,22 @@ public record Machine(int number) {
     return machine;
   }
 
+  /** Slows the way to the switch, where the kernel may have no netem: a round trip between two such machines takes so much longer, until what is answered is closed. */
+  public MeasuredProcess slow(int roundTripMs) throws Exception {
+    ip("link delete wire" + number);
+    String wire =
+        "exec dpipe vde_plug tap://wire%1$d = wirefilter -d %2$s = vde_plug tap://lan%1$d 2>&1"
+            .formatted(number, roundTripMs / 4.0);
+    MeasuredProcess filter = MeasuredProcess.start(
+        "wirefilter", new ProcessBuilder("sh", "-c", wire), Pattern.compile("starting"));
+    Wait.until("the wire has two ends", Duration.ofMillis(20), () -> {
+      String links = MeasuredProcess.output(List.of("ip", "link"));
+      return links.contains("wire" + number + ":") && links.contains("lan" + number + ":");
+    });
+    plugIn();
+    return filter;
+  }
+
   private static Machine bare(int number) throws IOException, InterruptedException {
     ip("""
         netns add m%1$d
@@ -35,12 +53,13 @@ public record Machine(int number) {
     return new Machine(number);
   }
 
+  /** Under the same hardware address on any wire, which other machines remember. */
   private void plugIn() throws IOException, InterruptedException {
     ip("""
         link set wire%1$d master switch up
         link set lan%1$d netns m%1$d
         -n m%1$d address add 10.2.0.%1$d/24 dev lan%1$d
-        -n m%1$d link set lan%1$d up""".formatted(number));
+        -n m%1$d link set lan%1$d address 02:00:00:00:00:%1$02x up""".formatted(number));
   }
 
   /** Where other machines reach it. */

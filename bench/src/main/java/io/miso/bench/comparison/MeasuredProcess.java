@@ -167,6 +167,7 @@ public final class MeasuredProcess implements AutoCloseable {
   }
 
   private static void end(Process process) {
+    process.descendants().forEach(ProcessHandle::destroy);
     process.destroy();
     try {
       if (process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

@@ -1,185 +1,107 @@
 package io.miso.bench.embedded;
 
 import com.sun.management.OperatingSystemMXBean;
-import com.typesafe.config.ConfigFactory;
 import io.miso.bench.comparison.Latencies;
-import io.miso.bench.comparison.MachineLoad;
 import io.miso.bench.comparison.Options;
 import io.miso.bench.comparison.Series;
-import io.miso.node.settings.NodeSettings;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Turns;
+import io.miso.bench.unary.UnaryServer;
+import io.miso.node.MisoNode;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.embedded.EmbeddedMiso;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 
 /**
- * Measures a node in this process, as a long-running function has it: one caller that waits for each answer, beside the same with an actor that does
- * nothing; two threads with many additions under way; reads.
+ * Measures a node in this process, as a long-running function has it, beside an actor that does nothing and Akka Distributed Data: one caller that waits for each
+ * answer, two threads with many additions under way, and reads.
  */
 public final class EmbeddedBenchmark {
-  private static final String USAGE = """
-      usage: bench/embedded [--jdk PATH] [--rounds N] [--warmup N] [--calls N] [--operations N]
-        --jdk PATH       the JDK to measure on; the newest that is found
-        --rounds N       counted rounds (11)
-        --warmup N       rounds before them that do not count (4)
-        --calls N        blocking calls of a round, of the node and of the actor (50000)
-        --operations N   additions of a round with 64 under way, of either thread (1000000)""";
-
   private static final Options DEFAULTS = new Options(11, 4, 50_000, 1_000_000);
-
-  private static final String SETTINGS = """
-      miso.node-name = bench
-      miso.grpc.host = "127.0.0.1"
-      miso.grpc.port = 0
-      miso.discovery.methods = []
-      """;
-
   private static final Callers CALLERS = new Callers(2, 64);
   private static final int READS = 1_000_000;
-
-  private static final double MOST_OF_ACTOR = 1.5;
-  private static final double LEAST_PER_SECOND = 1e6;
-  private static final double MOST_READ_NANOS = 1e3;
-
-  private static final int WRONG_ANSWERS = 1;
-  private static final int BELOW_TARGET = 2;
-  private static final int USAGE_ERROR = 64;
-
+  private static final String MISO = "MISO";
+  private static final String ACTOR = "an empty actor";
+  private static final String DDATA = "Akka Distributed Data";
   private static final OperatingSystemMXBean PROCESS =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
-  private record Round(
-      Latencies add,
-      Latencies exchange,
-      double addsPerSecond,
-      double addCpuNanos,
-      double readNanos) {}
-
-  private final Options options;
-  private final PNCounter counter;
-  private final EmptyActor actor;
-  private long added;
-
-  private EmbeddedBenchmark(Options options, PNCounter counter, EmptyActor actor) {
-    this.options = options;
-    this.counter = counter;
-    this.actor = actor;
+  private record Turn(Latencies blocking, double perSecond, double cpuNanos) {
+    double median() {
+      return blocking.median();
+    }
   }
 
-  /** Exits with 0 where every addition counted and the targets are met, with 1 where one did not, with 2 below a target. */
-  public static void main(String[] args) throws IOException, InterruptedException {
-    Options options;
-    try {
-      options = Options.parse(DEFAULTS, args);
-    } catch (IllegalArgumentException e) {
-      System.err.println("bench/embedded: " + e.getMessage() + "\n" + USAGE);
-      System.exit(USAGE_ERROR);
-      return;
-    }
-    NodeSettings settings =
-        NodeSettings.from(ConfigFactory.parseString(SETTINGS).withFallback(ConfigFactory.load()));
-    int exit;
-    try (Miso miso = EmbeddedMiso.start(settings, "bench");
-        EmptyActor actor = new EmptyActor()) {
-      PNCounter counter = miso.statefulObject().getPNCounter("operations");
-      exit = new EmbeddedBenchmark(options, counter, actor).run();
-    }
-    System.exit(exit);
-  }
+  private EmbeddedBenchmark() {}
 
-  private int run() throws IOException, InterruptedException {
-    System.out.printf(
-        "JDK %s without options, %d cores; a round: %,d blocking calls, 2 x %,d additions%n",
-        Runtime.version(),
-        Runtime.getRuntime().availableProcessors(),
-        options.calls(),
-        options.operations());
-    MachineLoad.report();
-    List<Round> rounds = new ArrayList<>();
-    for (int i = -options.warmupRounds(); i < options.rounds(); i++) {
-      Round round = round();
-      if (i >= 0) {
-        rounds.add(round);
-        System.out.printf(
-            "round %d:  add %s us, actor %s us;  %,.0f additions/s, %.0f ns of CPU each;  read %.0f ns%n",
-            i + 1,
-            round.add(),
-            round.exchange(),
-            round.addsPerSecond(),
-            round.addCpuNanos(),
-            round.readNanos());
+  public static void main(String[] args) {
+    Report.of(report -> {
+      Options options = report.setting("options", Options.parse(DEFAULTS, args));
+      try (MisoNode node = UnaryServer.startNode();
+          Miso miso = EmbeddedMiso.of(node, "bench");
+          EmptyActor actor = new EmptyActor();
+          DistributedCounter ddata = new DistributedCounter()) {
+        PNCounter counter = miso.statefulObject().getPNCounter("operations");
+        Turns<String, Turn> turns = new Turns<String, Turn>()
+            .add(MISO, () -> turn(options, () -> counter.add(1), () -> counter.addAsync(1)))
+            .add(ACTOR, () -> turn(options, () -> actor.exchange().join(), actor::exchange))
+            .add(DDATA, () -> turn(options, () -> ddata.add().join(), ddata::add))
+            .run(report, options.warmupRounds(), options.rounds());
+        long added = (options.warmupRounds() + options.rounds())
+            * (options.calls() + (long) CALLERS.threads() * options.operations());
+        Report.require(DDATA, ddata.value(), added);
+        summary(report, turns);
+        report.atMost(
+            "`getValue`, ns",
+            Series.of(DoubleStream.generate(() -> readNanos(counter, added))
+                .limit(options.rounds())
+                .toArray()),
+            1_000);
       }
-    }
-    MachineLoad.report();
-    return summary(rounds);
+    });
   }
 
-  private Round round() throws InterruptedException {
-    int calls = options.calls();
-    int operations = options.operations();
-    Latencies add = Latencies.of(calls, () -> counter.add(1));
-    Latencies exchange = Latencies.of(calls, actor::exchange);
+  private static Turn turn(
+      Options options, Latencies.Call blocking, Supplier<CompletionStage<Long>> addition)
+      throws InterruptedException {
+    Latencies latencies = Latencies.of(options.calls(), blocking);
     long cpu = PROCESS.getProcessCpuTime();
-    double addsPerSecond = CALLERS.add(counter, operations);
-    double addCpuNanos =
-        (double) (PROCESS.getProcessCpuTime() - cpu) / operations / CALLERS.threads();
-    added += calls + (long) CALLERS.threads() * operations;
-    return new Round(add, exchange, addsPerSecond, addCpuNanos, readNanos());
+    double perSecond = CALLERS.add(addition, options.operations());
+    return new Turn(
+        latencies,
+        perSecond,
+        (double) (PROCESS.getProcessCpuTime() - cpu) / options.operations() / CALLERS.threads());
   }
 
-  private double readNanos() {
+  private static double readNanos(PNCounter counter, long added) {
     long began = System.nanoTime();
     for (int i = 0; i < READS; i++) {
-      if (counter.getValue() != added) {
-        throw new IllegalStateException("a read does not see what was added before");
-      }
+      Report.require(MISO, counter.getValue(), added);
     }
     return (double) (System.nanoTime() - began) / READS;
   }
 
-  private int summary(List<Round> rounds) {
-    Series add = of(rounds, round -> round.add().median());
-    Series exchange = of(rounds, round -> round.exchange().median());
-    Series perSecond = of(rounds, Round::addsPerSecond);
-    Series read = of(rounds, Round::readNanos);
-    System.out.printf(
-        """
-
-        | medians of %d rounds | | target |
-        |---|---|---|
-        | blocking `add`, p50 (p99) | %.1f us (%.0f us) | |
-        | exchange with an empty actor, p50 (p99) | %.1f us (%.0f us) | |
-        | `add` to the exchange, p50 (by round) | %.2f (%.2f) | at most 1.5 |
-        | 2 threads with 64 under way each | %,.0f additions/s | at least 1,000,000 |
-        | processor time of one of these | %.0f ns | |
-        | `getValue` | %.0f ns | at most 1,000 |
-        """,
-        rounds.size(),
-        add.median(),
-        of(rounds, round -> round.add().percentile99()).median(),
-        exchange.median(),
-        of(rounds, round -> round.exchange().percentile99()).median(),
-        add.to(exchange),
-        add.toByRound(exchange),
-        perSecond.median(),
-        of(rounds, Round::addCpuNanos).median(),
-        read.median());
-    System.out.printf(
-        "the counter is %,d after %,d answered additions%n", counter.getValue(), added);
-    if (counter.getValue() != added) {
-      return WRONG_ANSWERS;
-    }
-    boolean met = add.toByRound(exchange) <= MOST_OF_ACTOR
-        && perSecond.median() >= LEAST_PER_SECOND
-        && read.median() <= MOST_READ_NANOS;
-    return met ? 0 : BELOW_TARGET;
-  }
-
-  private static Series of(List<Round> rounds, ToDoubleFunction<Round> figure) {
-    return Series.of(rounds, figure);
+  private static void summary(Report report, Turns<String, Turn> turns) {
+    Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
+    columns.put("two threads with 64 under way, additions/s", Turn::perSecond);
+    columns.put("processor time of one, ns", Turn::cpuNanos);
+    columns.put("blocking, p50, us", Turn::median);
+    columns.put("p99, us", turn -> turn.blocking().percentile99());
+    turns.show(report, "additions", "", columns);
+    report.atLeast(
+        "two threads with 64 under way, MISO / an empty actor",
+        turns.ratio(MISO, ACTOR, Turn::perSecond),
+        0.8);
+    report.atMost(
+        "the same, Akka Distributed Data / MISO", turns.ratio(DDATA, MISO, Turn::perSecond), 0.3);
+    report.atMost(
+        "blocking `add`, p50, MISO / an empty actor", turns.ratio(MISO, ACTOR, Turn::median), 1.5);
   }
 }

@@ -2,6 +2,7 @@ package io.miso.bench.embedded;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,15 +17,19 @@ final class EmptyActor implements AutoCloseable {
         return Behaviors.same();
       }),
       "empty",
-      ConfigFactory.defaultOverrides()
-          .withFallback(ConfigFactory.parseResources("miso-system.conf"))
-          .withFallback(ConfigFactory.load()));
+      settings());
 
-  /** Sends a message and waits for the answer. */
-  void exchange() {
+  static Config settings() {
+    return ConfigFactory.defaultOverrides()
+        .withFallback(ConfigFactory.parseResources("miso-system.conf"))
+        .withFallback(ConfigFactory.load());
+  }
+
+  /** Sends a message. */
+  CompletableFuture<Long> exchange() {
     CompletableFuture<Long> reply = new CompletableFuture<>();
     system.tell(new Exchange(reply));
-    reply.join();
+    return reply;
   }
 
   @Override

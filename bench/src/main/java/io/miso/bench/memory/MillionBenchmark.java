@@ -102,7 +102,7 @@ public final class MillionBenchmark {
         .limit(LOOKS)
         .mapToDouble(number -> {
           long began = System.nanoTime();
-          require(number, counter(miso, number).getValue(), 1);
+          Report.require("counter " + number, counter(miso, number).getValue(), 1);
           return Wait.millisSince(began);
         })
         .toArray();
@@ -127,7 +127,9 @@ public final class MillionBenchmark {
       cut(second, here, there);
       forAll(
           List.of(here, there),
-          (counter, number) -> counter.getValueAsync().thenAccept(sum -> require(number, sum, 3)));
+          (counter, number) -> counter
+              .getValueAsync()
+              .thenAccept(sum -> Report.require("counter " + number, sum, 3)));
       return done("check all sums", daemon, peer);
     }
   }
@@ -202,12 +204,6 @@ public final class MillionBenchmark {
     report.progress("done: " + step + ", " + Table.text(resident) + " MiB");
     stepBegan = System.nanoTime();
     return resident;
-  }
-
-  private static void require(int number, long sum, long right) {
-    if (sum != right) {
-      throw new IllegalStateException("counter " + number + " is " + sum + ", not " + right);
-    }
   }
 
   private MeasuredProcess start(Machine machine, Path data) throws IOException {

@@ -5,9 +5,7 @@ import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
-import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
-import io.miso.bench.report.Table;
 import io.miso.bench.report.Turns;
 import io.miso.bench.session.Outstanding;
 import io.miso.sdk.Miso;
@@ -15,6 +13,7 @@ import io.miso.sdk.ORSet;
 import io.miso.sdk.PNCounter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -133,31 +132,14 @@ public final class WatchedSetBenchmark {
     ToDoubleFunction<Turn> addition = turn -> turn.additions().median();
     ToDoubleFunction<Turn> otherCall = turn -> turn.otherCalls().median();
     ToDoubleFunction<Turn> latest = turn -> turn.arrivals().most();
-    Table table = report.table(
-        "elements",
-        "`add`, p50, ms",
-        "another call of the watcher, p50, ms",
-        "latest arrival of a round, ms");
-    Plot plot = report.plot("calls", new Plot("A call beside a watched set, p50, ms", "elements"));
-    for (int size : turns.contenders()) {
-      Series additions = report.samples(size + ", add", turns.of(size, addition));
-      Series others = report.samples(size + ", another call", turns.of(size, otherCall));
-      table.row(
-          size,
-          additions,
-          others,
-          report.samples(size + ", latest arrival", turns.of(size, latest)));
-      plot.add("add", Table.text(size), additions.median())
-          .add("another call", Table.text(size), others.median());
-    }
+    Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
+    columns.put("an addition, p50, ms", addition);
+    columns.put("another call of the watcher, p50, ms", otherCall);
+    columns.put("latest arrival of a round, ms", latest);
+    turns.show(report, "calls", "elements", columns);
+    report.atMost("`add`, p50, large set / small set", turns.ratio(large, SMALL, addition), 1.5);
     report.atMost(
-        "`add`, p50, large set / small set",
-        turns.of(large, addition).over(turns.of(SMALL, addition)),
-        1.5);
-    report.atMost(
-        "another call, p50, large set / small set",
-        turns.of(large, otherCall).over(turns.of(SMALL, otherCall)),
-        1.05);
+        "another call, p50, large set / small set", turns.ratio(large, SMALL, otherCall), 1.05);
     report.atMost(
         "the latest of all changes of the large set, in intervals",
         Series.of(turns.of(large, latest).most() / INTERVAL_MS),

@@ -60,6 +60,13 @@ public final class Report {
     System.exit(code);
   }
 
+  /** Ends the experiment where a sum is wrong. */
+  public static void require(String what, long sum, long right) {
+    if (sum != right) {
+      throw new IllegalStateException("WRONG: " + what + " has " + sum + ", not " + right);
+    }
+  }
+
   /** Notes a setting, and answers it. */
   public <T> T setting(String name, T value) {
     settings.put(name, value);

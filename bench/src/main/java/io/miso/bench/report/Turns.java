@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** Contenders that take turns, in another order in each round, so that the mood of the machine falls on all of them alike. */
 public final class Turns<K, R> {
@@ -44,6 +45,31 @@ public final class Turns<K, R> {
       }
     }
     return this;
+  }
+
+  /** Of each round, the figure of one contender divided by that of another. */
+  public Series ratio(K contender, K baseline, ToDoubleFunction<R> figure) {
+    return of(contender, figure).over(of(baseline, figure));
+  }
+
+  /**
+   * Adds a table with a row for each contender, its samples, and a plot of its first column.
+   *
+   * @param along what tells the contenders apart
+   */
+  public void show(
+      Report report, String name, String along, Map<String, ToDoubleFunction<R>> columns) {
+    Table table = report.table(
+        Stream.concat(Stream.of(along), columns.keySet().stream()).toArray(String[]::new));
+    Map.Entry<String, ToDoubleFunction<R>> first = columns.entrySet().iterator().next();
+    Plot plot = report.plot(name, new Plot(first.getKey(), along));
+    for (K contender : contenders.keySet()) {
+      List<Object> row = new ArrayList<>(List.of(contender));
+      columns.forEach((column, figure) ->
+          row.add(report.samples(name + "; " + contender + "; " + column, of(contender, figure))));
+      table.row(row.toArray());
+      plot.add(name, Table.text(contender), of(contender, first.getValue()).median());
+    }
   }
 
   public Series of(K contender, ToDoubleFunction<R> figure) {

@@ -1,7 +1,7 @@
 package io.miso.bench.scaling;
 
 import com.sun.management.OperatingSystemMXBean;
-import com.typesafe.config.ConfigFactory;
+import io.miso.bench.comparison.LocalNodes;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.grpc.node.v1.PeerStatus;
@@ -11,7 +11,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
-import io.miso.node.settings.NodeSettings;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -63,10 +62,8 @@ public final class ScalingBenchmark {
     List<MisoNode> nodes = new ArrayList<>();
     try {
       long began = System.nanoTime();
-      nodes.add(node(""));
-      String seed = nodes.get(0).host() + ":" + nodes.get(0).port();
       while (nodes.size() < size) {
-        nodes.add(node(seed));
+        LocalNodes.join(nodes);
       }
       for (MisoNode node : nodes) {
         add(node);
@@ -99,14 +96,6 @@ public final class ScalingBenchmark {
     } finally {
       nodes.parallelStream().forEach(MisoNode::close);
     }
-  }
-
-  private static MisoNode node(String seed) {
-    String seeds = seed.isEmpty() ? "" : "\"" + seed + "\"";
-    return MisoNode.start(NodeSettings.from(ConfigFactory.parseString(
-            "miso { grpc.port = 0, discovery { methods = [config], seeds = [" + seeds + "] } }")
-        .withFallback(ConfigFactory.load())
-        .resolve()));
   }
 
   private static void add(MisoNode node) throws Exception {

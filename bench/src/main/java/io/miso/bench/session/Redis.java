@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A Redis server that keeps nothing on disk, and the load generator that comes with it. */
+/** A Redis or Valkey server that keeps nothing on disk, and the load generator that comes with Redis. */
 final class Redis {
   private static final Pattern READY = Pattern.compile("Ready to accept connections");
   private static final Pattern RATE = Pattern.compile("\"INCR\",\"([0-9.]+)\"");
@@ -27,11 +27,11 @@ final class Redis {
     this.port = port;
   }
 
-  static Redis start() throws IOException {
+  static Redis start(String program) throws IOException {
     String port = Integer.toString(freePort());
     ProcessBuilder command = new ProcessBuilder(
-        "redis-server", "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no");
-    return new Redis(MeasuredProcess.start("redis", command, READY).telling(line -> {}), port);
+        program, "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no");
+    return new Redis(MeasuredProcess.start(program, command, READY).telling(line -> {}), port);
   }
 
   /** Increments a counter so often. */

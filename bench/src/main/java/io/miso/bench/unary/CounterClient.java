@@ -19,8 +19,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Calls the measured counter as any client would, to know what it holds. */
 public final class CounterClient implements AutoCloseable {
+  public static final String COUNTER = "requests";
+
   private static final StatefulObjectBaseInformation OBJECT =
-      StatefulObjectBaseInformation.newBuilder().setCrdtName("requests").build();
+      StatefulObjectBaseInformation.newBuilder().setCrdtName(COUNTER).build();
   private static final ServerlessFunctionBaseInformation FUNCTION =
       ServerlessFunctionBaseInformation.newBuilder()
           .setServerlessFunctionName("bench")
@@ -99,8 +101,19 @@ public final class CounterClient implements AutoCloseable {
 
   /** The same without waiting for the answer. */
   public CompletionStage<CounterResponse> addAsync() {
+    return addAsync(ADD_ONE);
+  }
+
+  /** The same for another function. */
+  public CompletionStage<CounterResponse> addAsync(String function) {
+    return addAsync(ADD_ONE.toBuilder()
+        .setFunctionBase(FUNCTION.toBuilder().setServerlessFunctionName(function))
+        .build());
+  }
+
+  private CompletionStage<CounterResponse> addAsync(CounterAddOrSubtractValueRequest request) {
     CompletableFuture<CounterResponse> answer = new CompletableFuture<>();
-    calls.add(ADD_ONE, new StreamObserver<>() {
+    calls.add(request, new StreamObserver<>() {
       @Override
       public void onNext(CounterResponse response) {
         answer.complete(response);

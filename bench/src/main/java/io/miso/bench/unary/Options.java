@@ -12,13 +12,6 @@ import java.util.Set;
  * @param jvmArguments for the servers, after those that all servers have
  */
 record Options(long requests, int rounds, int warmupRounds, List<String> jvmArguments) {
-  static final String USAGE = """
-      usage: bench/unary [--jdk PATH] [--requests N] [--rounds N] [--warmup N] [--jvm-arg ARGUMENT]...
-        --jdk PATH       the JDK to measure on; the newest that is found
-        --requests N     requests of a round, on each server (100000)
-        --rounds N       counted rounds, at least 5 (11)
-        --warmup N       rounds before them that do not count (4)
-        --jvm-arg A      one more argument for the JVM of each server""";
 
   /**
    * Reads the command line.

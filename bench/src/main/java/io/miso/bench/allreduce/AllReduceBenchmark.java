@@ -1,0 +1,285 @@
+package io.miso.bench.allreduce;
+
+import com.github.davidmoten.aws.lw.client.HttpMethod;
+import io.miso.bench.allreduce.SummingFunction.Store;
+import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Machine;
+import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
+import io.miso.bench.report.Turns;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A million integers in a thousand chunks, each sent to a function over HTTP; then the function on every machine reads the sum. Five machines have a function and a
+ * daemon each, and a sixth has Redis and MinIO. The caller reaches functions without delay.
+ */
+public final class AllReduceBenchmark {
+  private static final int CHUNKS = 1_000;
+  private static final int NUMBERS = 1_000;
+  private static final int MACHINES = 5;
+  private static final int SLOW_MS = 5;
+  private static final Pattern PING = Pattern.compile("time=([0-9.]+) ms");
+
+  private record Job(double writingMs, double readingMs) {
+    double totalMs() {
+      return writingMs + readingMs;
+    }
+  }
+
+  private final Report report;
+  private final int rounds;
+  private final int s3Rounds;
+  private final int warmup;
+  private final ExecutorService callers;
+  private final List<byte[]> chunks = new ArrayList<>();
+  private final List<Machine> machines = new ArrayList<>();
+  private final Machine stores = Machine.create(MACHINES + 1);
+  private long sum;
+  private int jobs;
+
+  private AllReduceBenchmark(Report report, Arguments arguments)
+      throws IOException, InterruptedException {
+    this.report = report;
+    rounds = report.setting("rounds", arguments.number("--rounds", 1, 100));
+    s3Rounds = report.setting("rounds of MinIO", arguments.number("--s3-rounds", 0, rounds));
+    warmup = report.setting("rounds to warm up", arguments.number("--warmup", 1, 100));
+    callers = Executors.newFixedThreadPool(
+        report.setting("callers", arguments.number("--callers", 1, 16)));
+    Random random = new Random(1);
+    for (int chunk = 0; chunk < CHUNKS; chunk++) {
+      int[] numbers = random.ints(NUMBERS, 0, 1_000).toArray();
+      sum += IntStream.of(numbers).sum();
+      chunks.add(IntStream.of(numbers)
+          .mapToObj(Integer::toString)
+          .collect(Collectors.joining(","))
+          .getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  public static void main(String[] args) {
+    Report.of(report -> new AllReduceBenchmark(
+            report, new Arguments(Set.of("--rounds", "--s3-rounds", "--warmup", "--callers"), args))
+        .run());
+  }
+
+  /** What is started ends with this process. */
+  private void run() throws Exception {
+    startStores();
+    while (machines.size() < MACHINES) {
+      startMachine();
+    }
+    turns(MACHINES).run(report, warmup, 0);
+    Table trips = report.table("added round trip, ms", "measured by ping under load, ms");
+    trips.row(0, measure(0, 0.85));
+    stores.slow(SLOW_MS);
+    for (Machine machine : machines) {
+      machine.slow(SLOW_MS);
+    }
+    trips.row(SLOW_MS, measure(SLOW_MS, 0.7));
+  }
+
+  private void startStores() throws Exception {
+    report.setting(
+        "Redis", MeasuredProcess.output(List.of("redis-server", "--version")).strip());
+    MeasuredProcess.start(
+            "Redis",
+            stores.run(List.of(
+                "redis-server",
+                "--port",
+                Integer.toString(SummingFunction.REDIS_PORT),
+                "--protected-mode",
+                "no",
+                "--save",
+                "")),
+            Pattern.compile("Ready to accept"))
+        .telling(line -> {});
+    if (s3Rounds > 0) {
+      report.setting(
+          "MinIO",
+          MeasuredProcess.output(List.of("minio", "--version"))
+              .lines()
+              .findFirst()
+              .orElseThrow());
+      ProcessBuilder minio = stores
+          .run(List.of(
+              "minio",
+              "server",
+              "--address",
+              ":" + SummingFunction.S3_PORT,
+              Daemon.directory().toString()))
+          .redirectErrorStream(true);
+      minio
+          .environment()
+          .putAll(Map.of(
+              "MINIO_ROOT_USER",
+              SummingFunction.S3_KEY,
+              "MINIO_ROOT_PASSWORD",
+              SummingFunction.S3_KEY,
+              "MINIO_UPDATE",
+              "off",
+              "MINIO_BROWSER",
+              "off",
+              "HOME",
+              Daemon.directory().toString()));
+      MeasuredProcess.start("MinIO", minio, Pattern.compile("API: ")).telling(line -> {});
+      SummingFunction.s3(stores.nearAddress())
+          .path("sums")
+          .method(HttpMethod.PUT)
+          .execute();
+    }
+  }
+
+  private void startMachine() throws Exception {
+    Machine machine = Machine.create(machines.size() + 1);
+    machines.add(machine);
+    report.progress("starting machine " + machine.number());
+    Daemon.start(
+        machine.run(Daemon.command()),
+        Daemon.directory(),
+        machine.node(machines.get(0), Machine.PORT));
+    List<String> function = MeasuredProcess.java(
+        ManagementFactory.getRuntimeMXBean().getInputArguments(),
+        SummingFunction.class,
+        machine.address(),
+        machines.get(0).address(),
+        stores.address());
+    MeasuredProcess.start("function", machine.run(function), Pattern.compile(SummingFunction.READY))
+        .telling(System.err::println);
+  }
+
+  /** Answers the round trips between two machines meanwhile. */
+  private Series measure(int addedMs, double mostOfRedis) throws Exception {
+    Queue<Double> trips = new ConcurrentLinkedQueue<>();
+    Table table = report.table(
+        "nodes, " + addedMs + " ms added",
+        "store",
+        "in total, ms",
+        "writing",
+        "reading",
+        "in total / `INCRBY`");
+    Plot plot = report.plot(
+        addedMs + "ms", new Plot("AllReduce in total with " + addedMs + " ms added, ms", "nodes"));
+    try (MeasuredProcess ping = MeasuredProcess.start(
+        "ping", machines.get(0).run(List.of("ping", "-n", stores.address())), PING)) {
+      ping.telling(line ->
+          PING.matcher(line).results().forEach(time -> trips.add(Double.valueOf(time.group(1)))));
+      for (int nodes : List.of(1, 3, MACHINES)) {
+        report.progress(nodes + " nodes, " + addedMs + " ms added");
+        Turns<Store, Job> turns = turns(nodes).run(report, 1, rounds);
+        for (Store store : turns.contenders()) {
+          row(table, addedMs, nodes, store, turns, turns.ratio(store, Store.INCRBY, Job::totalMs));
+          plot.add(
+              store.toString(),
+              Integer.toString(nodes),
+              turns.of(store, Job::totalMs).median());
+          if (nodes == MACHINES && isMiso(store)) {
+            report.atMost(
+                store + " / Redis `INCRBY`, 5 nodes, " + addedMs + " ms added",
+                turns.ratio(store, Store.INCRBY, Job::totalMs),
+                mostOfRedis);
+          }
+        }
+        if (s3Rounds > 0) {
+          Turns<Store, Job> s3 =
+              turns(nodes, List.of(Store.S3, Store.INCRBY)).run(report, s3Rounds / 10, s3Rounds);
+          row(table, addedMs, nodes, Store.S3, s3, s3.ratio(Store.S3, Store.INCRBY, Job::totalMs));
+        }
+      }
+    }
+    return report.samples(
+        "round trips with " + addedMs + " ms added", Series.of(trips, Double::doubleValue));
+  }
+
+  private void row(
+      Table table, int addedMs, int nodes, Store store, Turns<Store, Job> turns, Series ratio) {
+    String name = addedMs + " ms; " + nodes + " nodes; " + store;
+    table.row(
+        nodes,
+        store,
+        turns.of(store, Job::totalMs),
+        report.samples(name + "; writing", turns.of(store, Job::writingMs)).median(),
+        report.samples(name + "; reading", turns.of(store, Job::readingMs)).median(),
+        ratio);
+  }
+
+  private Turns<Store, Job> turns(int nodes) {
+    return turns(nodes, List.of(Store.DAEMON, Store.EMBEDDED, Store.HASH, Store.INCRBY));
+  }
+
+  private Turns<Store, Job> turns(int nodes, List<Store> contenders) {
+    Turns<Store, Job> turns = new Turns<>();
+    contenders.forEach(store -> turns.add(store, () -> job(store, nodes)));
+    return turns;
+  }
+
+  private Job job(Store store, int nodes) {
+    String job = "job-" + jobs++;
+    long began = System.nanoTime();
+    all(
+        CHUNKS,
+        chunk ->
+            call(store, nodes, chunk % nodes, "write/" + job + "/" + chunk, chunks.get(chunk)));
+    double writingMs = Wait.millisSince(began);
+    if (isMiso(store)) {
+      all(nodes, machine -> call(store, nodes, machine, "share", new byte[0]));
+    }
+    all(
+        nodes,
+        machine -> Report.require(
+            store.toString(), call(store, nodes, machine, "read/" + job, new byte[0]), sum));
+    return new Job(writingMs, Wait.millisSince(began) - writingMs);
+  }
+
+  private static boolean isMiso(Store store) {
+    return store == Store.DAEMON || store == Store.EMBEDDED;
+  }
+
+  private void all(int count, IntConsumer call) {
+    CompletableFuture.allOf(IntStream.range(0, count)
+            .mapToObj(number -> CompletableFuture.runAsync(() -> call.accept(number), callers))
+            .toArray(CompletableFuture[]::new))
+        .join();
+  }
+
+  private long call(Store store, int nodes, int machine, String action, byte[] body) {
+    try {
+      URLConnection call = URI.create("http://" + machines.get(machine).nearAddress() + ":"
+              + SummingFunction.PORT + "/" + store.name() + "/" + nodes + "/" + action)
+          .toURL()
+          .openConnection(Proxy.NO_PROXY);
+      call.setDoOutput(true);
+      call.getOutputStream().write(body);
+      try (InputStream answer = call.getInputStream()) {
+        return Long.parseLong(new String(answer.readAllBytes(), StandardCharsets.UTF_8));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.miso.bench.scaling;
+
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Report;
+import io.miso.bench.session.Outstanding;
+import io.miso.bench.unary.CounterClient;
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.node.MisoNode;
+import io.miso.sdk.PNCounter;
+import io.miso.sdk.StatefulObject;
+import io.miso.sdk.embedded.EmbeddedMiso;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/** A function with one counter that runs on some nodes of a cluster, and is called there by unary requests. */
+final class Deployment {
+  private static final int UNDER_WAY = 100;
+
+  /**
+   * What a load came to.
+   *
+   * @param lagMs from a change to its acknowledgement, on average
+   * @param bytes of all frames between the nodes, for each request
+   */
+  record Load(double perSecond, double lagMs, double batchesPerSecond, double bytes) {}
+
+  private final String name;
+  private final List<MisoNode> nodes;
+  private final List<CounterClient> clients;
+  private final List<StatefulObject> objects;
+  private long added;
+
+  /** @param clients one for each node */
+  Deployment(List<MisoNode> nodes, List<CounterClient> clients) throws Exception {
+    this.name = "on-" + nodes.size();
+    this.nodes = nodes;
+    this.clients = clients;
+    this.objects =
+        nodes.stream().map(node -> EmbeddedMiso.of(node, name).statefulObject()).toList();
+    objects.forEach(StatefulObject::registerServerlessFunction);
+    for (StatefulObject object : objects) {
+      Wait.until(
+          "all nodes know each other",
+          Duration.ofMillis(100),
+          () -> object.sync(Duration.ofMinutes(1)).acknowledged().size() == nodes.size() - 1);
+    }
+  }
+
+  /** Sends requests to the first so many nodes in turn, and waits until all nodes have the sum. */
+  Load load(int called, int intervalMs, int requests) throws Exception {
+    setInterval(intervalMs);
+    List<PeerStatus> before = peers();
+    AtomicInteger next = new AtomicInteger();
+    double seconds = new Outstanding(
+            () -> clients.get(next.getAndIncrement() % called).addAsync(name), requests)
+        .run(UNDER_WAY);
+    added += requests;
+    awaitSum();
+    Wait.until(
+        "all is acknowledged",
+        Duration.ofMillis(20),
+        () -> peers().stream().allMatch(peer -> peer.getUnacknowledged() == 0));
+    List<PeerStatus> after = peers();
+    ToDoubleFunction<ToLongFunction<PeerStatus>> more =
+        figure -> (double) (after.stream().mapToLong(figure).sum()
+            - before.stream().mapToLong(figure).sum());
+    return new Load(
+        requests / seconds,
+        more.applyAsDouble(peer -> peer.getLag().getSumMs())
+            / Math.max(1, more.applyAsDouble(peer -> peer.getLag().getCount())),
+        more.applyAsDouble(PeerStatus::getBatchesSent) / seconds,
+        more.applyAsDouble(PeerStatus::getFrameBytesSent) / requests);
+  }
+
+  /** From a write on each node, each the first of its interval, until all show the sum. */
+  double convergenceMs(int intervalMs) throws Exception {
+    setInterval(intervalMs);
+    objects.forEach(object -> object.getPNCounter(CounterClient.COUNTER).add(1));
+    added += objects.size();
+    long began = System.nanoTime();
+    awaitSum();
+    return Wait.millisSince(began);
+  }
+
+  private void awaitSum() throws Exception {
+    for (StatefulObject object : objects) {
+      PNCounter counter = object.getPNCounter(CounterClient.COUNTER);
+      Wait.until("all nodes have the sum", Duration.ofMillis(1), () -> counter.getValue() >= added);
+      Report.require("a node", counter.getValue(), added);
+    }
+  }
+
+  private void setInterval(int ms) {
+    nodes.forEach(node -> node.operations()
+        .setReplicationInterval(name, Duration.ofMillis(ms))
+        .toCompletableFuture()
+        .join());
+  }
+
+  private List<PeerStatus> peers() {
+    return nodes.stream()
+        .flatMap(
+            node -> node.operations().status().toCompletableFuture().join().getPeersList().stream())
+        .toList();
+  }
+}

@@ -1,0 +1,159 @@
+package io.miso.bench.scaling;
+
+import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.LocalNodes;
+import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Turns;
+import io.miso.bench.scaling.Deployment.Load;
+import io.miso.bench.unary.CounterClient;
+import io.miso.node.MisoNode;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The study's two tables of replication: load on one of 20 nodes by the interval, and spread load by the number of nodes that run the function. All 30 nodes and
+ * the client are in this one process, since as many JVMs would do nothing but compile on two cores. They have real connections, and no disks.
+ */
+public final class ReplicationBenchmark {
+  private static final List<Integer> INTERVALS = List.of(0, 5, 10, 50, 200, 1_000, 5_000);
+  private static final List<Integer> SIZES = List.of(5, 10, 20, 30);
+
+  /** 211 MB for five million requests. */
+  private static final double STUDY_BYTES = 211.0 / 5;
+
+  private static final int CONVERGENCES = 100;
+  private static final int STEPS_IN_TIME = 20;
+
+  private final Report report;
+  private final int rounds;
+  private final int requests;
+  private final Map<Integer, Deployment> functions = new HashMap<>();
+
+  private ReplicationBenchmark(Report report, Arguments arguments) {
+    this.report = report;
+    this.rounds = report.setting("rounds", arguments.number("--rounds", 1, 7));
+    this.requests =
+        report.setting("requests of a turn", arguments.number("--requests", 1_000, 100_000));
+  }
+
+  public static void main(String[] args) {
+    Report.of(report -> new ReplicationBenchmark(
+            report, new Arguments(Set.of("--rounds", "--requests"), args))
+        .run());
+  }
+
+  /** The nodes end with the process. */
+  private void run() throws Exception {
+    List<MisoNode> nodes = new ArrayList<>();
+    List<CounterClient> clients = new ArrayList<>();
+    for (int size : SIZES) {
+      report.progress("starting " + size + " nodes");
+      while (nodes.size() < size) {
+        LocalNodes.join(nodes);
+        clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
+      }
+      functions.put(size, new Deployment(List.copyOf(nodes), List.copyOf(clients)));
+    }
+    overTime();
+    onOneNode();
+    report.atMost(
+        "replicated bytes of a request at 5 ms, 5 nodes / the study's",
+        spread(5).of(5, load -> load.bytes() / STUDY_BYTES),
+        0.1);
+    report.atLeast(
+        "20 nodes / 5, spread load, 200 ms", spread(200).ratio(20, 5, Load::perSecond), 0.9);
+    report.progress("convergence");
+    double[] millis = new double[CONVERGENCES];
+    for (int i = 0; i < millis.length; i++) {
+      millis[i] = on(5).convergenceMs(200);
+    }
+    report.atMost(
+        "convergence after the last write, 5 nodes, 200 ms, p99, ms",
+        Series.of(report.samples("convergence, ms", Series.of(millis)).quantile(0.99)),
+        230);
+    report
+        .table(
+            "heap of a node after a collection, MiB",
+            "resident memory of the process with all 30, MiB at most")
+        .row(heapOfANode(), MeasuredProcess.mostResidentMegabytes(ProcessHandle.current()));
+  }
+
+  /** From the first request on, so it warms up what follows. */
+  private void overTime() throws Exception {
+    report.progress("spread load over time");
+    List<Load> loads = new ArrayList<>();
+    double[] seconds = new double[STEPS_IN_TIME];
+    double[] heaps = new double[STEPS_IN_TIME];
+    long began = System.nanoTime();
+    for (int i = 0; i < STEPS_IN_TIME; i++) {
+      loads.add(on(5).load(5, 5, requests));
+      seconds[i] = Wait.millisSince(began) / 1e3;
+      heaps[i] = heapOfANode();
+    }
+    report.samples("over time; seconds", Series.of(seconds));
+    Map<String, Series> all = new LinkedHashMap<>();
+    columns().forEach((name, figure) -> all.put(name, Series.of(loads, figure)));
+    all.put("heap", Series.of(heaps));
+    Plot plot = report.plot(
+        "time",
+        new Plot("5 nodes at 5 ms from a cold start, each figure / its greatest", "seconds"));
+    all.forEach((name, series) -> {
+      double[] figures = report.samples("over time; " + name, series).figures();
+      IntStream.range(0, figures.length)
+          .forEach(i -> plot.add(name, seconds[i], figures[i] / series.most()));
+    });
+  }
+
+  private void onOneNode() throws Exception {
+    Turns<Integer, Load> turns = new Turns<>();
+    INTERVALS.forEach(interval -> turns.add(interval, () -> on(20).load(1, interval, requests)));
+    turns
+        .run(report, 1, rounds)
+        .show(report, "interval", "load on one of 20 nodes: interval, ms", columns());
+    report.atLeast(
+        "0 ms / 5,000 ms, load on one of 20 nodes", turns.ratio(0, 5_000, Load::perSecond), 0.7);
+    report.atLeast("50 ms / 5,000 ms", turns.ratio(50, 5_000, Load::perSecond), 0.95);
+  }
+
+  private Turns<Integer, Load> spread(int interval) throws Exception {
+    Turns<Integer, Load> turns = new Turns<>();
+    SIZES.forEach(size -> turns.add(size, () -> on(size).load(size, interval, requests)));
+    turns
+        .run(report, 0, rounds)
+        .show(report, "spread-" + interval, "spread load at " + interval + " ms: nodes", columns());
+    return turns;
+  }
+
+  private static Map<String, ToDoubleFunction<Load>> columns() {
+    Map<String, ToDoubleFunction<Load>> columns = new LinkedHashMap<>();
+    columns.put("requests/s", Load::perSecond);
+    columns.put("lag, ms", Load::lagMs);
+    columns.put("batches/s", Load::batchesPerSecond);
+    columns.put("bytes for a request", Load::bytes);
+    return columns;
+  }
+
+  private static double heapOfANode() {
+    System.gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
+        / (double) (1 << 20)
+        / Collections.max(SIZES);
+  }
+
+  private Deployment on(int size) {
+    return Objects.requireNonNull(functions.get(size));
+  }
+}
