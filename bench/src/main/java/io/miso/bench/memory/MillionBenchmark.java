@@ -16,6 +16,7 @@ import io.miso.sdk.StatefulObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -25,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
 /**
- * Very many small counters on daemons with a small heap, as users start and reach them. One daemon is filled, restarted and read. Then a second one gets all
+ * Very many small counters on daemons with a small heap, as users start and reach them. One daemon is filled, restarted and read. Or it is filled, a second one gets all
  * counters, the two are cut apart, each adds to every counter, and both have to have every sum.
  */
 public final class MillionBenchmark {
@@ -58,11 +59,12 @@ public final class MillionBenchmark {
         report.plot("memory", new Plot("Resident memory of a daemon at most, MiB", "step"));
   }
 
+  /** Takes {@code restart} or {@code cut}, then options. */
   public static void main(String[] args) {
     Report.of(report -> {
-      Arguments arguments = new Arguments(Set.of("--counters", "--heap", "--nodes"), args);
-      new MillionBenchmark(report, arguments)
-          .run(report.setting("nodes", arguments.number("--nodes", 1, 2)) > 1);
+      Arguments arguments =
+          new Arguments(Set.of("--counters", "--heap"), Arrays.copyOfRange(args, 1, args.length));
+      new MillionBenchmark(report, arguments).run(args[0].equals("cut"));
     });
   }
 
@@ -74,6 +76,13 @@ public final class MillionBenchmark {
       stepBegan = System.nanoTime();
       addToAll(miso);
       resident = done("fill", daemon);
+      if (withPeer) {
+        report.atMost(
+            "resident memory of a daemon with a peer, MiB",
+            Series.of(cutAndHeal(daemon, miso)),
+            400);
+        return;
+      }
     }
     stepBegan = System.nanoTime();
     try (MeasuredProcess daemon = start(first, data);
@@ -84,14 +93,8 @@ public final class MillionBenchmark {
           5);
       done("restart", daemon);
       report.atMost("first read of a counter, p99, ms", Series.of(look(miso).quantile(0.99)), 5);
-      resident = Math.max(resident, done("first reads", daemon));
-      report.atMost("resident memory of a daemon alone, MiB", Series.of(resident), 400);
-      if (withPeer) {
-        report.atMost(
-            "resident memory of a daemon with a peer, MiB",
-            Series.of(cutAndHeal(daemon, miso)),
-            400);
-      }
+      report.atMost(
+          "resident memory, MiB", Series.of(Math.max(resident, done("first reads", daemon))), 400);
     }
   }
 
