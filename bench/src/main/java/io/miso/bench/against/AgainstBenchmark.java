@@ -4,6 +4,10 @@ import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MachineLoad;
 import io.miso.bench.comparison.Measurement;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
 import io.miso.bench.unary.CounterClient;
 import io.miso.bench.unary.H2load;
 import java.io.IOException;
@@ -14,9 +18,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * Measures two builds in turns. Each round has new processes on both sides: a JVM compiles the same program better in one run than in the next, which
@@ -36,9 +42,6 @@ public final class AgainstBenchmark {
   private static final String SCRAPE = "--scrape";
 
   private static final String SECURE = "--secure";
-
-  private static final int SLOWER = 2;
-  private static final int USAGE_ERROR = 64;
 
   /** What both sides did in one round. */
   private record Pair(Measurement before, Measurement after) {
@@ -76,8 +79,8 @@ public final class AgainstBenchmark {
    *
    * @param args the checkouts of both builds, then options
    */
-  public static void main(String[] args) throws IOException, InterruptedException {
-    try {
+  public static void main(String[] args) {
+    Report.of(report -> {
       Arguments arguments = new Arguments(
           Set.of(WAY, ROUNDS, "--most", "--warmup", "--seconds", "--loss", SCRAPE, SECURE),
           Arrays.copyOfRange(args, 2, args.length));
@@ -88,18 +91,17 @@ public final class AgainstBenchmark {
               Duration.ofSeconds(arguments.number(SCRAPE, 0, 0)),
               arguments.number(SECURE, 0, 0) > 0 ? Proofs.create() : null),
           arguments);
-      System.exit(benchmark.run() ? 0 : SLOWER);
-    } catch (IllegalArgumentException e) {
-      System.err.println("bench/against: " + e.getMessage());
-      System.exit(USAGE_ERROR);
-    }
+      benchmark.run(report);
+    });
   }
 
-  private boolean run() throws IOException, InterruptedException {
-    System.out.printf(
-        "JDK %s, %d cores, storage mode %s; a round: %d s of additions to either build, each way%n",
-        Runtime.version(), Runtime.getRuntime().availableProcessors(), Daemon.storage(), seconds);
-    MachineLoad.report();
+  private void run(Report report) throws IOException, InterruptedException {
+    report.setting(
+        "builds",
+        List.of(
+            before.home().getFileName().toString(), after.home().getFileName().toString()));
+    report.setting("storage mode", Daemon.storage());
+    report.setting("seconds of a round, for either build", seconds);
     Path body = Files.createTempFile("miso-bench", ".grpc");
     try {
       Files.write(body, CounterClient.body());
@@ -114,18 +116,19 @@ public final class AgainstBenchmark {
       ways.put("metrics", Sides::metrics);
       for (String way : only) {
         if (!ways.containsKey(way)) {
-          throw new IllegalArgumentException(
+          throw new Arguments.Wrong(
               "%s: '%s' is none of %s".formatted(WAY, way, String.join(", ", ways.keySet())));
         }
       }
       ways.keySet().retainAll(only.isEmpty() ? USUAL : only);
-      return compare(ways);
+      compare(report, ways);
     } finally {
       Files.delete(body);
     }
   }
 
-  private boolean compare(Map<String, Sides.Start> ways) throws IOException, InterruptedException {
+  private void compare(Report report, Map<String, Sides.Start> ways)
+      throws IOException, InterruptedException {
     Map<String, List<Pair>> measured = new LinkedHashMap<>();
     for (Map.Entry<String, Sides.Start> way : ways.entrySet()) {
       List<Pair> pairs = new ArrayList<>();
@@ -144,14 +147,14 @@ public final class AgainstBenchmark {
       }
     }
     MachineLoad.report();
-    System.out.printf(
-        "%n| after to before | rounds | median | 95 %% interval | allowed | |%n|---|---|---|---|---|---|%n");
-    boolean good = true;
-    for (Map.Entry<String, List<Pair>> way : measured.entrySet()) {
-      good &= row(way.getKey() + ", operations a second", way.getValue(), true);
-      good &= row(way.getKey() + ", processor time of one", way.getValue(), false);
-    }
-    return good;
+    Table table = report.table("after / before", "rounds", "95 % interval of the median", "");
+    Plot plot = report.plot("rounds", new Plot("Operations a second, after / before", "round"));
+    measured.forEach((way, pairs) -> {
+      row(report, table, way + ", operations a second", pairs, true);
+      row(report, table, way + ", processor time of one", pairs, false);
+      IntStream.range(0, pairs.size())
+          .forEach(i -> plot.add(way, i + 1, pairs.get(i).ratio(Measurement::requestsPerSecond)));
+    });
   }
 
   private boolean isSettled(List<Pair> pairs) {
@@ -164,10 +167,13 @@ public final class AgainstBenchmark {
   }
 
   private static Ratio ratio(List<Pair> pairs, boolean ofSpeed) {
-    return Ratio.of(pairs.stream()
-        .mapToDouble(
-            pair -> pair.ratio(ofSpeed ? Measurement::requestsPerSecond : Measurement::cpuMicros))
-        .toArray());
+    return Ratio.of(ratios(pairs, ofSpeed).figures());
+  }
+
+  private static Series ratios(List<Pair> pairs, boolean ofSpeed) {
+    return Series.of(
+        pairs,
+        pair -> pair.ratio(ofSpeed ? Measurement::requestsPerSecond : Measurement::cpuMicros));
   }
 
   private Pair round(Sides.Start start, boolean beforeFirst)
@@ -205,22 +211,21 @@ public final class AgainstBenchmark {
     return new Pair(one.add(operations), ofOther);
   }
 
-  /** False where the whole interval is on the wrong side of what is allowed. */
-  private boolean row(String what, List<Pair> pairs, boolean moreIsBetter) {
+  /** Missed where the whole interval is on the wrong side of what is allowed. */
+  private void row(
+      Report report, Table table, String what, List<Pair> pairs, boolean moreIsBetter) {
     Ratio ratio = ratio(pairs, moreIsBetter);
     double bound = moreIsBetter ? 1 - loss : 1 / (1 - loss);
     boolean missed = moreIsBetter ? ratio.high() < bound : ratio.low() > bound;
-    String verdict = missed ? "MISSED" : isNarrow(ratio) ? "met" : "take more rounds";
-    System.out.printf(
-        "| %s | %d | %.3f | %.3f to %.3f | %s %.2f | %s |%n",
+    report.target(
+        what,
+        ratios(pairs, moreIsBetter),
+        "not shown to be " + (moreIsBetter ? "below " : "above ") + Table.text(bound),
+        !missed);
+    table.row(
         what,
         pairs.size(),
-        ratio.median(),
-        ratio.low(),
-        ratio.high(),
-        moreIsBetter ? "at least" : "at most",
-        bound,
-        verdict);
-    return !missed;
+        String.format(Locale.ROOT, "%.3f to %.3f", ratio.low(), ratio.high()),
+        missed || isNarrow(ratio) ? "" : "take more rounds");
   }
 }

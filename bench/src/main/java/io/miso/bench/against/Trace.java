@@ -13,6 +13,8 @@ import com.sun.jdi.event.MethodEntryEvent;
 import com.sun.jdi.request.EventRequest;
 import com.sun.jdi.request.MethodEntryRequest;
 import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Report;
 import io.miso.bench.session.SessionClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,17 +40,19 @@ public final class Trace {
   /** By then the other node has the addition, and the counter still has its actors. */
   private static final Duration UNDER_WAY = Duration.ofMillis(1_700);
 
+  /** 60 % of the 141 at 956c4a3, where every counter has an actor. */
+  private static final int MOST = 84;
+
   private final Set<String> methods = ConcurrentHashMap.newKeySet();
 
   private Trace() {}
 
   /** Takes the root of a checkout that is built. */
-  public static void main(String[] args)
-      throws IOException, InterruptedException, IllegalConnectorArgumentsException {
-    new Trace().run(new Build(Path.of(args[0]), Duration.ZERO, null));
+  public static void main(String[] args) {
+    Report.of(report -> new Trace().run(report, new Build(Path.of(args[0]), Duration.ZERO, null)));
   }
 
-  private void run(Build build)
+  private void run(Report report, Build build)
       throws IOException, InterruptedException, IllegalConnectorArgumentsException {
     List<Integer> ports = List.of(Build.freePort(), Build.freePort(), Build.freePort());
     List<MeasuredProcess> nodes = build.pair(debugged(ports.get(0)), debugged(ports.get(1)));
@@ -71,9 +75,13 @@ public final class Trace {
       Map<String, Set<String>> inUse = addition(function, anyway);
       inUse.forEach(
           (type, entered) -> System.out.println(type + ": " + String.join(", ", entered)));
-      System.out.println(inUse.size() + " classes for a counter in use");
-      System.out.println(woken.size() + " classes for one that was idle, among them:");
-      woken.keySet().stream().filter(type -> !inUse.containsKey(type)).forEach(System.out::println);
+      report.setting("classes for a counter in use", inUse.keySet());
+      report.setting("classes for an idle counter", woken.keySet());
+      report.atMost("classes for a counter in use", Series.of(inUse.size()), MOST);
+      report
+          .table("the counter is", "classes")
+          .row("in use", inUse.size())
+          .row("idle, so that both nodes start an actor", woken.size());
     }
   }
 

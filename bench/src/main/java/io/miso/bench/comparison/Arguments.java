@@ -3,6 +3,7 @@ package io.miso.bench.comparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What follows the name of a benchmark: options, each with a value. */
 public final class Arguments {
@@ -53,16 +54,15 @@ public final class Arguments {
    * @throws IllegalArgumentException with a line for the user
    */
   public int number(String name, int least, int otherwise) {
-    List<Integer> given = numbers(name, least, List.of(otherwise));
-    return given.get(given.size() - 1);
+    List<String> given = all(name);
+    return given.isEmpty() ? otherwise : number(name, least, given.get(given.size() - 1));
   }
 
-  /** As {@link #number}, of an option that may be repeated. */
-  public List<Integer> numbers(String name, int least, List<Integer> otherwise) {
-    List<String> given = all(name);
-    return given.isEmpty()
+  /** A command line that is nothing but sizes. */
+  public static List<Integer> sizes(int least, List<Integer> otherwise, String... args) {
+    return args.length == 0
         ? otherwise
-        : given.stream().map(text -> number(name, least, text)).toList();
+        : Stream.of(args).map(size -> number("size", least, size)).toList();
   }
 
   /** A number that somebody typed. */

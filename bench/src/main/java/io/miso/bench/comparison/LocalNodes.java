@@ -3,8 +3,12 @@ package io.miso.bench.comparison;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Nodes in this process, with real connections over loopback. */
 public final class LocalNodes {
@@ -16,6 +20,16 @@ public final class LocalNodes {
         .withFallback(
             ConfigFactory.parseString("miso { grpc.port = 0, discovery.methods = [config] }"))
         .withFallback(ConfigFactory.load())));
+  }
+
+  /** What this process has on its heap after a collection. */
+  public static long heapBytes() {
+    System.gc();
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .map(MemoryPoolMXBean::getCollectionUsage)
+        .filter(Objects::nonNull)
+        .mapToLong(MemoryUsage::getUsed)
+        .sum();
   }
 
   /** Adds one to a cluster, which may be empty. */

@@ -39,10 +39,6 @@ public final class Series {
     return median(figures);
   }
 
-  public double least() {
-    return Arrays.stream(figures).min().orElse(0);
-  }
-
   public double most() {
     return Arrays.stream(figures).max().orElse(0);
   }

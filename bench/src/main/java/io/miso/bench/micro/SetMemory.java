@@ -1,5 +1,9 @@
 package io.miso.bench.micro;
 
+import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +15,13 @@ public final class SetMemory {
 
   /** No arguments. */
   public static void main(String[] arguments) {
+    Report.of(SetMemory::run);
+  }
+
+  private static void run(Report report) {
+    Table table = report.table("elements", "ORSet, bytes for each", "`HashSet`");
+    Plot plot =
+        report.plot("bytes", new Plot("Bytes for an element, its text included", "elements"));
     for (int elements : List.of(100, 10_000, 100_000)) {
       Set<String> strings = new HashSet<>();
       for (int i = 0; i < elements; i++) {
@@ -18,9 +29,13 @@ public final class SetMemory {
       }
       double baseline = bytes(strings) / elements;
       double measured = bytes(Samples.set(elements)) / elements;
-      System.out.printf(
-          "%,7d elements: HashSet of strings %.0f bytes each, ORSet %.0f, ratio %.2f%n",
-          elements, baseline, measured, measured / baseline);
+      table.row(elements, measured, baseline);
+      plot.add("ORSet", Table.text(elements), measured)
+          .add("HashSet", Table.text(elements), baseline);
+      report.atMost(
+          "ORSet / `HashSet`, " + Table.text(elements) + " elements",
+          Series.of(measured / baseline),
+          3);
     }
   }
 

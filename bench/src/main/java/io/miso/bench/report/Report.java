@@ -107,7 +107,8 @@ public final class Report {
     target(what, reached, "at most " + Table.text(most), reached.median() <= most);
   }
 
-  private void target(String what, Series reached, String target, boolean met) {
+  /** A target by a rule of its own. */
+  public void target(String what, Series reached, String target, boolean met) {
     targets.add(new Target(what, Table.text(samples(what, reached)), target, met));
   }
 

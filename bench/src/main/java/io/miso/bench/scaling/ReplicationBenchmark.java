@@ -11,7 +11,6 @@ import io.miso.bench.report.Turns;
 import io.miso.bench.scaling.Deployment.Load;
 import io.miso.bench.unary.CounterClient;
 import io.miso.node.MisoNode;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -147,10 +146,7 @@ public final class ReplicationBenchmark {
   }
 
   private static double heapOfANode() {
-    System.gc();
-    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed()
-        / (double) (1 << 20)
-        / Collections.max(SIZES);
+    return LocalNodes.heapBytes() / (double) (1 << 20) / Collections.max(SIZES);
   }
 
   private Deployment on(int size) {

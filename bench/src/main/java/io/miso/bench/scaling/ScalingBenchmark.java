@@ -1,7 +1,12 @@
 package io.miso.bench.scaling;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.LocalNodes;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.grpc.node.v1.PeerStatus;
@@ -15,9 +20,9 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -46,19 +51,24 @@ public final class ScalingBenchmark {
    *
    * @param args the sizes, smallest first; 5, 10 and 20 where there are none
    */
-  public static void main(String[] args) throws Exception {
-    List<Integer> sizes = new ArrayList<>();
-    for (String size : args) {
-      sizes.add(Integer.parseInt(size));
-    }
-    System.out.println(
-        "nodes  form, s  converge, ms  at rest: bytes/s per node  per pair and direction  CPU per node, %");
-    for (int size : sizes.isEmpty() ? List.of(5, 10, 20) : sizes) {
-      measure(size);
-    }
+  public static void main(String[] args) {
+    Report.of(report -> {
+      Table table = report.table(
+          "nodes",
+          "to form and show the first value, s",
+          "to converge after a write on each, ms",
+          "at rest, bytes/s of a node",
+          "per pair and direction",
+          "processor of a node at rest, %");
+      Plot plot = report.plot("rest", new Plot("Bytes/s of a node at rest", "nodes"));
+      for (int size : report.setting("sizes", Arguments.sizes(2, List.of(5, 10, 20), args))) {
+        report.progress(size + " nodes");
+        measure(size, table, plot);
+      }
+    });
   }
 
-  private static void measure(int size) throws Exception {
+  private static void measure(int size, Table table, Plot plot) throws Exception {
     List<MisoNode> nodes = new ArrayList<>();
     try {
       long began = System.nanoTime();
@@ -84,15 +94,8 @@ public final class ScalingBenchmark {
       TimeUnit.SECONDS.sleep(REST_SECONDS);
       double perNode = (double) (sent() - bytes) / REST_SECONDS / size;
       double percent = (cpu() - cpu) / 1e7 / REST_SECONDS / size;
-      System.out.printf(
-          Locale.ROOT,
-          "%5d  %7.1f  %12.0f  %25.0f  %22.0f  %15.2f%n",
-          size,
-          formed,
-          converged,
-          perNode,
-          perNode / (size - 1),
-          percent);
+      plot.add("bytes", Table.text(size), perNode);
+      table.row(size, formed, converged, perNode, perNode / (size - 1), percent);
     } finally {
       nodes.parallelStream().forEach(MisoNode::close);
     }
@@ -139,9 +142,7 @@ public final class ScalingBenchmark {
   }
 
   private static void await(Callable<Boolean> condition) throws Exception {
-    while (!condition.call()) {
-      TimeUnit.MILLISECONDS.sleep(20);
-    }
+    Wait.until("all nodes agree", Duration.ofMillis(20), condition);
   }
 
   private static long sent() throws IOException {

@@ -1,23 +1,26 @@
 package io.miso.bench.storage;
 
+import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
 import io.miso.node.storage.Disk;
 import io.miso.node.storage.MvDisk;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * The file of a node that holds small counters, and how long commits take, while some counters are changed at random every 50 ms, and while as many
@@ -60,21 +63,36 @@ public final class StorageBenchmark {
    *
    * @param args how many counters, for each line; 10,000, 100,000 and 1,000,000 where there are none
    */
-  public static void main(String[] args) throws IOException, InterruptedException {
-    System.out.println(
-        "counters             state, MB  file, MB  at most  when quiet  commits  written, KB  p50, ms  p99, ms  longest, ms");
-    for (int size :
-        args.length == 0 ? SIZES : Stream.of(args).map(Integer::parseInt).toList()) {
-      Path directory = Files.createTempDirectory("miso-bench-storage");
-      try {
-        new StorageBenchmark(directory, size).run();
-      } finally {
-        delete(directory);
+  public static void main(String[] args) {
+    Report.of(report -> {
+      Table table = report.table(
+          "counters",
+          "",
+          "states, MB",
+          "file, MB",
+          "at most",
+          "when quiet",
+          "commits",
+          "written for one, KB",
+          "p50, ms",
+          "p99",
+          "longest");
+      Plot plot = report.plot("commits", new Plot("A commit, p50, ms", "counters"));
+      for (int size : report.setting("sizes", Arguments.sizes(2 * CHANGED_AT_ONCE, SIZES, args))) {
+        report.progress(size + " counters");
+        new StorageBenchmark(Daemon.directory(), size)
+            .run(
+                table,
+                (what, millis) -> plot.add(
+                    what,
+                    Table.text(size),
+                    report.samples(size + "; " + what, millis).median()));
       }
-    }
+    });
   }
 
-  private void run() throws IOException, InterruptedException {
+  private void run(Table table, BiConsumer<String, Series> commits)
+      throws IOException, InterruptedException {
     try (disk) {
       for (long first = 0; first < counters; first += LOADED_AT_ONCE) {
         disk.commit(
@@ -86,7 +104,7 @@ public final class StorageBenchmark {
       for (int i = 0; i < COMMITS; i++) {
         commit(records(random.longs(CHANGED_AT_ONCE, 0, counters)), List.of());
       }
-      report("changed", counters);
+      commits.accept("changed", row(table, "changed", counters));
 
       List<Long> numbers = new ArrayList<>(LongStream.range(0, counters).boxed().toList());
       Collections.shuffle(numbers, random);
@@ -98,7 +116,7 @@ public final class StorageBenchmark {
         last -= CHANGED_AT_ONCE;
       }
       disk.commit(Map.of(), numbers.subList(left, last));
-      report("deleted", left);
+      commits.accept("deleted", row(table, "deleted", left));
     }
   }
 
@@ -143,37 +161,25 @@ public final class StorageBenchmark {
         .sum();
   }
 
-  private void report(String what, int left) throws IOException {
+  /** Answers the milliseconds of each commit. */
+  private Series row(Table table, String what, int left) throws IOException {
     double state = (double) left * RECORD_BYTES / 1e6;
     double busy = size() / 1e6;
     double written = written() - writtenBefore;
     while (disk.compact()) {}
-    double[] millis = nanos.stream().mapToDouble(each -> each / 1e6).sorted().toArray();
-    System.out.printf(
-        Locale.ROOT,
-        "%,9d %-10s %10.1f %9.1f %8.1f %11.1f %8d %12.0f %8.1f %8.1f %12.1f%n",
+    Series millis = Series.of(nanos, each -> each / 1e6);
+    table.row(
         counters,
         what,
         state,
         busy,
         mostBytes / 1e6,
         size() / 1e6,
-        millis.length,
-        written / 1e3 / millis.length,
-        millis[millis.length / 2],
-        millis[millis.length * 99 / 100],
-        millis[millis.length - 1]);
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      files.sorted(Comparator.reverseOrder()).forEach(file -> {
-        try {
-          Files.delete(file);
-        } catch (IOException e) {
-          throw new UncheckedIOException(e);
-        }
-      });
-    }
+        millis.size(),
+        written / 1e3 / millis.size(),
+        millis.median(),
+        millis.quantile(0.99),
+        millis.most());
+    return millis;
   }
 }

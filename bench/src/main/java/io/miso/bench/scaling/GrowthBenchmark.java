@@ -1,0 +1,197 @@
+package io.miso.bench.scaling;
+
+import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.Daemon;
+import io.miso.bench.comparison.Latencies;
+import io.miso.bench.comparison.LocalNodes;
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Plot;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
+import io.miso.bench.session.Outstanding;
+import io.miso.node.MisoNode;
+import io.miso.sdk.Miso;
+import io.miso.sdk.PNCounter;
+import io.miso.sdk.StatefulObject;
+import io.miso.sdk.embedded.EmbeddedMiso;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * What one thing costs a node when there is ten and a hundred times as much of it, and little of all else. The node has a disk; it, its peers and its functions are
+ * in this process, which is warm, so that a start shows what grows and not the JVM.
+ */
+public final class GrowthBenchmark implements AutoCloseable {
+  private static final int CALLS = 3_000;
+
+  private enum Growing {
+    NODES(1),
+    CRDTS(1_000),
+    ELEMENTS(1_000),
+    FUNCTIONS(9),
+    SESSIONS(10),
+    RETIRED(1);
+
+    private final int usual;
+
+    Growing(int usual) {
+      this.usual = usual;
+    }
+
+    private String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** @param joinMs from the start of another node until it has all of the function */
+  private record Costs(
+      double additionMicros, double heapMegabytes, double joinMs, double restartMs) {}
+
+  private final Map<String, Object> settings = Map.of(
+      "miso.storage.directory",
+      Daemon.directory().toString(),
+      "miso.limits.crdts-per-object",
+      1_000_000);
+  private final List<MisoNode> cluster = new ArrayList<>(List.of(LocalNodes.start(settings)));
+  private final List<Miso> sessions = new ArrayList<>();
+  private final StatefulObject object = connect().statefulObject();
+
+  private GrowthBenchmark() throws IOException {}
+
+  public static void main(String[] args) {
+    Report.of(report -> {
+      int mostNodes = report.setting(
+          "most nodes", new Arguments(Set.of("--nodes"), args).number("--nodes", 11, 100));
+      for (Growing warming :
+          List.of(Growing.CRDTS, Growing.ELEMENTS, Growing.CRDTS, Growing.ELEMENTS)) {
+        var unused = costs(warming, 20_000);
+      }
+      Table table = report.table(
+          "what",
+          "how many",
+          "an addition, p50, us",
+          "heap, MB",
+          "another node starts and has all, ms",
+          "restart, ms");
+      Plot plot = report.plot("additions", new Plot("An addition over a session, p50, us", ""));
+      for (Growing what : Growing.values()) {
+        for (int times : List.of(1, 10, 100)) {
+          int size = what == Growing.NODES && times == 100 ? mostNodes : times * what.usual;
+          report.progress(size + " " + what.label());
+          Costs costs = costs(what, size);
+          table.row(
+              what.label(),
+              size,
+              costs.additionMicros(),
+              costs.heapMegabytes(),
+              costs.joinMs(),
+              costs.restartMs());
+          plot.add(
+              times == 1 ? "usual" : times == 10 ? "ten times" : "largest",
+              what.label(),
+              costs.additionMicros());
+        }
+      }
+    });
+  }
+
+  private static Costs costs(Growing what, int size) throws Exception {
+    try (GrowthBenchmark run = new GrowthBenchmark()) {
+      long before = LocalNodes.heapBytes();
+      run.grow(what, size);
+      double heap = (LocalNodes.heapBytes() - before) / 1e6;
+      Latencies.Call addition = what == Growing.ELEMENTS
+          ? () -> run.object.getORSet("set").add("0")
+          : () -> sum(run.object).add(1);
+      double micros = Latencies.of(CALLS, addition).median();
+      long began = System.nanoTime();
+      run.join();
+      run.share();
+      return new Costs(micros, heap, Wait.millisSince(began), run.restartMs());
+    }
+  }
+
+  private void grow(Growing what, int size) throws Exception {
+    AtomicInteger next = new AtomicInteger();
+    switch (what) {
+      case CRDTS ->
+        fill(size, () -> object.getPNCounter("c" + next.getAndIncrement()).addAsync(1));
+      case ELEMENTS ->
+        fill(size, () -> object.getORSet("set").addAsync("" + next.getAndIncrement()));
+      case FUNCTIONS ->
+        IntStream.range(1, size)
+            .forEach(number -> sum(EmbeddedMiso.of(cluster.get(0), "f" + number).statefulObject())
+                .add(1));
+      case SESSIONS ->
+        IntStream.range(1, size)
+            .forEach(number -> sum(connect().statefulObject()).add(1));
+      case NODES -> IntStream.range(1, size).forEach(number -> join());
+      case RETIRED -> {
+        for (int i = 0; i < size; i++) {
+          join();
+          cluster.remove(1).close();
+        }
+        Report.require("the counter of retired replicas", sum(object).getValue(), size);
+      }
+    }
+    share();
+  }
+
+  private static void fill(int size, Supplier<CompletionStage<?>> addition)
+      throws InterruptedException {
+    var unused = new Outstanding(addition, size).run(100);
+  }
+
+  /** Another node runs the function, and has written. */
+  private void join() {
+    LocalNodes.join(cluster);
+    sum(EmbeddedMiso.of(cluster.get(cluster.size() - 1), "bench").statefulObject())
+        .add(1);
+  }
+
+  private void share() throws Exception {
+    Wait.until(
+        "all nodes have all",
+        Duration.ofMillis(5),
+        () -> object.sync(Duration.ofMinutes(1)).acknowledged().size() == cluster.size() - 1);
+  }
+
+  /** From the start to the first read. */
+  private double restartMs() {
+    long sum = sum(object).getValue();
+    sessions.forEach(Miso::close);
+    cluster.get(0).close();
+    long began = System.nanoTime();
+    cluster.set(0, LocalNodes.start(settings));
+    Report.require(
+        "the counter after a restart",
+        Math.min(sum, sum(connect().statefulObject()).getValue()),
+        sum);
+    return Wait.millisSince(began);
+  }
+
+  private static PNCounter sum(StatefulObject object) {
+    return object.getPNCounter("sum");
+  }
+
+  private Miso connect() {
+    Miso session = Daemon.connect("127.0.0.1", cluster.get(0).port());
+    sessions.add(session);
+    return session;
+  }
+
+  @Override
+  public void close() {
+    sessions.forEach(Miso::close);
+    cluster.parallelStream().forEach(MisoNode::close);
+  }
+}

@@ -1,0 +1,64 @@
+package io.miso.bench.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ReportTest {
+  @Test
+  void run_leavesItsSamples_andSaysWhatItMissed(@TempDir Path out) throws Exception {
+    Report report = new Report(Map.of(
+        "BENCH_NAME",
+        "x",
+        "BENCH_OUT",
+        out.toString(),
+        "BENCH_COMMIT",
+        "abc",
+        "BENCH_COMMAND",
+        "run x"));
+    AtomicInteger calls = new AtomicInteger();
+    Turns<String, Integer> turns = new Turns<String, Integer>()
+        .add("ours", calls::incrementAndGet)
+        .add("theirs", () -> 4)
+        .run(report, 1, 3);
+    report.atLeast("a | b", turns.ratio("ours", "theirs", Integer::doubleValue), 0.8);
+
+    assertThat(report.write()).isFalse();
+
+    assertThat(out.resolve("benchmarks.md"))
+        .content()
+        .contains("`run x` at abc", "| a \\| b | 0.75 (0.5 to 1) | at least 0.8 | **missed** |");
+    JsonObject json = JsonParser.parseString(Files.readString(out.resolve("benchmarks/x.json")))
+        .getAsJsonObject();
+    assertThat(json.keySet()).contains("machine", "jdk", "commit", "settings");
+    assertThat(json.get("samples")).hasToString("{\"a | b\":[0.5,0.75,1.0]}");
+  }
+
+  @Test
+  void renewedPage_keepsAllButThePartOfOneExperiment_andItsLineEnds() {
+    String page = Page.renewed(Page.renewed("text\r\n", "x-y", "other"), "x", "old") + "more";
+
+    assertThat(Page.renewed(page, "x", "$1\nnew")).isEqualTo(page.replace("old", "$1\r\nnew"));
+  }
+
+  @Test
+  void partWithoutAnEnd_isRefused() {
+    assertThatThrownBy(() -> Page.renewed("<!-- measured: x -->\ntext", "x", "new"))
+        .hasMessageContaining("<!-- end: x -->");
+  }
+
+  @Test
+  void figures_haveThreeDigits_andCountsAll() {
+    assertThat(Stream.of(1453966.0, 0.012345, 99.99, 0.0, 1453966).map(Table::text))
+        .containsExactly("1,450,000", "0.0123", "100", "0", "1,453,966");
+  }
+}

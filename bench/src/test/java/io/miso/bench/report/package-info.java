@@ -1,0 +1,4 @@
+@NullMarked
+package io.miso.bench.report;
+
+import org.jspecify.annotations.NullMarked;
