@@ -2,6 +2,7 @@ import { ChannelCredentials, ClientDuplexStream, Metadata, StatusObject } from "
 import {
   ClientFrame,
   CrdtName,
+  Hello,
   Limits,
   Operation,
   Operations,
@@ -142,9 +143,9 @@ export class Session {
     stream.on("error", () => {}); // its status follows
     stream.on("status", (status: StatusObject) => this.lost(status));
     const { function: name, replica, nodeName } = this.options;
-    const usual = { messageDepth: 0, parts: false, moving: false, differences: false };
+    const usual = Hello.decode(new Uint8Array()); // every field at its default, those of later versions too
     const session = { resume: this.token, commit: this.commit };
-    const hello = { protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, ...session, ...usual };
+    const hello = { ...usual, protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, ...session };
     this.send({ $case: "hello", value: hello });
   }
 
