@@ -31,14 +31,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * What one addition passes, in three processes: a function, its node, and another node. A debugger is told of each method that begins; what begins anyway,
  * heartbeats for one, is left out by its methods, and so is what was generated. Nodes compare their copies by a timer, which is no part of the way: it does not run out.
  *
- * <p>Two additions are followed: the first finds the counter idle, so that both nodes start an actor for it, and the second finds it in use.
+ * <p>Two additions are followed: the first finds the counter idle, so that both nodes start an actor for it, and the second comes after some more, a second apart.
  */
 public final class Trace {
   /** Longer than the pause between any two things that a node does by itself, but for some that have nothing to do with an addition. */
   private static final Duration IDLE = Duration.ofSeconds(25);
 
-  /** By then the other node has the addition, and the counter still has its actors. */
-  private static final Duration UNDER_WAY = Duration.ofMillis(1_700);
+  /** By then the other node has the addition. */
+  private static final Duration UNDER_WAY = Duration.ofSeconds(3);
+
+  /** Between two additions to a counter that is in use. */
+  private static final Duration IN_USE = Duration.ofSeconds(1);
 
   /** 60 % of the 141 at 956c4a3, where every counter has an actor. */
   private static final int MOST = 84;
@@ -72,6 +75,10 @@ public final class Trace {
       Thread.sleep(IDLE.toMillis());
       Set<String> anyway = Set.copyOf(methods);
       Map<String, Set<String>> woken = addition(function, anyway);
+      for (int i = 0; i < 5; i++) {
+        function.ask(SessionClient.BLOCKING + 1);
+        Thread.sleep(IN_USE.toMillis());
+      }
       Map<String, Set<String>> inUse = addition(function, anyway);
       inUse.forEach(
           (type, entered) -> System.out.println(type + ": " + String.join(", ", entered)));

@@ -37,6 +37,9 @@ final class DistributedCounter implements AutoCloseable {
   private final ActorSystem system = ActorSystem.create(
       "ddata", ConfigFactory.parseString("""
       akka.actor.provider = cluster
+      # Those of typed actors would need their cluster module.
+      akka.library-extensions = []
+      akka.actor.typed.library-extensions = []
       akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
       akka.cluster.distributed-data.use-dispatcher = akka.actor.default-dispatcher
       """).withFallback(EmptyActor.settings()));
