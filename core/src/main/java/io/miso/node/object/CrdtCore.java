@@ -99,6 +99,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
   /** Where memory is tight. */
   private static final Duration SHORT_FORWARDING = Duration.ofSeconds(1);
 
+  /** Asks for nothing but what the core was made with. */
+  static final CrdtCommand BEGIN = new CrdtCommand.Answer(() -> {});
+
   private static final Logger LOG = LoggerFactory.getLogger(CrdtCore.class);
 
   private final CrdtHandle handle;
@@ -111,7 +114,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
   /** Until peers were asked, or rights are here. */
   private final Deque<Operation> waiting = new ArrayDeque<>(0);
 
-  /** What came since a vote, in order: as much as would wait in the mailbox. */
+  /** What it was made with, or came since a vote, in order: as much as would wait in the mailbox. */
   private final Deque<CrdtCommand> held = new ArrayDeque<>(0);
 
   private final Deque<Unanswered> unanswered = new ArrayDeque<>(0);
@@ -141,19 +144,27 @@ public final class CrdtCore implements Core<CrdtCommand> {
   /** Makes the core of a copy, and another one each time that one failed. */
   public static Function<Runner<CrdtCommand>, Core<CrdtCommand>> of(
       CrdtHandle handle, ObjectScope scope, Owner owner) {
+    return of(handle, scope, owner, new ArrayList<>());
+  }
+
+  /** @param first handed over to the core, which handles it when it is first told anything, and before that */
+  static Function<Runner<CrdtCommand>, Core<CrdtCommand>> of(
+      CrdtHandle handle, ObjectScope scope, Owner owner, List<CrdtCommand> first) {
     AtomicBoolean began = new AtomicBoolean();
     return runner -> {
       CrdtCore core = new CrdtCore(handle, scope, owner, runner);
       if (began.getAndSet(true)) {
         core.copy.resume();
       }
+      core.held.addAll(first);
+      first.clear();
       return core;
     };
   }
 
   @Override
   public void handle(CrdtCommand command) {
-    if (voting == null) {
+    if (voting == null && held.isEmpty()) {
       take(command);
     } else if (!(command instanceof CrdtCommand.Decided)) {
       held.add(command);

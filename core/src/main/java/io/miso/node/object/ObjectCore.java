@@ -284,28 +284,27 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
   }
 
   /**
-   * What is asked of it is in its mailbox before the handle is visible, so nothing that is sent directly overtakes it. A join, whose receipt lets others go on,
-   * comes after.
+   * The core has what is asked of it before the handle is visible, so nothing that is sent directly overtakes it. It begins only once the handle is: whoever has an
+   * answer finds the actor, as a sync has to.
    */
   private void start(CrdtHandle handle, @Nullable CrdtCommand first) {
+    List<CrdtCommand> asked = new ArrayList<>(forActor.release(handle.key()));
+    asked.addAll(forRoom.release(handle.key()));
+    if (first != null && !asked.contains(first)) {
+      asked.add(first);
+    }
+    boolean isAsked = !asked.isEmpty();
     Mailbox<CrdtCommand> mailbox =
-        runner.startLasting("crdt", CrdtCore.of(handle, scope, new Owner(handle)));
+        runner.startLasting("crdt", CrdtCore.of(handle, scope, new Owner(handle), asked));
     started++;
     scope.heap().came();
     deleted.addAndGet(handle.isLeftover() ? 1 : 0);
     idle -= handle.hasContent() ? 1 : 0;
     names.get(handle.key().name()).handles.put(handle);
-    boolean isJoin = first instanceof CrdtCommand.Join;
-    List<CrdtCommand> waited = new ArrayList<>(forActor.release(handle.key()));
-    waited.addAll(forRoom.release(handle.key()));
-    waited.forEach(mailbox::tell);
-    if (first != null && !isJoin && !waited.contains(first)) {
-      mailbox.tell(first);
-    }
-    handle.startedAs(mailbox);
     scope.table().put(handle);
-    if (first != null && isJoin) {
-      mailbox.tell(first);
+    handle.startedAs(mailbox);
+    if (isAsked) {
+      mailbox.tell(CrdtCore.BEGIN);
     }
   }
 
