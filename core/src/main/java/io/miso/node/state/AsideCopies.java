@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class AsideCopies implements DigestIndex.Aside {
 
   /** One copy. */
-  static final class Aside implements DigestEntry {
+  public static final class Aside implements DigestEntry {
     /** Beside the number of the type: something of the copy came from a peer. */
     private static final int JOINED = 0x80;
 
@@ -48,14 +48,22 @@ public final class AsideCopies implements DigestIndex.Aside {
     private final int nextS;
 
     private Aside(
-        OfObject object, CopyDigest copy, boolean isJoined, long place, int era, long nextMs) {
+        OfObject object,
+        CrdtType type,
+        long hash,
+        long digest,
+        long version,
+        boolean isJoined,
+        long place,
+        int era,
+        long nextMs) {
       this.object = object;
-      this.hash = copy.hash();
-      this.digest = copy.digest();
-      this.version = copy.version();
+      this.hash = hash;
+      this.digest = digest;
+      this.version = version;
       this.place = place;
       this.era = (short) era;
-      this.type = (byte) (copy.key().type().number() | (isJoined ? JOINED : 0));
+      this.type = (byte) (type.number() | (isJoined ? JOINED : 0));
       this.nextS =
           nextMs == Expiries.NEVER ? 0 : (int) Math.floorDiv(nextMs + SECOND_MS - 1, SECOND_MS);
     }
@@ -188,11 +196,14 @@ public final class AsideCopies implements DigestIndex.Aside {
           }
         }
       }
-      slots[at(copy.hash)] = copy;
+      int at = at(copy.hash);
+      if (slots[at] == null) {
+        size++;
+        total.incrementAndGet();
+      }
+      slots[at] = copy;
       types |= 1 << copy.type().number();
-      size++;
       nextMs = Math.min(nextMs, copy.nextMs());
-      total.incrementAndGet();
     }
 
     private synchronized long nextMs() {
@@ -284,27 +295,34 @@ public final class AsideCopies implements DigestIndex.Aside {
     firstVersion = version;
   }
 
-  /** Takes in a copy that is on disk as a whole; false where it has to be in memory. */
-  public boolean add(CrdtKey key, Crdt<?> state, long place) {
-    Published latest = new Published(state, false, 0, 0, null, 0);
-    if (!mayHave(key.type(), latest)) {
-      return false;
-    }
-    add(key, state.digest(), latest.nextMs(), place);
-    return true;
-  }
-
   /**
-   * As above, of a copy that may be here.
+   * Takes in a copy that a start found on disk, in place of what has its hash.
    *
-   * @param digest of its state
+   * @param hash of its key
+   * @param digest of its state, which is one that it {@link #mayHave}
    * @param nextMs when some of it is over next
    */
-  public void add(CrdtKey key, long digest, long nextMs, long place) {
-    OfObject object =
-        objects.computeIfAbsent(key.object().objectId(), id -> new OfObject(key.object()));
-    CopyDigest copy = new CopyDigest(key, KeyHash.of(key), 0, digest == 0 ? 1 : digest, true, 0);
-    object.put(new Aside(object, copy, true, place, NEVER, nextMs));
+  public void add(ObjectKey key, CrdtType type, long hash, long digest, long nextMs, long place) {
+    OfObject object = made(key);
+    object.put(
+        new Aside(object, type, hash, digest == 0 ? 1 : digest, 0, true, place, NEVER, nextMs));
+  }
+
+  private OfObject made(ObjectKey key) {
+    OfObject known = objects.get(key.objectId());
+    return known != null ? known : objects.computeIfAbsent(key.objectId(), id -> new OfObject(key));
+  }
+
+  /** Where on disk the copy of an object is that has a hash; 0 where there is none. */
+  public long place(String objectId, long hash) {
+    OfObject object = objects.get(objectId);
+    Aside aside = object == null ? null : object.get(hash);
+    return aside == null ? 0 : aside.place;
+  }
+
+  /** Whether a state that was read may stay on disk alone. */
+  public static boolean mayHave(Crdt<?> state) {
+    return mayHave(state.type(), new Published(state, false, 0, 0, null, 0));
   }
 
   /** Takes out what is under the hash of a key: answers where it is on disk, 0 where there is nothing. */
@@ -338,8 +356,7 @@ public final class AsideCopies implements DigestIndex.Aside {
    */
   boolean put(CrdtHandle copy, Durability disk, int then) {
     durability = disk;
-    ObjectKey key = copy.key().object();
-    OfObject object = objects.computeIfAbsent(key.objectId(), id -> new OfObject(key));
+    OfObject object = made(copy.key().object());
     CopyDigest digest = CopyDigest.of(copy.key(), copy.keyHash(), copy.published());
     if (digest == null || object.get(digest.hash()) != null) {
       return false;
@@ -350,7 +367,10 @@ public final class AsideCopies implements DigestIndex.Aside {
     }
     object.put(new Aside(
         object,
-        digest,
+        copy.key().type(),
+        digest.hash(),
+        digest.digest(),
+        digest.version(),
         copy.published().joinedVersion() > 0,
         place,
         then,

@@ -14,7 +14,7 @@ import org.h2.mvstore.SFChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses what of a file is written anew, so that it stays at about twice what is live in it. Each commit is a chunk of the file, which is free once
+ * Chooses what of a file is written anew, so that it stays below twice what is live in it. Each commit is a chunk of the file, which is free once
  * later ones have all that was live in it. A step has the next commit write what is left of the emptiest chunks.
  */
 final class Compaction {
@@ -30,7 +30,7 @@ final class Compaction {
   private static final int PASSES = 3;
 
   private final ForcedFileStore file;
-  private final MVMap<Long, byte[]> records;
+  private final List<MVMap<Long, byte[]>> maps;
   private int stepBytes = LEAST_BYTES;
 
   /** Since the last commit. */
@@ -39,12 +39,14 @@ final class Compaction {
   /** The size that could not be made smaller; worth another try once there is a quarter more. */
   private long leastBytes;
 
-  /** Up to where a large chunk was emptied. */
+  /** Up to where a large chunk was emptied: in which of the maps, and at which number. */
+  private int reachedMap;
+
   private long reached = Long.MIN_VALUE;
 
-  Compaction(ForcedFileStore file, MVMap<Long, byte[]> records) {
+  Compaction(ForcedFileStore file, List<MVMap<Long, byte[]>> maps) {
     this.file = file;
-    this.records = records;
+    this.maps = maps;
   }
 
   /** The file has something new. */
@@ -70,7 +72,7 @@ final class Compaction {
         chunks.add(chunk);
       }
     }
-    long enough = inPlace ? live + live / 2 + SPARE_BYTES / 2 : 2 * live + SPARE_BYTES;
+    long enough = inPlace ? live + live / 2 + SPARE_BYTES / 2 : 2 * live - live / 5 + SPARE_BYTES;
     if (file.size() > enough) {
       file.cut();
     }
@@ -81,8 +83,10 @@ final class Compaction {
       leastBytes = file.size();
       return false;
     }
-    // Without room a step writes next to nothing, and frees what the last commit left.
-    int bytes = inPlace ? file.room(stepBytes) : stepBytes;
+    // Without room a step writes next to nothing, and frees what the last commit left. The next
+    // ones dare a block: one page that never changes may be all that keeps a large chunk.
+    int least = writtenBytes == 0 ? 0 : ForcedFileStore.BLOCK_BYTES;
+    int bytes = inPlace ? Math.max(file.room(stepBytes), least) : stepBytes;
     writtenBytes += Math.max(bytes, stepBytes / 8);
     // What is not live is in chunks, or between them; there it takes in what stands at the end.
     chunks.sort(
@@ -121,12 +125,14 @@ final class Compaction {
 
   /** Goes on with chunks that are too large for one step, by ascending numbers of records. */
   private void emptyPart(Leaves leaves) {
+    MVMap<Long, byte[]> records = maps.get(reachedMap);
     Long next = records.ceilingKey(reached);
     while (next != null && leaves.left > 0) {
       records.operate(next, null, leaves);
       next = records.higherKey(leaves.last);
     }
     reached = next == null ? Long.MIN_VALUE : next;
+    reachedMap = next == null ? (reachedMap + 1) % maps.size() : reachedMap;
   }
 
   private static long bytes(SFChunk chunk) {

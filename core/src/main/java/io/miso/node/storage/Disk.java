@@ -21,6 +21,22 @@ public interface Disk extends AutoCloseable {
    */
   void read(Reader reader) throws IOException;
 
+  /** Takes in the entry that a record has in the index, or else the record. */
+  interface IndexReader {
+    /** False where the record is to be read all the same. */
+    boolean entry(long number, byte[] entry) throws IOException;
+
+    /** Answers the entry that it has from the next commit on; null for none. */
+    byte @Nullable [] record(long number, byte[] record) throws IOException;
+  }
+
+  /**
+   * As {@link #read}, but a record that has an entry in the index is not read. It has one from when it is given one until it is replaced. A disk may forget entries, or keep none.
+   */
+  default void readIndex(IndexReader reader) throws IOException {
+    read(reader::record);
+  }
+
   /** Whether {@link #record} may be called. Where not, all that a node holds stays in memory. */
   default boolean hasRecords() {
     return false;
@@ -39,6 +55,17 @@ public interface Disk extends AutoCloseable {
    * @param removed numbers, also such as stand for nothing
    */
   void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException;
+
+  /**
+   * As above, with entries for the index.
+   *
+   * @param entries of records as they are before this commit: those that it writes or removes have none after it
+   */
+  default void commit(
+      Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
+      throws IOException {
+    commit(written, removed);
+  }
 
   /**
    * Makes what is on disk smaller by one short step, where there is much to gain. Loses nothing, whenever it ends.

@@ -11,6 +11,7 @@ import io.miso.node.state.AsideCopies;
 import io.miso.node.storage.KeptLife.CopyRecords;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** All that was on a disk when the node started. */
-final class DiskContent {
+final class DiskContent implements Disk.IndexReader {
   static final int FORMAT = 1;
 
   /** A copy, joined of its records. */
@@ -57,8 +58,8 @@ final class DiskContent {
       return sessions;
     }
 
-    CopyRecords records() {
-      return CopyRecords.of(numbers, changedWeight);
+    CopyRecords records(boolean areIndexed) {
+      return new CopyRecords(List.copyOf(numbers), changedWeight, null, areIndexed);
     }
   }
 
@@ -66,6 +67,8 @@ final class DiskContent {
   private NodeRecord node = NodeRecord.getDefaultInstance();
   private FunctionTable functions = FunctionTable.getDefaultInstance();
   private final Map<String, AsideCopies> aside = new LinkedHashMap<>();
+  private final Map<Long, List<Long>> parts = new HashMap<>();
+  private final IndexEntry.Decoder entries = new IndexEntry.Decoder();
   private final Disk disk;
   private final boolean indexes;
   private final boolean strict;
@@ -83,7 +86,7 @@ final class DiskContent {
   }
 
   /**
-   * Reads what the node is and knows, and an index of what it held: of a small copy that is one record no more than that.
+   * Reads what the node is and knows, and the copies that it had in memory. Of the others it reads the index.
    *
    * @param strict whether what sessions did counts
    */
@@ -93,7 +96,11 @@ final class DiskContent {
 
   private static DiskContent read(DiskContent content) throws IOException {
     Disk disk = content.disk;
-    disk.read(content::add);
+    if (content.indexes) {
+      disk.readIndex(content);
+    } else {
+      disk.read(content::record);
+    }
     if (content.node.getFormat() > FORMAT) {
       throw new IOException("it was written by a later release, in format "
           + content.node.getFormat() + "; this one reads formats up to " + FORMAT);
@@ -104,24 +111,78 @@ final class DiskContent {
     return content;
   }
 
-  private void add(long number, byte[] bytes) throws IOException {
+  @Override
+  public boolean entry(long number, byte[] bytes) throws IOException {
     next = number + 1;
-    Records.Indexed indexed = indexes ? Records.indexed(bytes) : null;
-    if (indexed != null && index(number, indexed)) {
-      return;
+    IndexEntry entry = entries.decode(bytes);
+    return entry.kind().life() == node.getLife() && putAside(number, entry);
+  }
+
+  /** False where a first record meets another copy with its hash, or a later one finds its copy in memory. */
+  private boolean putAside(long number, IndexEntry entry) {
+    IndexEntry.Kind kind = entry.kind();
+    AsideCopies ofFunction = ofFunction(kind.object().function());
+    long first = ofFunction.place(kind.object().objectId(), entry.hash());
+    if (kind.continues() != (first > 0)) {
+      return false;
     }
+    if (first > 0) {
+      parts.computeIfAbsent(first, alone -> new ArrayList<>(List.of(alone))).add(number);
+    }
+    ofFunction.add(
+        kind.object(),
+        kind.type(),
+        entry.hash(),
+        entry.digest(),
+        entry.nextMs(),
+        first > 0 ? first : number);
+    return true;
+  }
+
+  private AsideCopies ofFunction(String function) {
+    return aside.computeIfAbsent(function, none -> new AsideCopies());
+  }
+
+  @Override
+  public byte @Nullable [] record(long number, byte[] bytes) throws IOException {
+    next = number + 1;
     Record record = Records.decode(number, bytes);
     switch (record.getRecordCase()) {
       case NODE -> node = record.getNode();
       case FUNCTIONS -> functions = record.getFunctions();
       case CRDT -> {
-        Records.OfCrdt crdt = Records.decode(number, record.getCrdt());
-        if (!indexes || crdt.life() != node.getLife() || !index(number, crdt)) {
-          copy(crdt).add(number, crdt);
-        }
+        return add(number, Records.decode(number, record.getCrdt()));
       }
       case RECORD_NOT_SET ->
         throw new IOException("record " + number + " is of no kind that this release knows");
+    }
+    return null;
+  }
+
+  /** Answers its entry; null where the copy is in memory, as one is of which there is more than this record. */
+  private byte @Nullable [] add(long number, Records.OfCrdt crdt) throws IOException {
+    if (indexes && crdt.life() == node.getLife()) {
+      takeOut(crdt.key());
+      if (!copies(crdt.life()).containsKey(crdt.key())
+          && (!strict || crdt.sessions().isEmpty())
+          && AsideCopies.mayHave(crdt.state())) {
+        IndexEntry entry = IndexEntry.of(crdt.key(), crdt.state(), crdt.life(), false);
+        putAside(number, entry);
+        return entry.bytes();
+      }
+    }
+    copy(crdt).add(number, crdt);
+    return null;
+  }
+
+  /** Reads what was put aside under the hash of a key after all. */
+  private void takeOut(CrdtKey key) throws IOException {
+    long first = ofFunction(key.object().function()).takeOut(key);
+    if (first > 0) {
+      for (long number : Objects.requireNonNullElse(parts.remove(first), List.of(first))) {
+        Records.OfCrdt part = Records.crdt(number, Objects.requireNonNull(disk.record(number)));
+        copy(part).add(number, part);
+      }
     }
   }
 
@@ -131,38 +192,15 @@ final class DiskContent {
         .computeIfAbsent(crdt.key(), key -> new Copy());
   }
 
-  /** False where there is more to know of the copy. */
-  private boolean index(long number, Records.Indexed crdt) {
-    AsideCopies ofFunction = aside.get(crdt.key().object().function());
-    if (crdt.life() != node.getLife()
-        || ofFunction == null
-        || ofFunction.get(crdt.key()) != null
-        || copies(crdt.life()).containsKey(crdt.key())) {
-      return false;
-    }
-    ofFunction.add(crdt.key(), crdt.digest(), crdt.nextMs(), number);
-    return true;
-  }
-
-  /** False where a copy has to be in memory, as one does of which there is more than a record. */
-  private boolean index(long number, Records.OfCrdt crdt) throws IOException {
-    AsideCopies ofFunction =
-        aside.computeIfAbsent(crdt.key().object().function(), function -> new AsideCopies());
-    long before = ofFunction.takeOut(crdt.key());
-    if (before > 0) {
-      Records.OfCrdt first = Records.crdt(before, Objects.requireNonNull(disk.record(before)));
-      copy(first).add(before, first);
-      return false;
-    }
-    return !copies(crdt.life()).containsKey(crdt.key())
-        && (!strict || crdt.sessions().isEmpty())
-        && ofFunction.add(crdt.key(), crdt.state(), number);
-  }
-
   /** What the node held in its present life and is on disk alone, by function. */
   Map<String, AsideCopies> aside() {
     aside.values().removeIf(AsideCopies::isEmpty);
     return aside;
+  }
+
+  /** Of those of them that have several records, the numbers, by the first. */
+  Map<Long, List<Long>> parts() {
+    return parts;
   }
 
   /** Whether nothing was ever written. */

@@ -42,8 +42,11 @@ final class KeptLife implements Durability {
   private final Queue<CrdtHandle> dropped = new ConcurrentLinkedQueue<>();
   private final Map<CrdtHandle, CopyRecords> records = new HashMap<>();
 
-  /** Copies that left memory and stand under several numbers, by the first of them. */
-  private final Map<Long, CopyRecords> aside = new HashMap<>();
+  /** The numbers of copies that left memory and stand under several, by the first of them. */
+  private final Map<Long, List<Long>> aside = new HashMap<>();
+
+  /** For the index, of records whose copies left memory since the last commit began. One that comes back and changes is written no sooner. */
+  private Map<Long, byte[]> entries = new HashMap<>();
 
   private boolean anyAside;
   private boolean ending;
@@ -53,6 +56,7 @@ final class KeptLife implements Durability {
 
   private List<Part> taken = List.of();
   private List<CrdtHandle> takenDropped = List.of();
+  private Map<Long, byte[]> takenEntries = Map.of();
   private Map<CrdtHandle, CopyRecords> next = Map.of();
 
   /** Of records that no copy has: another process wrote them, in a life that was over. */
@@ -116,8 +120,14 @@ final class KeptLife implements Durability {
     return true;
   }
 
-  /** Copies are on disk alone from the start on. */
-  void hasAside() {
+  /**
+   * Copies are on disk alone from the start on.
+   *
+   * @param parts the numbers of those that have several, by the first
+   */
+  void hasAside(Map<Long, List<Long>> parts) {
+    aside.putAll(parts);
+    parts.clear();
     anyAside = true;
   }
 
@@ -132,7 +142,15 @@ final class KeptLife implements Durability {
       anyAside = true;
       long place = where.numbers().get(0);
       if (where.numbers().size() > 1) {
-        aside.put(place, where);
+        aside.put(place, where.numbers());
+      }
+      if (!where.areIndexed()) {
+        Crdt<?> state = handle.durable().state();
+        for (long part : where.numbers()) {
+          entries.put(
+              part, IndexEntry.of(handle.key(), state, number, part != place).bytes());
+        }
+        storage.commitSoon();
       }
       return place;
     }
@@ -140,13 +158,13 @@ final class KeptLife implements Durability {
 
   @Override
   public @Nullable SavedCrdt read(long place) {
-    CopyRecords parts;
+    List<Long> parts;
     synchronized (records) {
-      parts = aside.get(place);
+      parts = aside.getOrDefault(place, List.of(place));
     }
     DiskContent.Copy copy = new DiskContent.Copy();
     CrdtKey key = null;
-    for (long number : parts == null ? List.of(place) : parts.numbers()) {
+    for (long number : parts) {
       byte[] record = storage.record(number);
       if (record == null) {
         return null;
@@ -159,7 +177,7 @@ final class KeptLife implements Durability {
         Objects.requireNonNull(key), copy.state(), copy.replica(), List.of(), handle -> {
           synchronized (records) {
             aside.remove(place);
-            records.put(handle, copy.records());
+            records.put(handle, copy.records(true));
           }
         });
   }
@@ -231,6 +249,9 @@ final class KeptLife implements Durability {
   void into(Commit commit) throws IOException {
     next = new HashMap<>();
     synchronized (records) {
+      takenEntries = entries;
+      entries = new HashMap<>();
+      commit.entries().putAll(takenEntries);
       for (Part part : taken) {
         Crdt<?> state = part.what().state();
         if (state != null) {
@@ -238,14 +259,12 @@ final class KeptLife implements Durability {
           next.put(part.handle(), step.after());
           commit.write(
               step.number(),
-              Records.encode(
-                  new Records.OfCrdt(
-                      part.handle().key(),
-                      step.state(),
-                      part.what().replica(),
-                      number,
-                      sessionsOf(part)),
-                  step.after().numbers().size() == 1));
+              Records.encode(new Records.OfCrdt(
+                  part.handle().key(),
+                  step.state(),
+                  part.what().replica(),
+                  number,
+                  sessionsOf(part))));
           commit.remove(step.removed());
         }
       }
@@ -287,7 +306,7 @@ final class KeptLife implements Durability {
   boolean written() {
     synchronized (records) {
       next.forEach((handle, after) -> {
-        if (after == CopyRecords.NONE) {
+        if (after.numbers().isEmpty()) {
           records.remove(handle);
         } else {
           records.put(handle, after);
@@ -306,20 +325,29 @@ final class KeptLife implements Durability {
       changed.add(part.handle());
     }
     dropped.addAll(takenDropped);
+    synchronized (records) {
+      takenEntries.forEach(entries::putIfAbsent);
+    }
     forget();
   }
 
   private void forget() {
     taken = List.of();
     takenDropped = List.of();
+    takenEntries = Map.of();
     next = Map.of();
   }
 
   /**
    * Under which numbers one copy is on disk: the whole state under the first, and what changed since under the others. What changed lately is
    * joined, and written anew under its number, until it is worth a record of its own: so there are few, and each commit writes little.
+   *
+   * @param changedWeight of all that changed since the whole state was written
+   * @param last what the last record has; null where no more is to be joined to it
+   * @param areIndexed whether all have their entries in the index, or are about to
    */
-  static final class CopyRecords {
+  record CopyRecords(
+      List<Long> numbers, long changedWeight, @Nullable Crdt<?> last, boolean areIndexed) {
 
     /** The {@link Crdt#weight} of changes in one record. */
     private static final long MOST_JOINED = 4 * 1024;
@@ -332,36 +360,13 @@ final class KeptLife implements Durability {
     record Step(long number, Crdt<?> state, List<Long> removed, CopyRecords after) {}
 
     /** Nothing. */
-    static final CopyRecords NONE = new CopyRecords(List.of(), 0, null);
-
-    private final List<Long> numbers;
-
-    /** Of all that changed since the whole state was written. */
-    private final long changedWeight;
-
-    /** What the last record has; null where no more is to be joined to it. */
-    private final @Nullable Crdt<?> last;
-
-    private CopyRecords(List<Long> numbers, long changedWeight, @Nullable Crdt<?> last) {
-      this.numbers = numbers;
-      this.changedWeight = changedWeight;
-      this.last = last;
-    }
-
-    /** Those that were read. */
-    static CopyRecords of(List<Long> numbers, long changedWeight) {
-      return new CopyRecords(List.copyOf(numbers), changedWeight, null);
-    }
-
-    List<Long> numbers() {
-      return numbers;
-    }
+    static final CopyRecords NONE = new CopyRecords(List.of(), 0, null, false);
 
     /** Writes the whole state. */
     Step whole(Crdt<?> state, long next) {
       long number = numbers.isEmpty() ? next : numbers.get(0);
       List<Long> removed = numbers.isEmpty() ? List.of() : numbers.subList(1, numbers.size());
-      return new Step(number, state, removed, new CopyRecords(List.of(number), 0, null));
+      return new Step(number, state, removed, new CopyRecords(List.of(number), 0, null, false));
     }
 
     /**
@@ -386,7 +391,7 @@ final class KeptLife implements Durability {
           all.get(all.size() - 1),
           joined,
           List.of(),
-          new CopyRecords(all, weight, isFull ? null : joined));
+          new CopyRecords(all, weight, isFull ? null : joined, false));
     }
   }
 }

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class MvDisk implements Disk {
   private static final Logger LOG = LoggerFactory.getLogger(MvDisk.class);
 
+  /** All of a file up to this size is checked at a start, in a tenth of a second or two. */
+  private static final long CHECKED_BYTES = 16 << 20;
+
   private final OwnedDirectory directory;
   private final Path path;
 
@@ -131,6 +134,16 @@ public final class MvDisk implements Disk {
     file().read(reader);
   }
 
+  /** Damage to a record that is not read shows when it is, and then at each start. */
+  @Override
+  public void readIndex(IndexReader reader) throws IOException {
+    if (directory.isDamaged() || Files.size(path) <= CHECKED_BYTES) {
+      read((number, record) -> {});
+      directory.noteDamage(false);
+    }
+    file().readIndex(reader);
+  }
+
   @Override
   public boolean hasRecords() {
     return true;
@@ -157,16 +170,33 @@ public final class MvDisk implements Disk {
         return open.record(number);
       } catch (DiskException e) {
         if (open == file) {
-          throw e;
+          throw noted(e);
         }
       }
     }
   }
 
+  private DiskException noted(DiskException failure) {
+    try {
+      if (failure.reason() == DiskException.Reason.DAMAGED) {
+        directory.noteDamage(true);
+      }
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+    return failure;
+  }
+
   @Override
   public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws DiskException {
+    commit(written, removed, Map.of());
+  }
+
+  @Override
+  public void commit(Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
+      throws DiskException {
     change(open -> {
-      open.commit(written, removed);
+      open.commit(written, removed, entries);
       return true;
     });
   }
@@ -308,7 +338,7 @@ public final class MvDisk implements Disk {
     }
 
     /** The number last noted, 0 where none is. */
-    long lastCommit() throws IOException {
+    synchronized long lastCommit() throws IOException {
       if (!isNoted()) {
         return 0;
       }
@@ -318,10 +348,21 @@ public final class MvDisk implements Disk {
     }
 
     /** Survives the process at once, and a loss of power soon; until then an earlier number stands there, which is as true. */
-    void noteCommit(long number) throws IOException {
+    synchronized void noteCommit(long number) throws IOException {
       lock.seek(0);
       lock.write(
           ByteBuffer.allocate(2 * Long.BYTES).putLong(number).putLong(~number).array());
+    }
+
+    /** Whether a record was found damaged since all were last found sound: a byte behind the number tells. */
+    boolean isDamaged() throws IOException {
+      return lock.length() > 2 * Long.BYTES;
+    }
+
+    synchronized void noteDamage(boolean isDamaged) throws IOException {
+      if (isDamaged != isDamaged()) {
+        lock.setLength(2 * Long.BYTES + (isDamaged ? 1 : 0));
+      }
     }
 
     /** Puts the number and the names of new files on disk. */

@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.h2.mvstore.Cursor;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * Records in an open file of H2's MVStore, which checks where its pages are and not what is in them. So each record has a checksum, and the
  * sum of all checksums is part of each commit: records that are missing, or come from an earlier commit, show in it.
  *
+ * <p>Beside them are the blocks of an index, checked in the same way. Each commit tells of which sum of the records that is the index. So it shows where a release that
+ * has no index wrote to the file; then the index is made anew.
+ *
  * <p>After a failure the file is of no use but to be closed.
  */
 final class RecordFile implements AutoCloseable {
@@ -38,21 +43,28 @@ final class RecordFile implements AutoCloseable {
   private static final int PAGE_BYTES = 4 * 1024;
   private static final String RECORDS = "records";
   private static final String SUMS = "sums";
+  private static final String INDEX = "index";
   private static final long SUM = 0;
+  private static final long INDEXED_SUM = 1;
+  private static final long SUM_OF_INDEX = 2;
   private static final String BROKEN = "its structure is broken";
 
   /** To see what compaction would gain takes a look at all chunks: not after each small commit. */
   private static final int WORTH_A_LOOK_BYTES = 64 * 1024;
 
-  /** Nearly all is read once, at the start. */
+  /** What is read again soon is in memory anyway. */
   private static final int CACHE_MEGABYTES = 1;
 
   private final Path path;
   private final ForcedFileStore file;
   private final MVStore store;
-  private final MVMap<Long, byte[]> records;
+  private final Checked records;
+  private final Checked index;
   private final MVMap<Long, Long> sums;
   private final Compaction compaction;
+
+  /** Whether the index is that of the records. */
+  private boolean isIndexed;
 
   /** Whether a commit came since the last look at what compaction would gain. */
   private boolean isNew;
@@ -66,9 +78,11 @@ final class RecordFile implements AutoCloseable {
     boolean opened = false;
     try {
       store = store(file);
-      records = map(store, RECORDS, RecordType.INSTANCE);
       sums = map(store, SUMS, LongDataType.INSTANCE);
-      compaction = new Compaction(file, records);
+      records = new Checked(RECORDS, "record ", sum(SUM));
+      index = new Checked(INDEX, "block of the index ", sum(SUM_OF_INDEX));
+      isIndexed = sum(INDEXED_SUM) == records.sum;
+      compaction = new Compaction(file, List.of(records.map, index.map));
       opened = true;
     } finally {
       // A store that finds damage does not always close it.
@@ -88,7 +102,7 @@ final class RecordFile implements AutoCloseable {
     Files.deleteIfExists(path);
     Files.createFile(path, OwnerAlone.with("rw-------"));
     try (RecordFile created = guarded(path, () -> new RecordFile(path, file(path)))) {
-      created.commit(Map.of(), List.of());
+      created.commit(Map.of(), List.of(), Map.of());
     }
   }
 
@@ -138,63 +152,111 @@ final class RecordFile implements AutoCloseable {
   }
 
   void read(Disk.Reader reader) throws IOException {
-    Cursor<Long, byte[]> cursor = guarded(path, () -> records.cursor(null));
-    long sum = 0;
-    while (guarded(path, cursor::hasNext)) {
-      long number = guarded(path, cursor::next);
-      byte[] record = checked(number, cursor.getValue());
-      sum += checksum(number, record);
-      reader.record(number, record);
-    }
-    if (sum != guarded(path, this::sum)) {
-      throw DiskException.damaged(path, "records are missing", null);
+    records.read(reader);
+  }
+
+  void readIndex(Disk.IndexReader reader) throws IOException {
+    if (isIndexed) {
+      index.read((block, bytes) -> readBlock(block, new IndexBlock(bytes), reader));
+    } else {
+      indexAnew(reader);
     }
   }
 
-  private byte[] checked(long number, byte[] stored) throws DiskException {
-    byte[] record = Arrays.copyOfRange(stored, Math.min(Long.BYTES, stored.length), stored.length);
-    if (stored.length < Long.BYTES
-        || ByteBuffer.wrap(stored).getLong() != checksum(number, record)) {
-      throw DiskException.damaged(path, "record " + number + " has a wrong checksum", null);
+  private void readBlock(long block, IndexBlock entries, Disk.IndexReader reader)
+      throws IOException {
+    for (int slot = 0; slot < IndexBlock.NUMBERS; slot++) {
+      long number = block * IndexBlock.NUMBERS + slot;
+      byte[] entry = entries.entry(number);
+      if (entries.has(number) && (entry == null || !reader.entry(number, entry))) {
+        byte[] record = record(number);
+        if (record == null) {
+          throw DiskException.damaged(path, "records are missing", null);
+        }
+        entries.put(number, reader.record(number, record));
+      }
     }
-    return record;
+    keep(Map.of(block, entries));
   }
 
-  private long sum() {
-    return sums.getOrDefault(SUM, 0L);
+  private void indexAnew(Disk.IndexReader reader) throws IOException {
+    guarded(path, index::clear);
+    Map<Long, IndexBlock> last = new HashMap<>();
+    records.read((number, record) -> {
+      if (!last.containsKey(IndexBlock.blockOf(number))) {
+        keep(last);
+        last.clear();
+      }
+      last.computeIfAbsent(IndexBlock.blockOf(number), block -> new IndexBlock(null))
+          .put(number, reader.record(number, record));
+    });
+    keep(last);
+    isIndexed = true;
+  }
+
+  /** Has the next commit write those of these blocks that changed. */
+  private void keep(Map<Long, IndexBlock> blocks) throws DiskException {
+    guarded(path, () -> {
+      blocks.forEach((number, block) -> {
+        if (block.isChanged()) {
+          index.put(number, block.bytes());
+        }
+      });
+      return blocks;
+    });
+  }
+
+  private long sum(long which) {
+    return sums.getOrDefault(which, 0L);
   }
 
   /** By any thread: what it reads of the file is not written over until it is done. */
   byte @Nullable [] record(long number) throws DiskException {
-    Optional<byte[]> stored = guarded(path, () -> {
-      MVStore.TxCounter reading = store.registerVersionUsage();
-      try {
-        return Optional.ofNullable(records.get(number));
-      } finally {
-        store.deregisterVersionUsage(reading);
-      }
-    });
-    return stored.isPresent() ? checked(number, stored.get()) : null;
+    return records.get(number);
   }
 
-  void commit(Map<Long, byte[]> written, Collection<Long> removed) throws DiskException {
+  void commit(Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
+      throws DiskException {
+    if (isIndexed) {
+      Map<Long, IndexBlock> blocks = new HashMap<>();
+      for (Map.Entry<Long, byte[]> entry : entries.entrySet()) {
+        block(entry.getKey(), blocks).index(entry.getKey(), entry.getValue());
+      }
+      for (long number : removed) {
+        block(number, blocks).remove(number);
+      }
+      for (long number : written.keySet()) {
+        block(number, blocks).put(number, null);
+      }
+      keep(blocks);
+    }
     guarded(path, () -> {
-      long sum = sum();
-      for (Long number : removed) {
-        sum -= replaced(records.remove(number));
-      }
-      for (Map.Entry<Long, byte[]> entry : written.entrySet()) {
-        sum += put(entry.getKey(), entry.getValue());
-      }
-      commit(sum);
+      removed.forEach(number -> records.put(number, null));
+      written.forEach((number, record) -> records.put(number, Objects.requireNonNull(record)));
+      commit();
       changedBytes += file.lastBytes();
       isNew = true;
-      return sum;
+      return written;
     });
   }
 
-  private void commit(long sum) {
-    sums.put(SUM, sum);
+  /** That of a record, which is among these from now on. */
+  private IndexBlock block(long record, Map<Long, IndexBlock> blocks) throws DiskException {
+    long number = IndexBlock.blockOf(record);
+    IndexBlock block = blocks.get(number);
+    if (block == null) {
+      block = new IndexBlock(index.get(number));
+      blocks.put(number, block);
+    }
+    return block;
+  }
+
+  private void commit() {
+    sums.put(SUM, records.sum);
+    if (isIndexed) {
+      sums.put(INDEXED_SUM, records.sum);
+      sums.put(SUM_OF_INDEX, index.sum);
+    }
     file.nameNextCommit();
     store.commit();
     store.sync();
@@ -217,7 +279,7 @@ final class RecordFile implements AutoCloseable {
       }
       boolean gains = compaction.begin(inPlace);
       if (gains) {
-        commit(sum());
+        commit();
       } else {
         changedBytes = 0;
       }
@@ -225,27 +287,82 @@ final class RecordFile implements AutoCloseable {
     });
   }
 
-  /** By how much that changes the sum. */
-  private long put(long number, byte[] record) {
-    long checksum = checksum(number, record);
-    byte[] stored = ByteBuffer.allocate(Long.BYTES + record.length)
-        .putLong(checksum)
-        .put(record)
-        .array();
-    return checksum - replaced(records.put(number, stored));
+  /** Bytes under numbers, each behind its checksum. */
+  private final class Checked {
+    private final MVMap<Long, byte[]> map;
+    private final String one;
+
+    /** Of all checksums. */
+    private long sum;
+
+    /** @param one what one is called */
+    private Checked(String name, String one, long sum) {
+      this.map = map(store, name, RecordType.INSTANCE);
+      this.one = one;
+      this.sum = sum;
+    }
+
+    void read(Disk.Reader reader) throws IOException {
+      Cursor<Long, byte[]> cursor = guarded(path, () -> map.cursor(null));
+      long missing = sum;
+      while (guarded(path, cursor::hasNext)) {
+        long number = guarded(path, cursor::next);
+        byte[] bytes = checked(number, cursor.getValue());
+        missing -= ByteBuffer.wrap(cursor.getValue()).getLong();
+        reader.record(number, bytes);
+      }
+      if (missing != 0) {
+        throw DiskException.damaged(path, "records are missing", null);
+      }
+    }
+
+    byte @Nullable [] get(long number) throws DiskException {
+      Optional<byte[]> stored = guarded(path, () -> {
+        MVStore.TxCounter reading = store.registerVersionUsage();
+        try {
+          return Optional.ofNullable(map.get(number));
+        } finally {
+          store.deregisterVersionUsage(reading);
+        }
+      });
+      return stored.isPresent() ? checked(number, stored.get()) : null;
+    }
+
+    private byte[] checked(long number, byte[] stored) throws DiskException {
+      byte[] bytes = Arrays.copyOfRange(stored, Math.min(Long.BYTES, stored.length), stored.length);
+      if (stored.length < Long.BYTES
+          || ByteBuffer.wrap(stored).getLong() != checksum(number, bytes)) {
+        throw DiskException.damaged(path, one + number + " has a wrong checksum", null);
+      }
+      return bytes;
+    }
+
+    /** @param bytes null removes what is there */
+    void put(long number, byte @Nullable [] bytes) {
+      byte[] replaced;
+      if (bytes == null) {
+        replaced = map.remove(number);
+      } else {
+        long checksum = checksum(number, bytes);
+        ByteBuffer stored = ByteBuffer.allocate(Long.BYTES + bytes.length);
+        replaced = map.put(number, stored.putLong(checksum).put(bytes).array());
+        sum += checksum;
+      }
+      if (replaced != null) {
+        changedBytes += replaced.length;
+        sum -= ByteBuffer.wrap(replaced).getLong();
+      }
+    }
+
+    Checked clear() {
+      map.clear();
+      sum = 0;
+      return this;
+    }
   }
 
   private static long checksum(long number, byte[] record) {
     return XXH3.hashLongLongToLong(number, XXH3.hashBytesToLong(record));
-  }
-
-  /** The checksum of a record that is no longer there. */
-  private long replaced(byte @Nullable [] stored) {
-    if (stored == null) {
-      return 0;
-    }
-    changedBytes += stored.length;
-    return ByteBuffer.wrap(stored).getLong();
   }
 
   /** The store's assertions, where they are on, tell of damage as its exceptions do. */

@@ -1,15 +1,10 @@
 package io.miso.node.storage;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.WireFormat;
 import io.miso.crdt.Crdt;
-import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.grpc.storage.v1.CrdtIndex;
 import io.miso.grpc.storage.v1.CrdtRecord;
 import io.miso.grpc.storage.v1.Record;
 import io.miso.grpc.storage.v1.RequestRecord;
@@ -17,7 +12,6 @@ import io.miso.grpc.storage.v1.SessionRecord;
 import io.miso.grpc.storage.v1.StepRefusal;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
-import io.miso.node.copy.Ends;
 import io.miso.node.copy.SessionRecords;
 import io.miso.node.copy.SessionRecords.Saved;
 import io.miso.node.identity.NodeId;
@@ -27,7 +21,6 @@ import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.StepResult;
-import io.miso.node.state.AsideCopies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -52,47 +45,9 @@ public final class Records {
       long life,
       List<SessionRecords.Saved> sessions) {}
 
-  /** What a start has to know of a copy that stays on disk alone. */
-  record Indexed(CrdtKey key, long life, long digest, long nextMs) {}
-
-  private static final int CRDT =
-      Record.CRDT_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-
   private Records() {}
 
-  /** Reads a record without its state; null where that is needed. */
-  static @Nullable Indexed indexed(byte[] bytes) throws IOException {
-    CodedInputStream record = CodedInputStream.newInstance(bytes);
-    if (record.readTag() != CRDT) {
-      return null;
-    }
-    record.pushLimit(record.readRawVarint32());
-    CrdtAddress address = null;
-    CrdtIndex index = null;
-    long life = 0;
-    for (int tag = record.readTag(); tag != 0; tag = record.readTag()) {
-      switch (WireFormat.getTagFieldNumber(tag)) {
-        case CrdtRecord.ADDRESS_FIELD_NUMBER ->
-          address = CrdtAddress.parseFrom(record.readByteArray());
-        case CrdtRecord.LIFE_FIELD_NUMBER -> life = record.readUInt64();
-        case CrdtRecord.INDEX_FIELD_NUMBER -> index = CrdtIndex.parseFrom(record.readByteArray());
-        default -> record.skipField(tag);
-      }
-    }
-    return address == null || index == null
-        ? null
-        : new Indexed(
-            new CrdtKey(
-                new ObjectKey(address.getFunction(), address.getObjectId()),
-                address.getName(),
-                CrdtType.ofNumber(index.getType())),
-            life,
-            index.getDigest(),
-            index.getNextMs() == 0 ? Expiries.NEVER : index.getNextMs());
-  }
-
-  /** @param isWhole whether nothing else of the copy is on disk */
-  static byte[] encode(OfCrdt crdt, boolean isWhole) {
+  static byte[] encode(OfCrdt crdt) {
     CrdtKey key = crdt.key();
     CrdtRecord.Builder record = CrdtRecord.newBuilder()
         .setAddress(CrdtAddress.newBuilder()
@@ -106,21 +61,7 @@ public final class Records {
     if (replica != null) {
       record.setWriter(StateCodec.encode(replica));
     }
-    if (isWhole && crdt.sessions().isEmpty() && mayBeAside(crdt.state())) {
-      long nextMs =
-          crdt.state().expires() ? Ends.nextMs(crdt.state(), Long.MIN_VALUE) : Expiries.NEVER;
-      record.setIndex(CrdtIndex.newBuilder()
-          .setType(key.type().number())
-          .setDigest(crdt.state().digest())
-          .setNextMs(nextMs == Expiries.NEVER ? 0 : nextMs));
-    }
     return Record.newBuilder().setCrdt(record).build().toByteArray();
-  }
-
-  private static boolean mayBeAside(Crdt<?> state) {
-    return state.isLive()
-        && state.type() != CrdtType.BOUNDED_COUNTER
-        && state.weight() <= AsideCopies.MOST_BYTES;
   }
 
   static Record decode(long number, byte[] bytes) throws IOException {
@@ -172,6 +113,7 @@ public final class Records {
   static final class Commit {
     private final Map<Long, byte[]> written = new TreeMap<>();
     private final Set<Long> removed = new TreeSet<>();
+    private final Map<Long, byte[]> entries = new TreeMap<>();
     private long next;
 
     /**
@@ -203,7 +145,12 @@ public final class Records {
     }
 
     boolean isEmpty() {
-      return written.isEmpty() && removed.isEmpty();
+      return written.isEmpty() && removed.isEmpty() && entries.isEmpty();
+    }
+
+    /** For the index; modifiable. */
+    Map<Long, byte[]> entries() {
+      return entries;
     }
 
     Map<Long, byte[]> written() {

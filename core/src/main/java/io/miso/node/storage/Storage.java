@@ -144,10 +144,10 @@ public final class Storage implements AutoCloseable {
     lives.add(life);
     SavedCopies copies = new SavedCopies(new ArrayList<>(), content.aside());
     if (!copies.aside().isEmpty()) {
-      life.hasAside();
+      life.hasAside(content.parts());
     }
     content.copies(life.number()).forEach((key, copy) -> {
-      CopyRecords records = copy.records();
+      CopyRecords records = copy.records(false);
       copies
           .copies()
           .add(new SavedCrdt(
@@ -175,7 +175,7 @@ public final class Storage implements AutoCloseable {
     List<Long> numbers = new ArrayList<>();
     content.copies(life.getLife()).forEach((key, copy) -> {
       states.put(key, copy.state());
-      numbers.addAll(copy.records().numbers());
+      numbers.addAll(copy.records(false).numbers());
     });
     if (states.isEmpty()) {
       return;
@@ -401,7 +401,7 @@ public final class Storage implements AutoCloseable {
             FUNCTIONS, Record.newBuilder().setFunctions(functions).build().toByteArray());
       }
       if (!commit.isEmpty()) {
-        disk.commit(commit.written(), commit.removed());
+        disk.commit(commit.written(), commit.removed(), commit.entries());
         version = strict ? disk.version() : 0;
       }
     } catch (IOException e) {

@@ -1,18 +1,25 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.digest.DigestEntry;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.state.AsideCopies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The disk of a simulated machine: what was committed outlives the nodes on it. Thread-safe. */
 public final class MemoryDisk {
   private final TreeMap<Long, byte[]> records = new TreeMap<>();
+  private final Map<Long, byte[]> index = new HashMap<>();
+  private volatile LongConsumer reads = number -> {};
   private int node;
   private long written;
   private long version;
@@ -27,6 +34,7 @@ public final class MemoryDisk {
   public synchronized MemoryDisk copied() {
     MemoryDisk other = new MemoryDisk();
     other.records.putAll(records);
+    other.index.putAll(index);
     other.version = version;
     return other;
   }
@@ -55,6 +63,28 @@ public final class MemoryDisk {
     }
   }
 
+  /** The CRDTs of which a node that starts now would take another digest, or none, from the index. */
+  public List<CrdtKey> notAsIndexed() {
+    try {
+      DiskContent started = DiskContent.of(new Mounted(0), false);
+      Map<CrdtKey, Crdt<?>> states = states();
+      states.keySet().removeAll(started.copies(started.node().getLife()).keySet());
+      states.entrySet().removeIf(each -> {
+        AsideCopies ofFunction = started.aside().get(each.getKey().object().function());
+        DigestEntry entry = ofFunction == null ? null : ofFunction.get(each.getKey());
+        return entry != null && entry.digest() == each.getValue().digest();
+      });
+      return List.copyOf(states.keySet());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** From now on tells the number of each record that is read, but for those of {@link Disk#read}. */
+  public void tellReads(LongConsumer told) {
+    reads = told;
+  }
+
   public synchronized boolean isFull() {
     return full;
   }
@@ -73,7 +103,11 @@ public final class MemoryDisk {
     return new TreeMap<>(records);
   }
 
-  private synchronized void commit(int by, Map<Long, byte[]> written, Collection<Long> removed)
+  private synchronized void commit(
+      int by,
+      Map<Long, byte[]> written,
+      Collection<Long> removed,
+      Map<Long, byte @Nullable []> entries)
       throws IOException {
     if (by != node) {
       throw new IOException("the machine is off");
@@ -82,13 +116,22 @@ public final class MemoryDisk {
       throw new IOException("no space left");
     }
     written.values().forEach(record -> this.written += record.length);
+    entries.forEach((number, entry) ->
+        index.compute(number, (same, before) -> records.containsKey(number) ? entry : null));
+    written.keySet().forEach(index::remove);
+    removed.forEach(index::remove);
     records.putAll(written);
-    records.keySet().removeAll(removed);
+    removed.forEach(records::remove);
     version++;
   }
 
   private synchronized byte @Nullable [] record(long number) {
+    reads.accept(number);
     return records.get(number);
+  }
+
+  private synchronized byte @Nullable [] entry(long number) {
+    return index.get(number);
   }
 
   private synchronized long version() {
@@ -97,6 +140,9 @@ public final class MemoryDisk {
 
   private final class Mounted implements Disk {
     private final int by;
+
+    /** What a start gave to records, for the next commit; null for none. */
+    private final Map<Long, byte @Nullable []> given = new HashMap<>();
 
     private Mounted(int by) {
       this.by = by;
@@ -107,6 +153,17 @@ public final class MemoryDisk {
       for (Map.Entry<Long, byte[]> record : copy().entrySet()) {
         reader.record(record.getKey(), record.getValue());
       }
+    }
+
+    @Override
+    public void readIndex(IndexReader reader) throws IOException {
+      read((number, record) -> {
+        byte[] entry = entry(number);
+        if (entry == null || !reader.entry(number, entry)) {
+          reads.accept(number);
+          given.put(number, reader.record(number, record));
+        }
+      });
     }
 
     @Override
@@ -121,7 +178,16 @@ public final class MemoryDisk {
 
     @Override
     public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
-      MemoryDisk.this.commit(by, written, removed);
+      commit(written, removed, Map.of());
+    }
+
+    @Override
+    public void commit(
+        Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
+        throws IOException {
+      given.putAll(entries);
+      MemoryDisk.this.commit(by, written, removed, given);
+      given.clear();
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Expiries;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.SeededCases;
@@ -31,7 +32,9 @@ final class AsideAddressesCoreTest {
           assertThat(copies.takeOut(key)).isEqualTo(model.remove(key));
         } else {
           assertThat(copies.takeOut(key)).isZero();
-          assertThat(copies.add(key, STATE, place)).isTrue();
+          copies.add(
+              key.object(), key.type(), KeyHash.of(key), STATE.digest(), Expiries.NEVER, place);
+          assertThat(copies.place(key.object().objectId(), KeyHash.of(key))).isEqualTo(place);
           model.put(key, place);
         }
       }

@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class StorageCoreTest {
@@ -43,38 +42,6 @@ final class StorageCoreTest {
 
   private final MemoryDisk disk = new MemoryDisk();
   private final List<String> told = new ArrayList<>();
-
-  /** A disk as it is, for one on which something fails. */
-  private static class Forwarding implements Disk {
-    private final Disk sound;
-
-    Forwarding(Disk sound) {
-      this.sound = sound;
-    }
-
-    @Override
-    public void read(Reader reader) throws IOException {
-      sound.read(reader);
-    }
-
-    @Override
-    public boolean hasRecords() {
-      return sound.hasRecords();
-    }
-
-    @Override
-    public byte @Nullable [] record(long number) throws IOException {
-      return sound.record(number);
-    }
-
-    @Override
-    public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
-      sound.commit(written, removed);
-    }
-
-    @Override
-    public void close() {}
-  }
 
   /** A node on the disk, without peers. */
   private static final class Node {
@@ -178,7 +145,7 @@ final class StorageCoreTest {
     Disk sound = disk.mount();
     AtomicBoolean failing = new AtomicBoolean();
     Storage storage = new Storage(
-        new Forwarding(sound) {
+        new ForwardingDisk(sound) {
           @Override
           public void commit(Map<Long, byte[]> written, Collection<Long> removed)
               throws IOException {
@@ -209,7 +176,7 @@ final class StorageCoreTest {
     Disk sound = disk.mount();
     AtomicBoolean failing = new AtomicBoolean();
     Storage storage = new Storage(
-        new Forwarding(sound) {
+        new ForwardingDisk(sound) {
           @Override
           public void read(Reader reader) throws IOException {
             if (failing.get()) {

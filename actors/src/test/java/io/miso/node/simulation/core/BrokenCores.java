@@ -18,9 +18,11 @@ import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.Durability;
 import io.miso.node.state.Replication;
 import io.miso.node.storage.Disk;
+import io.miso.node.storage.ForwardingDisk;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -94,6 +96,23 @@ final class BrokenCores {
         @Override
         public void close() {
           sound.close();
+        }
+      };
+    }
+  }
+
+  /** The entry of a record stays in the index when the record is replaced. */
+  static final class StaleIndex implements CoreVariant {
+    @Override
+    public Disk disk(Disk sound) {
+      Map<Long, byte[]> all = new HashMap<>();
+      return new ForwardingDisk(sound) {
+        @Override
+        public void commit(
+            Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
+            throws IOException {
+          all.putAll(entries);
+          sound.commit(written, removed, all);
         }
       };
     }

@@ -218,6 +218,11 @@ final class CoreSimTest {
   }
 
   @Test
+  void indexThatDoesNotSayWhatTheDiskHolds_isCaught() {
+    assertCaught(new BrokenCores.StaleIndex(), FORGETFUL, "is wrong about");
+  }
+
+  @Test
   void coreThatTellsOthers_whatIsNotOnDisk_isCaught() {
     assertCaught(new BrokenCores.HastyCore(), "is lost");
   }

@@ -2,6 +2,7 @@ package io.miso.node.simulation.core;
 
 import io.miso.node.heap.HeapRoom;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
@@ -147,6 +148,8 @@ final class Place {
     inbox.clear();
     ended.end();
     world.ended(ended);
+    List<CrdtKey> misindexed = disk.notAsIndexed();
+    Violation.unless(misindexed.isEmpty(), "the index of {} is wrong about {}", this, misindexed);
     if (keepsDisk) {
       world.survives(identity, disk.states());
       world.ledger().memoryLost();
