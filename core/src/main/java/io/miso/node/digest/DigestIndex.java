@@ -95,7 +95,22 @@ public final class DigestIndex {
   /** Where nobody looks, keys of copies that are long gone must not add up. */
   public void trim() {
     if (noted.get() > 1_000 + 2 * copies.size()) {
+      forgetNoted();
+    }
+  }
+
+  /** The first look reads all copies anyway, and a node without peers is spared the digests. */
+  private synchronized void forgetNoted() {
+    if (looked) {
       look();
+    } else {
+      skip(noted.get());
+    }
+  }
+
+  private void skip(int many) {
+    for (int left = many; take(left) != null; left--) {
+      // Each copy is read anyway.
     }
   }
 
@@ -111,9 +126,7 @@ public final class DigestIndex {
   }
 
   private void rebuild(int many) {
-    for (int left = many; take(left) != null; left--) {
-      // Each copy is read anyway.
-    }
+    skip(many);
     List<CopyDigest> digests = new ArrayList<>(copies.size());
     copies.forEach((key, copy) -> {
       CopyDigest digest = copy.digest(this::note);

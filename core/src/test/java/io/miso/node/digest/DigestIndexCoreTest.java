@@ -15,6 +15,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.CrdtTable;
 import io.miso.node.state.Durability;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -106,9 +107,31 @@ final class DigestIndexCoreTest {
   }
 
   @Test
-  void keysOfCopiesThatAreGone_doNotAddUp_whereNobodyLooks() {
+  void keysOfCopiesThatAreGone_doNotAddUp_andNoDigestsAreMade_whereNobodyEverLooked() {
     CountedCopies copies = new CountedCopies();
     DigestIndex index = new DigestIndex(copies);
+    WeakReference<CrdtKey> first = noted(index, handle(-1).key());
+    for (int i = 0; i < 10_000; i++) {
+      noted(index, handle(i).key());
+    }
+    System.gc();
+
+    assertThat(first.get()).isNull();
+    assertThat(copies.looks).isZero();
+  }
+
+  private static WeakReference<CrdtKey> noted(DigestIndex index, CrdtKey key) {
+    index.note(key);
+    index.trim();
+    return new WeakReference<>(key);
+  }
+
+  @Test
+  void keysOfCopiesThatAreGone_doNotAddUp_whereNobodyLooksAnyMore() {
+    CountedCopies copies = new CountedCopies();
+    DigestIndex index = new DigestIndex(copies);
+    index.look();
+    copies.looks = 0;
     for (int i = 0; i < 10_000; i++) {
       index.note(handle(i).key());
       index.trim();
