@@ -50,10 +50,11 @@ public record Life(
     registry.tell(all -> all.load(saved));
     Objects objects = new Objects(node.crdts(), registry);
     CompletableFuture<Mailbox<Consumer<NodesCore>>> discovery = new CompletableFuture<>();
+    PeerCore.Scope ofPeers = peerScope(node, objects);
     Mailbox<Consumer<PeersCore>> peers = CoreActor.startVital(
         context,
         "peers" + suffix,
-        PeersCore.of(peerScope(node, objects), node.replication().table(), listeners(discovery)));
+        PeersCore.of(ofPeers, node.replication().table(), listeners(discovery)));
     Mailbox<Consumer<FunctionsCore>> functions = CoreActor.startVital(
         context,
         "functions" + suffix,
@@ -65,6 +66,7 @@ public record Life(
     node.replication()
         .started(
             peers,
+            ofPeers,
             function -> functions.tell(all -> all.held(function)),
             function -> functions.tell(all -> all.released(function)));
     return new Life(node, objects, registry, peers, functions, nodes);

@@ -110,6 +110,9 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     if (known != null && known.tell(command)) {
       return;
     }
+    if (command instanceof Operation) {
+      names.restoreIf(crdt.name(), () -> scope.replication().restoresAtOnce(key.function()));
+    }
     if (leftovers.takes(crdt, known, command)) {
       if (known != null
           && command instanceof CrdtCommand.OfSession
@@ -128,7 +131,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
       } else if (!mayWait || !forActor.takes(crdt, operation)) {
         start(crdt, operation);
       }
-    } else if (Unwritten.leavesEmpty(crdt.type(), operation)) {
+    } else if (Unwritten.leavesEmpty(crdt.type(), operation) && !(mayWait && forRoom.has(crdt))) {
       answerEmpty(crdt, operation);
     } else if (mayWait && forRoom.takes(crdt, operation)) {
       names.forgetUnknown(crdt.name());

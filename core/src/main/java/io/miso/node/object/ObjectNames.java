@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -183,6 +184,14 @@ final class ObjectNames {
       name.asking = true;
       asked++;
       askPeers.accept(text);
+    }
+  }
+
+  /** Spares a name the asking, and a read its actor, where there is nobody to ask. */
+  void restoreIf(String text, BooleanSupplier isNobodyToAsk) {
+    Name name = get(text);
+    if (!name.restored && !name.asking && isNobodyToAsk.getAsBoolean()) {
+      answered(text).forEach(Runnable::run);
     }
   }
 

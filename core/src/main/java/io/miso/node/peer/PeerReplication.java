@@ -10,6 +10,7 @@ import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.outbox.PeerTraffic.PeerEvents.Restored;
 import io.miso.node.replication.PeerIdentity;
 import io.miso.node.rights.RightsQuestion;
 import io.miso.node.state.CrdtTable;
@@ -33,6 +34,7 @@ public final class PeerReplication implements Replication {
   private final CompletableFuture<Mailbox<Consumer<PeersCore>>> peers = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
+  private volatile PeerCore.@Nullable Scope scope;
 
   public PeerReplication(FunctionDirectory directory, PeerTable table, CrdtTable copies) {
     this.directory = directory;
@@ -48,8 +50,10 @@ public final class PeerReplication implements Replication {
    */
   public void started(
       Mailbox<Consumer<PeersCore>> started,
+      PeerCore.Scope ofPeers,
       Consumer<String> firstHeld,
       Consumer<String> lastReleased) {
+    scope = ofPeers;
     peers.complete(started);
     held.complete(firstHeld);
     released.complete(lastReleased);
@@ -100,6 +104,18 @@ public final class PeerReplication implements Replication {
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void restore(ObjectKey object, String name, Runnable proceed) {
     peers.thenAccept(all -> all.tell(core -> core.restore(object, name, proceed)));
+  }
+
+  @Override
+  public boolean restoresAtOnce(String function) {
+    PeerCore.Scope known = scope;
+    if (known == null
+        || !known.firstRound().apply(function).toCompletableFuture().isDone()
+        || !RestoreCore.holders(known, table, function).isEmpty()) {
+      return false;
+    }
+    known.events().restored(Restored.NOTHING);
+    return true;
   }
 
   @Override

@@ -40,7 +40,8 @@ final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
     scope
         .firstRound()
         .apply(object.function())
-        .whenComplete((done, failure) -> runner.tell(all -> all.begin(holders())));
+        .whenComplete((done, failure) ->
+            runner.tell(all -> all.begin(holders(scope, table, object.function()))));
   }
 
   @Override
@@ -52,8 +53,9 @@ final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
     }
   }
 
-  private List<NodeId> holders() {
-    return scope.directory().view().holdingPeers(object.function()).stream()
+  /** Who can be asked about a function. */
+  static List<NodeId> holders(PeerCore.Scope scope, PeerTable table, String function) {
+    return scope.directory().view().holdingPeers(function).stream()
         .filter(node -> table.get(node) != null)
         .toList();
   }

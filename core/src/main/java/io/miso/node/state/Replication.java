@@ -30,6 +30,11 @@ public interface Replication {
    */
   void restore(ObjectKey object, String name, Runnable proceed);
 
+  /** Whether there is nobody to ask about a function, so that a {@link #restore} is over before it began; it is counted as one then. */
+  default boolean restoresAtOnce(String function) {
+    return false;
+  }
+
   /** State of a function came into being here. */
   void held(String function);
 

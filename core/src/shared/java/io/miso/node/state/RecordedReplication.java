@@ -26,6 +26,9 @@ public final class RecordedReplication implements Replication {
   /** Whether all peers leave out the fields of maps that are over. */
   public volatile boolean allEndFields = true;
 
+  /** Whether it is known that there is nobody to ask. */
+  public volatile boolean isAlone;
+
   private final boolean answering;
 
   /** @param answering whether a restore is over at once, as on a node without peers */
@@ -50,6 +53,11 @@ public final class RecordedReplication implements Replication {
     if (answering) {
       proceed.run();
     }
+  }
+
+  @Override
+  public boolean restoresAtOnce(String function) {
+    return isAlone;
   }
 
   @Override

@@ -155,6 +155,34 @@ final class AsideCoreTest {
   }
 
   @Test
+  void firstReadAfterAStart_startsNoActor_whereThereIsNobodyToAsk() throws IOException {
+    update(COUNTER, new Update.CounterAdd(5));
+    start("");
+    replication.isAlone = true;
+    replication.asked.clear();
+
+    objects.read(COUNTER, answers::add);
+
+    assertThat(answers).hasSize(2).last().isEqualTo(new Outcome.Done(counter()));
+    assertThat(replication.asked).isEmpty();
+    assertThat(copy(COUNTER).isStarted()).isFalse();
+  }
+
+  @Test
+  void read_doesNotOvertakeAFirstWriteThatWaitsForRoom() throws IOException {
+    heap.emptying(true);
+    heap.allow(-1);
+    update(COUNTER, new Update.CounterAdd(5));
+
+    objects.read(COUNTER, answers::add);
+
+    assertThat(answers).isEmpty();
+    passes(2);
+    assertThat(value()).isEqualTo(5);
+    assertThat(answers).hasSize(2).last().isEqualTo(new Outcome.Done(counter()));
+  }
+
+  @Test
   void whatPeersSend_isJoinedToWhatIsOnDisk() throws IOException {
     update(COUNTER, new Update.CounterAdd(5));
     passes(90);

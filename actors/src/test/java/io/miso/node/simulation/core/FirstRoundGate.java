@@ -72,6 +72,11 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
+  public boolean restoresAtOnce(String function) {
+    return open && peers.restoresAtOnce(function);
+  }
+
+  @Override
   public void held(String function) {
     peers.held(function);
   }

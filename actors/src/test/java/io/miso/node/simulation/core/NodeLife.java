@@ -114,22 +114,19 @@ final class NodeLife {
         world.checks().of(this),
         place.heap());
     StreamedRows rows = new StreamedRows();
-    this.peers = new SimulatedPeers(
-        new PeerCore.Scope(
-            settings,
-            clock,
-            directory,
-            rows,
-            objects.way(),
-            () -> AkkaDetector.liveness(settings.peers()),
-            function -> CompletableFuture.completedFuture(null),
-            durability,
-            new LimitCounts(),
-            world.variant().heap(place.heap()),
-            new PeerEvents()),
-        table,
-        objects.runner(),
-        this::later);
+    PeerCore.Scope ofPeers = new PeerCore.Scope(
+        settings,
+        clock,
+        directory,
+        rows,
+        objects.way(),
+        () -> AkkaDetector.liveness(settings.peers()),
+        function -> CompletableFuture.completedFuture(null),
+        durability,
+        new LimitCounts(),
+        world.variant().heap(place.heap()),
+        new PeerEvents());
+    this.peers = new SimulatedPeers(ofPeers, table, objects.runner(), this::later);
     this.functions = objects
         .runner()
         .beside(FunctionsCore.of(
@@ -149,6 +146,7 @@ final class NodeLife {
     rows.started(peers.way());
     replication.started(
         peers.way(),
+        ofPeers,
         function -> functions.tell(all -> all.held(function)),
         function -> functions.tell(all -> all.released(function)));
   }
