@@ -1,13 +1,16 @@
 package io.miso.node;
 
 import akka.Done;
+import io.miso.crdt.CrdtType;
 import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
+import io.miso.node.operation.CrdtKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,30 +30,26 @@ final class Farewell {
     this.operations = operations;
   }
 
-  /** Whoever takes the rights in bounded counters has to know of them: they are handed over in between. */
+  /** Whoever takes the rights in bounded counters has to know of them, so these go first: a peer may be too far behind to get all the rest in time. */
   CompletionStage<Void> drained() {
     Life life = lives.current();
     return operations
         .batches()
         .settled()
-        .thenCompose(settled -> drained(life))
-        .thenCompose(told -> {
-          CompletableFuture<Void> handedOver = life.objects().handOverRights();
-          return handedOver.isDone()
-              ? handedOver
-              : handedOver
-                  .completeOnTimeout(null, RIGHTS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                  .thenCompose(taken -> drained(life));
-        });
+        .thenCompose(settled -> drained(life, key -> key.type() == CrdtType.BOUNDED_COUNTER))
+        .thenCompose(told -> life.objects()
+            .handOverRights()
+            .completeOnTimeout(null, RIGHTS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+        .thenCompose(taken -> drained(life, key -> true));
   }
 
-  private static CompletionStage<Void> drained(Life life) {
+  private static CompletionStage<Void> drained(Life life, Predicate<CrdtKey> covers) {
     return CompletableFuture.allOf(life.objects().table().functions().stream()
             .map(life.objects()::flush)
             .toArray(CompletableFuture[]::new))
         .thenCompose(flushed -> {
           CompletableFuture<Void> drained = new CompletableFuture<>();
-          life.peers().tell(peers -> peers.drain(key -> true, () -> drained.complete(null)));
+          life.peers().tell(peers -> peers.drain(covers, () -> drained.complete(null)));
           return drained;
         });
   }
