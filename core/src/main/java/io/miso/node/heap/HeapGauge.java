@@ -16,7 +16,11 @@ final class HeapGauge {
   /** And where something went. */
   private static final long SOON_MS = 500;
 
+  /** Where the heap is kept small: the part of it that may be garbage. */
+  private static final int GARBAGE = 6;
+
   private final double mostPart;
+  private final boolean keepsSmall;
   private boolean full;
   private HeapUse last = new HeapUse(0, 0, 0, 0);
 
@@ -28,7 +32,13 @@ final class HeapGauge {
 
   /** @param percent of the largest heap that may be in use after a collection */
   HeapGauge(int percent) {
+    this(percent, false);
+  }
+
+  /** @param keepsSmall whether a collection is asked for sooner while CRDTs leave much garbage, so that the upper part of the heap is never resident */
+  HeapGauge(int percent, boolean keepsSmall) {
     this.mostPart = percent / 100.0;
+    this.keepsSmall = keepsSmall;
   }
 
   boolean isFull() {
@@ -65,7 +75,13 @@ final class HeapGauge {
     // The less room is left, the sooner it is worth a collection; never before the half of it is
     // used.
     boolean mayBeFull = use.used() > stop && use.used() - live >= (use.most() - live) / 2;
-    asked = full ? nowMs - collectedMs >= (isEmptying ? SOON_MS : LOOK_AGAIN_MS) : mayBeFull;
+    boolean isLittered = keepsSmall
+        && isEmptying
+        && use.used() > use.most() / 2
+        && use.used() - live >= use.most() / GARBAGE;
+    asked = full
+        ? nowMs - collectedMs >= (isEmptying ? SOON_MS : LOOK_AGAIN_MS)
+        : mayBeFull || isLittered;
     return asked;
   }
 }

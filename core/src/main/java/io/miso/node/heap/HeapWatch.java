@@ -28,11 +28,16 @@ public final class HeapWatch implements Runnable {
   /** Of a small CRDT with its actor, and what is under way of it. */
   private static final long ACTOR_BYTES = 4_096;
 
-  /** For so many there is room in what the limit leaves free. */
+  /** For so many there is room in what the limit leaves free, and for such a part of the heap. */
   private static final long FEWEST_ACTORS = 1_000;
 
-  /** The part of what may be in use that actors leave free, for what else comes until the next collection. */
-  private static final int MARGIN = 10;
+  private static final int LEAST_PART = 12;
+
+  /** Of the serial collector, which waits until all of it is used, and stops the process then anyway. */
+  private static final String FILLED_POOL = "Tenured Gen";
+
+  /** The part of what may be in use that actors leave free. The less a collection leaves, the less of the heap is ever resident, and the rarer collections are. */
+  private static final int MARGIN = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
 
@@ -61,7 +66,8 @@ public final class HeapWatch implements Runnable {
    */
   public HeapWatch(HeapRoom room, int percent, long budget, NodeClock clock) {
     this.room = room;
-    this.gauge = new HeapGauge(percent);
+    this.gauge =
+        new HeapGauge(percent, pools.stream().anyMatch(pool -> pool.getName().equals(FILLED_POOL)));
     this.clock = clock;
     this.percent = percent;
     this.budget = budget;
@@ -80,7 +86,8 @@ public final class HeapWatch implements Runnable {
     long allowed = use.most() / 100 * percent;
     if (use.most() > 0 && use.collections() != room.seen().use().collections()) {
       long spare = allowed - allowed / MARGIN - use.live();
-      room.allow(Math.max(FEWEST_ACTORS, room.actors() + spare / ACTOR_BYTES));
+      long fewest = Math.max(FEWEST_ACTORS, use.most() / LEAST_PART / ACTOR_BYTES);
+      room.allow(Math.max(fewest, room.actors() + spare / ACTOR_BYTES));
     }
     room.see(use, gauge.isFull());
     room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));

@@ -61,6 +61,18 @@ final class HeapGaugeCoreTest {
     assertThat(look(90, 78, 1, 2)).isTrue();
   }
 
+  @Test
+  void heapThatIsKeptSmall_isCollectedSooner_whileCrdtsLeaveIt() {
+    HeapGauge small = new HeapGauge(80, true);
+    small.look(new HeapUse(40, 40, 100, 1), 0, true);
+    look(40, 40, 1, 0);
+
+    assertThat(small.look(new HeapUse(55, 40, 100, 1), 1, true)).isFalse();
+    assertThat(small.look(new HeapUse(60, 40, 100, 1), 2, false)).isFalse();
+    assertThat(gauge.look(new HeapUse(60, 40, 100, 1), 3, true)).isFalse();
+    assertThat(small.look(new HeapUse(60, 40, 100, 1), 3, true)).isTrue();
+  }
+
   private boolean look(long used, long live, long collections, long nowMs) {
     return gauge.look(new HeapUse(used, live, 100, collections), nowMs);
   }
