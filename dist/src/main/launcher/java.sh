@@ -101,11 +101,12 @@ choose_flags() {
     # Out of heap a node ends at once, with code 3: what it still says to peers could be anything, and a supervisor starts it again.
     # The optimizing compiler begins ten times as late as usual: during the start it takes a third of the processor, for code that runs once.
     # States last, so four fifths of the heap are for what lasts, and garbage that a collection leaves there would count as state.
+    # A start loads so many classes that the heap would be collected twice for their sake.
     # glibc keeps what each of its arenas once held, and makes eight for a core.
     node)
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
       flags+=(-XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-        -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
+        -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:MetaspaceSize=128m)
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;
     # Short runs: quick to start, and no file in the temporary directory even when killed.
@@ -118,9 +119,10 @@ choose_flags() {
   return 0
 }
 
-# become_java ARGUMENT...: the program, in place of this shell, with what is in class_path.
-become_java() {
-  local entry joined=
+# Sets joined, of what is in class_path, the Java to run, and the name of its archive of classes in the folder classes_in.
+choose_java() {
+  local entry
+  joined=
   for entry in "${class_path[@]}"; do
     case $entry in
       *:*) fail "Java cannot run from a folder with a colon in its name: ${entry%/*}" ;;
@@ -128,7 +130,44 @@ become_java() {
     joined=$joined${joined:+:}$entry
   done
   find_java run || fail "no $wanted was found; install one (25 is best) or point JAVA_HOME at it"
+  classes=$classes_in/classes-$java_release.jsa
+}
+
+# Keeps the classes of a node as this Java has them in memory. Nodes that run go on with the archive before.
+warm_up() {
+  local made said
+  choose_java
+  choose_flags node
+  made=$classes.$$
+  [ -w "$classes_in" ] || fail "the archive of classes cannot be written to $classes_in"
+  if said=$("$java_home/bin/java" "${flags[@]}" -Xmx256m "-XX:ArchiveClassesAtExit=$made" -cp "$joined" io.miso.app.daemon.WarmUp 2>&1 </dev/null) && [ -s "$made" ]; then
+    chmod 644 "$made"
+    mv -f "$made" "$classes"
+  else
+    rm -f "$made"
+    fail "Java $java_release made no archive of classes, so nodes start more slowly: $(printf '%s\n' "$said" | sed -n '$p')"
+  fi
+}
+
+# A JVM passes over an archive of other jars or of another Java. It does not start with ours beside one that the user names.
+use_classes() {
+  [ -r "$classes" ] || return 0
+  case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+    *SharedArchive* | *ArchiveClasses* | *AOT* | *-Xshare*) return 0 ;;
+  esac
+  flags+=("-XX:SharedArchiveFile=$classes" '-Xlog:cds*=off')
+  [ "$java_release" -lt 25 ] || flags+=('-Xlog:aot*=off')
+}
+
+# become_java ARGUMENT...: the program, in place of this shell.
+become_java() {
+  if [ "$*" = warm-up ]; then
+    warm_up
+    exit
+  fi
+  choose_java
   choose_flags "${1:-}"
+  [ "${1:-}" != node ] || use_classes
   # MISO_JAVA_OPTS is split at spaces on purpose.
   # shellcheck disable=SC2086
   exec "$java_home/bin/java" "${flags[@]}" ${MISO_JAVA_OPTS:-} -cp "$joined" io.miso.app.Main "$@"

@@ -109,6 +109,23 @@ final class LauncherTest {
   }
 
   @Test
+  void archiveOfClasses_isUsedByANode_unlessTheUserHasOne() throws Exception {
+    assertThat(run("node").output()).doesNotContain("SharedArchiveFile");
+    Path archive = Files.writeString(root.resolve("node-app/target/classes-25.jsa"), "classes");
+    assertThat(run("node").output()).contains("-XX:SharedArchiveFile=" + archive.toRealPath());
+    environment.put("MISO_JAVA_OPTS", "-XX:AOTCache=mine");
+    assertThat(run("node").output()).doesNotContain("SharedArchiveFile");
+  }
+
+  @Test
+  void javaThatMakesNoArchiveOfClasses_failsNoBuild() throws Exception {
+    Files.delete(stamp());
+    standIn("mvn", build(2));
+    assertThat(run("build").output()).contains("made no archive of classes", "miso: built in");
+    assertThat(run("warm-up").code()).isEqualTo(1);
+  }
+
+  @Test
   void tooOldJavaHome_isPassedOver() throws Exception {
     environment.put("JAVA_HOME", jdk("11.0.2").toString());
     assertThat(run("help").output()).contains("is no Java 17 or newer, looking for another");

@@ -44,19 +44,23 @@ final class Rehearsal {
     }
     Stopwatch watch = Stopwatch.start();
     try {
-      RunDirectory directory = RunDirectory.create("miso-rehearsal");
-      Exit.onExit(directory::remove);
-      try {
-        perform(directory, system);
-        perform(directory, system); // with what the first one left
-      } finally {
-        directory.remove();
-      }
+      perform(system);
       LOG.info(
           "another node has the data: ready to take over, after {} ms",
           watch.elapsed().toMillis());
     } catch (RuntimeException e) {
       LOG.warn("taking over will take longer, as it could not be rehearsed", e);
+    }
+  }
+
+  static void perform(ClassicActorSystemProvider system) {
+    RunDirectory directory = RunDirectory.create("miso-rehearsal");
+    Exit.onExit(directory::remove);
+    try {
+      perform(directory, system);
+      perform(directory, system); // with what the first one left
+    } finally {
+      directory.remove();
     }
   }
 

@@ -27,6 +27,9 @@ public final class Launcher {
     if (isJavaItself()) {
       lines.add("  JAVA_TOOL_OPTIONS         further JVM options, separated by blanks");
     } else {
+      lines.add("  %-25s %s"
+          .formatted(
+              command() + " warm-up", "has nodes start in half the time, until Java is updated"));
       lines.add("  JAVA_HOME                 the Java to use (the newest that can be found)");
       lines.add("  MISO_JAVA_OPTS            further JVM options, separated by blanks");
     }

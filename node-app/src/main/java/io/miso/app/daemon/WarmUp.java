@@ -1,0 +1,31 @@
+package io.miso.app.daemon;
+
+import io.miso.app.process.Exit;
+import io.miso.node.MisoNode;
+import java.util.Map;
+
+/** What the launcher runs to learn which classes a node needs: a daemon that nobody is told of, and a {@link Rehearsal} in it. */
+public final class WarmUp {
+  private static final Map<String, String> VARIABLES = Map.of(
+      "MISO_GRPC_HOST", "127.0.0.1",
+      "MISO_GRPC_PORT", "0",
+      "MISO_MANAGEMENT_PORT", "0",
+      "MISO_OVERLAY_DISCOVERY_NODE_TYPE", "config",
+      "MISO_STORAGE_MODE", "none");
+
+  private WarmUp() {}
+
+  /** Takes no arguments, and ends the process. */
+  @SuppressWarnings("CatchAndPrintStackTrace") // as for every command
+  public static void main(String[] none) {
+    Exit.cleanlyOnSignal();
+    try {
+      MisoNode daemon = Daemon.start(VARIABLES, null);
+      Rehearsal.perform(daemon.system());
+    } catch (RuntimeException e) {
+      e.printStackTrace();
+      Exit.now(1);
+    }
+    Exit.now(0);
+  }
+}
