@@ -159,6 +159,17 @@ public final class MeasuredProcess implements AutoCloseable {
         .orElseThrow();
   }
 
+  /** What is on its heap after a collection, which this has it make. */
+  public long heapBytes() throws IOException, InterruptedException {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    String classes = output(List.of(jcmd, Long.toString(process.pid()), "GC.class_histogram"));
+    Matcher total = Pattern.compile("Total +\\d+ +(\\d+)").matcher(classes);
+    if (!total.find()) {
+      throw new IOException("'" + name + "' does not tell its heap: " + classes);
+    }
+    return Long.parseLong(total.group(1));
+  }
+
   /** Ends it before this JVM does. */
   @Override
   public void close() {

@@ -21,16 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The heap that a small counter takes just after it was changed, some seconds later, and once it is idle. */
+/** The heap that a small counter takes just after it was changed, and some seconds later. {@link MillionBenchmark} has that of an idle one. */
 public final class MemoryBenchmark {
   private static final int COUNTERS = 100_000;
   private static final int UNDER_WAY = 100;
 
   /** Until nothing of any is under way; none is idle yet. */
   private static final long ACTIVE_SECONDS = 15;
-
-  /** Until all are idle, and on disk alone. */
-  private static final long IDLE_SECONDS = 100;
 
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("bench");
 
@@ -62,8 +59,6 @@ public final class MemoryBenchmark {
             "heap for a counter that was changed 15 s ago, bytes",
             each.apply("changed 15 s ago"),
             1_000);
-        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-        report.atMost("heap for an idle counter, bytes", each.apply("idle"), 100);
       }
     });
   }

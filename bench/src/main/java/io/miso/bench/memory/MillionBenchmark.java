@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
@@ -39,6 +41,11 @@ public final class MillionBenchmark {
   /** Counters that tell whether the nodes agree yet. */
   private static final int PROBES = 500;
 
+  private static final double MB_IN_A_MIB = 1.048576;
+
+  /** Until no counter is in memory. */
+  private static final long IDLE_SECONDS = 70;
+
   private final Report report;
   private final int counters;
   private final int heap;
@@ -51,12 +58,13 @@ public final class MillionBenchmark {
   private MillionBenchmark(Report report, Arguments arguments)
       throws IOException, InterruptedException {
     this.report = report;
-    this.counters = report.setting("counters", arguments.number("--counters", LOOKS, 1_000_000));
+    this.counters =
+        report.setting("counters", arguments.number("--counters", 2 * LOOKS, 1_000_000));
     this.heap = report.setting("heap, MiB", arguments.number("--heap", 32, 256));
     this.steps =
-        report.table("step", "seconds", "resident memory of a daemon until then, MiB at most");
+        report.table("step", "seconds", "resident memory of a daemon until then, MB at most");
     this.memory =
-        report.plot("memory", new Plot("Resident memory of a daemon at most, MiB", "step"));
+        report.plot("memory", new Plot("Resident memory of a daemon at most, MB", "step"));
   }
 
   /** Takes {@code restart} or {@code cut}, then options. */
@@ -73,14 +81,21 @@ public final class MillionBenchmark {
     double resident;
     try (MeasuredProcess daemon = start(first, data);
         Miso miso = connect(first)) {
+      miso.statefulObject().getPNCounter("first").add(1);
+      long empty = daemon.heapBytes();
       stepBegan = System.nanoTime();
       addToAll(miso);
       resident = done("fill", daemon);
       if (withPeer) {
         report.atMost(
-            "resident memory of a daemon with a peer, MiB",
+            "resident memory of a daemon with a peer, MB",
             Series.of(cutAndHeal(daemon, miso)),
             400);
+        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        report.atMost(
+            "heap for an idle counter, bytes",
+            Series.of((double) (daemon.heapBytes() - empty) / counters),
+            100);
         return;
       }
     }
@@ -92,24 +107,40 @@ public final class MillionBenchmark {
           Series.of(Wait.millisSince(stepBegan) / 1e3),
           5);
       done("restart", daemon);
-      report.atMost("first read of a counter, p99, ms", Series.of(look(miso).quantile(0.99)), 5);
+      Table reads = report.table(
+          "reads of " + Table.text(LOOKS) + " counters, ms",
+          "first read, p50",
+          "p99",
+          "second read, p50",
+          "p99");
+      PrimitiveIterator.OfInt unread = random.ints(0, counters).distinct().iterator();
+      look(miso, unread, "just after the start", reads);
+      Series later = look(miso, unread, "next", reads);
       report.atMost(
-          "resident memory, MiB", Series.of(Math.max(resident, done("first reads", daemon))), 400);
+          "first read of a counter, once the daemon is at work, p99, ms",
+          Series.of(later.quantile(0.99)),
+          5);
+      report.atMost(
+          "resident memory, MB", Series.of(Math.max(resident, done("first reads", daemon))), 400);
     }
   }
 
-  private Series look(Miso miso) {
-    double[] millis = random
-        .ints(0, counters)
-        .distinct()
-        .limit(LOOKS)
-        .mapToDouble(number -> {
-          long began = System.nanoTime();
-          Report.require("counter " + number, counter(miso, number).getValue(), 1);
-          return Wait.millisSince(began);
-        })
-        .toArray();
-    return report.samples("first reads, ms", Series.of(millis));
+  /** Answers the times of first reads. A second one finds the counter in memory: it tells how much of those is owed to a JVM that still compiles. */
+  private Series look(Miso miso, PrimitiveIterator.OfInt unread, String when, Table reads) {
+    double[][] millis = new double[2][LOOKS];
+    for (int look = 0; look < LOOKS; look++) {
+      int number = unread.nextInt();
+      for (double[] ofRead : millis) {
+        long began = System.nanoTime();
+        Report.require("counter " + number, counter(miso, number).getValue(), 1);
+        ofRead[look] = Wait.millisSince(began);
+      }
+    }
+    Series cold = report.samples("first reads " + when + ", ms", Series.of(millis[0]));
+    Series again = Series.of(millis[1]);
+    reads.row(
+        when, cold.quantile(0.5), cold.quantile(0.99), again.quantile(0.5), again.quantile(0.99));
+    return cold;
   }
 
   private double cutAndHeal(MeasuredProcess daemon, Miso here) throws Exception {
@@ -199,12 +230,12 @@ public final class MillionBenchmark {
   private double done(String step, MeasuredProcess... daemons) throws IOException {
     double resident = 0;
     for (MeasuredProcess daemon : daemons) {
-      resident = Math.max(resident, daemon.mostResidentMegabytes());
+      resident = Math.max(resident, daemon.mostResidentMegabytes() * MB_IN_A_MIB);
     }
     steps.row(
         step, report.samples(step + ", s", Series.of(Wait.millisSince(stepBegan) / 1e3)), resident);
     memory.add("resident", step, resident);
-    report.progress("done: " + step + ", " + Table.text(resident) + " MiB");
+    report.progress("done: " + step + ", " + Table.text(resident) + " MB");
     stepBegan = System.nanoTime();
     return resident;
   }
