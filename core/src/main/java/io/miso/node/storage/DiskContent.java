@@ -101,10 +101,6 @@ final class DiskContent implements Disk.IndexReader {
     } else {
       disk.read(content::record);
     }
-    if (content.node.getFormat() > FORMAT) {
-      throw new IOException("it was written by a later release, in format "
-          + content.node.getFormat() + "; this one reads formats up to " + FORMAT);
-    }
     if (!content.isNew() && content.node.getNodeId().isEmpty()) {
       throw new IOException("it does not tell whose it is");
     }
@@ -148,7 +144,7 @@ final class DiskContent implements Disk.IndexReader {
     next = number + 1;
     Record record = Records.decode(number, bytes);
     switch (record.getRecordCase()) {
-      case NODE -> node = record.getNode();
+      case NODE -> node = readable(record.getNode());
       case FUNCTIONS -> functions = record.getFunctions();
       case CRDT -> {
         return add(number, Records.decode(number, record.getCrdt()));
@@ -157,6 +153,15 @@ final class DiskContent implements Disk.IndexReader {
         throw new IOException("record " + number + " is of no kind that this release knows");
     }
     return null;
+  }
+
+  /** It is the first record, so nothing was written by then. */
+  private static NodeRecord readable(NodeRecord node) throws IOException {
+    if (node.getFormat() > FORMAT) {
+      throw new IOException("it was written by a later release, in format " + node.getFormat()
+          + "; this one reads formats up to " + FORMAT);
+    }
+    return node;
   }
 
   /** Answers its entry; null where the copy is in memory, as one is of which there is more than this record. */

@@ -45,7 +45,7 @@ final class KeptLife implements Durability {
   /** The numbers of copies that left memory and stand under several, by the first of them. */
   private final Map<Long, List<Long>> aside = new HashMap<>();
 
-  /** For the index, of records whose copies left memory since the last commit began. One that comes back and changes is written no sooner. */
+  /** For the index, of records whose copies left memory since the last commit began. */
   private Map<Long, byte[]> entries = new HashMap<>();
 
   private boolean anyAside;
@@ -243,14 +243,18 @@ final class KeptLife implements Durability {
     for (CrdtHandle handle = dropped.poll(); handle != null; handle = dropped.poll()) {
       takenDropped.add(handle);
     }
+    // After the copies, so that no entry comes after the write that voids it; and before the node's
+    // own record is made, which has to say that the sessions are over whose results an entry hides.
+    synchronized (records) {
+      takenEntries = entries;
+      entries = new HashMap<>();
+    }
   }
 
   /** Puts what was taken into a commit. */
   void into(Commit commit) throws IOException {
     next = new HashMap<>();
     synchronized (records) {
-      takenEntries = entries;
-      entries = new HashMap<>();
       commit.entries().putAll(takenEntries);
       for (Part part : taken) {
         Crdt<?> state = part.what().state();

@@ -52,6 +52,8 @@ final class RecordFile implements AutoCloseable {
   /** To see what compaction would gain takes a look at all chunks: not after each small commit. */
   private static final int WORTH_A_LOOK_BYTES = 64 * 1024;
 
+  private static final int INDEXED_AT_ONCE = 2 << 20;
+
   /** What is read again soon is in memory anyway. */
   private static final int CACHE_MEGABYTES = 1;
 
@@ -64,7 +66,7 @@ final class RecordFile implements AutoCloseable {
   private final Compaction compaction;
 
   /** Whether the index is that of the records. */
-  private boolean isIndexed;
+  private volatile boolean isIndexed;
 
   /** Whether a commit came since the last look at what compaction would gain. */
   private boolean isNew;
@@ -169,23 +171,24 @@ final class RecordFile implements AutoCloseable {
       long number = block * IndexBlock.NUMBERS + slot;
       byte[] entry = entries.entry(number);
       if (entries.has(number) && (entry == null || !reader.entry(number, entry))) {
-        byte[] record = record(number);
-        if (record == null) {
-          throw DiskException.damaged(path, "records are missing", null);
-        }
-        entries.put(number, reader.record(number, record));
+        entries.put(number, reader.record(number, Objects.requireNonNull(record(number))));
       }
     }
     keep(Map.of(block, entries));
   }
 
+  /** In several commits, as one takes twice its size of the heap. None comes before all records were found sound, and it is their index only after the last. */
   private void indexAnew(Disk.IndexReader reader) throws IOException {
+    read((number, record) -> {});
     guarded(path, index::clear);
     Map<Long, IndexBlock> last = new HashMap<>();
     records.read((number, record) -> {
       if (!last.containsKey(IndexBlock.blockOf(number))) {
         keep(last);
         last.clear();
+        if (store.getUnsavedMemory() > INDEXED_AT_ONCE) {
+          guarded(path, this::commit);
+        }
       }
       last.computeIfAbsent(IndexBlock.blockOf(number), block -> new IndexBlock(null))
           .put(number, reader.record(number, record));
@@ -212,7 +215,12 @@ final class RecordFile implements AutoCloseable {
 
   /** By any thread: what it reads of the file is not written over until it is done. */
   byte @Nullable [] record(long number) throws DiskException {
-    return records.get(number);
+    byte[] record = records.get(number);
+    // A commit takes a record out of the index first, and nobody asks for a new one before its end.
+    if (record == null && isIndexed && block(number, new HashMap<>()).has(number)) {
+      throw DiskException.damaged(path, "record " + number + " is missing", null);
+    }
+    return record;
   }
 
   void commit(Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
@@ -251,7 +259,7 @@ final class RecordFile implements AutoCloseable {
     return block;
   }
 
-  private void commit() {
+  private long commit() {
     sums.put(SUM, records.sum);
     if (isIndexed) {
       sums.put(INDEXED_SUM, records.sum);
@@ -260,6 +268,7 @@ final class RecordFile implements AutoCloseable {
     file.nameNextCommit();
     store.commit();
     store.sync();
+    return records.sum;
   }
 
   /**

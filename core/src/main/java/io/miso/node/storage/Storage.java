@@ -123,6 +123,8 @@ public final class Storage implements AutoCloseable {
   public Storage(Disk disk, boolean strict, NodeId fresh, long nowMs) throws IOException {
     this.disk = disk;
     this.strict = strict;
+    // First: making an index takes commits, of which no session was told.
+    this.version = strict ? disk.version() : 0;
     DiskContent content = DiskContent.of(disk, strict);
     this.known = content::functions;
     this.absent = () -> NodeRecords.absentHours(content.node());
@@ -133,7 +135,6 @@ public final class Storage implements AutoCloseable {
     // Higher than that of any start before, also where an old copy of the disk was put in its
     // place.
     this.incarnation = Math.max(writtenNode.getIncarnation() + 1, nowMs / 1000);
-    this.version = strict ? disk.version() : 0;
     this.sessions = new EarlierSessions(writtenNode, version, this::toldCommit, this::knowsMore);
     writtenNode.getEarlierList().forEach(each -> addEarlier(each, content));
     NodeId id = content.isNew() ? fresh : NodeId.of(writtenNode.getNodeId());

@@ -95,7 +95,45 @@ final class MvDiskIndexTest {
     }
   }
 
+  @Test
+  void largeIndex_isMadeInSeveralCommits_andCountsOnlyAfterTheLast() throws IOException {
+    Map<Long, byte[]> many = new HashMap<>();
+    LongStream.range(1, 20_000)
+        .forEach(number -> many.put(number, bytes((number + " ").repeat(100))));
+    try (MvDisk disk = MvDisk.open(directory)) {
+      disk.commit(many, List.of());
+    }
+    removeAsAnEarlierRelease(3);
+
+    for (int starts = 0; starts < 2; starts++) {
+      try (MvDisk disk = MvDisk.open(directory)) {
+        long before = disk.version();
+        assertThat(start(disk).values())
+            .hasSize(19_998)
+            .allMatch(given -> given.startsWith("record"));
+        assertThat(disk.version()).isGreaterThan(before + 1);
+      }
+    }
+  }
+
+  @Test
+  void recordThatTheIndexHas_andTheFileLacks_isDamage() throws IOException {
+    try (MvDisk disk = MvDisk.open(directory)) {
+      disk.commit(Map.of(1L, bytes("a"), 2L, bytes("b")), List.of());
+    }
+    remove(1, false);
+
+    try (MvDisk disk = MvDisk.open(directory)) {
+      assertThat(disk.record(3)).isNull();
+      assertThatThrownBy(() -> disk.record(1)).hasMessageContaining("record 1 is missing");
+    }
+  }
+
   private void removeAsAnEarlierRelease(long number) {
+    remove(number, true);
+  }
+
+  private void remove(long number, boolean fromTheSum) {
     try (MVStore store = new MVStore.Builder().fileName(store().toString()).open()) {
       MVMap<Long, byte[]> records = store.openMap(
           "records",
@@ -108,7 +146,7 @@ final class MvDiskIndexTest {
               .keyType(LongDataType.INSTANCE)
               .valueType(LongDataType.INSTANCE));
       long checksum = ByteBuffer.wrap(records.remove(number)).getLong();
-      sums.put(0L, sums.getOrDefault(0L, 0L) - checksum);
+      sums.put(0L, sums.getOrDefault(0L, 0L) - (fromTheSum ? checksum : 0));
     }
   }
 
