@@ -61,7 +61,7 @@ public final class DigestIndex {
   private FunctionDigests latest = FunctionDigests.empty();
 
   /** Before, there may be copies on disk that nobody noted. */
-  private boolean looked;
+  private volatile boolean looked;
 
   /** @param copies those of the function; others change it, at any time, and note each key after that */
   public DigestIndex(Map<CrdtKey, ? extends Source> copies) {
@@ -90,6 +90,11 @@ public final class DigestIndex {
       update(many);
     }
     return latest;
+  }
+
+  /** Whether somebody has looked: before, the digests take no memory. */
+  public boolean isMade() {
+    return looked;
   }
 
   /** Where nobody looks, keys of copies that are long gone must not add up. */

@@ -21,6 +21,7 @@ final class HeapGauge {
 
   private final double mostPart;
   private final boolean keepsSmall;
+  private long reserved;
   private boolean full;
   private HeapUse last = new HeapUse(0, 0, 0, 0);
 
@@ -41,6 +42,11 @@ final class HeapGauge {
     this.keepsSmall = keepsSmall;
   }
 
+  /** From now on it is full so many bytes sooner. */
+  void reserve(long bytes) {
+    reserved = bytes;
+  }
+
   boolean isFull() {
     return full;
   }
@@ -59,7 +65,7 @@ final class HeapGauge {
     if (use.most() <= 0) {
       return false;
     }
-    long stop = (long) (mostPart * use.most());
+    long stop = (long) (mostPart * use.most()) - reserved;
     boolean isCollected = use.collections() != last.collections() || use.live() != last.live();
     last = use;
     if (isCollected || asked) {

@@ -20,6 +20,7 @@ public final class HeapRoom {
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
   private final LongAdder came = new LongAdder();
+  private volatile long reserved;
   private volatile long mostActors = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
 
@@ -39,6 +40,15 @@ public final class HeapRoom {
 
   public void tighten(boolean isTight) {
     tight = isTight;
+  }
+
+  /** So many bytes will be needed at once, and count as being in use when it is judged whether the heap is full. */
+  public void reserve(long bytes) {
+    reserved = bytes;
+  }
+
+  long reserved() {
+    return reserved;
   }
 
   /** A CRDT got an actor. */

@@ -76,6 +76,7 @@ public final class HeapWatch implements Runnable {
   @Override
   public void run() {
     lookForLeaving();
+    gauge.reserve(room.reserved());
     HeapUse use = use();
     if (gauge.look(use, clock.steadyMillis(), room.isEmptying())) {
       System.gc();
@@ -95,7 +96,7 @@ public final class HeapWatch implements Runnable {
       LOG.warn(
           "{} MB are in use after a collection, more than {}% of {} MB that the heap may have for what lasts (miso.limits.heap): what would make it grow is"
               + " refused, reads and removals go on; delete something, or give the process more memory",
-          use.live() >> 20, percent, use.most() >> 20);
+          (use.live() + room.reserved()) >> 20, percent, use.most() >> 20);
     } else if (!gauge.isFull() && wasFull) {
       LOG.info("there is room on the heap again: nothing is refused for want of it");
     }

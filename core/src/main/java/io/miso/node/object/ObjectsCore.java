@@ -40,6 +40,9 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
   /** Copies of one function that are no longer wanted here get an actor again to find out who has them: so many at a time. */
   private static final int MOST_WOKEN = 1_000;
 
+  /** What the first comparison with a peer takes of the heap for each copy, and keeps. */
+  private static final long DIGEST_BYTES = 30;
+
   private static final Duration TIGHT_INTERVAL = Duration.ofMillis(500);
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
@@ -76,8 +79,9 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
     }
   }
 
-  /** Memory is tight: what nobody uses goes now. */
+  /** Where memory is tight, what nobody uses goes now. */
   private void relieve() {
+    scope.heap().reserve(DIGEST_BYTES * scope.table().undigested());
     if (scope.heap().isTight()) {
       sweep();
     }

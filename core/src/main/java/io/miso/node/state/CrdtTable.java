@@ -270,6 +270,14 @@ public final class CrdtTable {
     return known == null ? FunctionDigests.empty() : known.index().look();
   }
 
+  /** How many copies on disk alone will get their {@link #digests} only when a peer comes. */
+  public long undigested() {
+    return byFunction.values().stream()
+        .filter(copies -> !copies.index().isMade())
+        .mapToLong(copies -> copies.aside().count())
+        .sum();
+  }
+
   /** All copies of an object: those on disk alone are read for this one look. */
   public List<CrdtHandle> ofObject(ObjectKey object) {
     return all(() -> here(object), () -> aside(object));
