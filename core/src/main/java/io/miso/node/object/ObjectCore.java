@@ -11,6 +11,7 @@ import io.miso.node.core.Mailbox;
 import io.miso.node.core.Runner;
 import io.miso.node.debounce.Together;
 import io.miso.node.function.FunctionUse;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -74,7 +75,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
         name -> scope
             .replication()
             .restore(key, name, () -> runner.tell(object -> object.answered(name))),
-        name -> scope.table().back(key, name, use, scope.copies().clock().steadyMillis()));
+        this::fromDisk);
     this.together = new Together(scope::publish, (crdt, bundle) -> {
       CrdtHandle copy = names.get(crdt.name()).handles.get(crdt.type());
       if (copy == null || !copy.tell(new CrdtCommand.HandOver(bundle))) {
@@ -93,6 +94,21 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
   @Override
   public void handle(Consumer<ObjectCore> message) {
     message.accept(this);
+  }
+
+  /** A record does not tell which fields of a map were over when it left memory. That all of a copy is over is {@link #expired}'s to find. */
+  private List<CrdtHandle> fromDisk(String name) {
+    NodeClock clock = scope.copies().clock();
+    List<CrdtHandle> copies = scope.table().back(key, name, use, clock.steadyMillis());
+    for (CrdtHandle copy : copies) {
+      if (copy.published().expires()) {
+        long nowMs = clock.millis();
+        if (copy.published().asOf(nowMs).isLive()) {
+          copy.expired(nowMs);
+        }
+      }
+    }
+    return copies;
   }
 
   /** Hands a command to a CRDT, which is started where it is not yet. */

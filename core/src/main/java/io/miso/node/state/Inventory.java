@@ -1,6 +1,7 @@
 package io.miso.node.state;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.Comparator;
@@ -17,9 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Inventory {
   private final Supplier<CrdtTable> table;
+  private final NodeClock clock;
 
   public Inventory(Supplier<CrdtTable> table) {
+    this(table, NodeClock.system());
+  }
+
+  /** @param clock for what is over of a copy on disk alone */
+  public Inventory(Supplier<CrdtTable> table, NodeClock clock) {
     this.table = table;
+    this.clock = clock;
   }
 
   /** Functions of which the node has something, sorted. */
@@ -56,6 +64,6 @@ public final class Inventory {
     @Nullable CrdtHandle handle = table.get().get(key);
     return handle == null || !handle.hasContent()
         ? Optional.empty()
-        : Optional.of(handle.published().shown());
+        : Optional.of(handle.published().at(clock.millis()));
   }
 }

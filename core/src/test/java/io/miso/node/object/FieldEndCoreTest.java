@@ -20,7 +20,9 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
 import io.miso.node.state.CrdtHandle;
+import io.miso.node.state.CrdtTable;
 import io.miso.node.state.Durability;
+import io.miso.node.state.Inventory;
 import io.miso.node.state.RecordedReplication;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
@@ -48,6 +50,28 @@ final class FieldEndCoreTest {
     passes(Ends.KEPT.toMillis() + MINUTE);
     assertThat(here.kept().apart()).isEmpty();
     assertThat(here.kept().expires()).isFalse();
+  }
+
+  @Test
+  void fieldThatWasOverWhenItsMapLeftMemory_isShownToNobody() throws Exception {
+    Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
+    here.objects = here.time.start("", storage.node().durability());
+    here.objects.update(MAP, in("stays", new Update.CounterAdd(1)), answered -> {});
+    here.objects.update(MAP, in("milk", lasting(5, 1_000)), answered -> {});
+    for (int seconds = 0; seconds < 120; seconds++) {
+      storage.commit();
+      passes(1_000);
+    }
+    CrdtTable table = here.objects.table();
+    assertThat(table.here(MAP)).isNull();
+
+    Crdt<?> looked =
+        new Inventory(() -> table, () -> here.time.nowMs).state(MAP).orElseThrow();
+    var unused = here.objects.way().ensureWatchable(MAP.object(), MAP.name());
+    Crdt<?> watched = requireNonNull(table.here(MAP)).visible();
+
+    assertThat(((ORMap) looked).keys()).containsExactly(Value.of("stays"));
+    assertThat(((ORMap) watched).keys()).containsExactly(Value.of("stays"));
   }
 
   @Test
