@@ -251,7 +251,7 @@ public final class Answers {
     Question question = StepCodec.question(asked);
     boolean isOfAll =
         question.what() instanceof Question.Whole || question.what() instanceof Question.Range;
-    if (isOfAll && Tellings.isLong(state.state())) {
+    if (isOfAll && Tellings.isLong(state.state(), question.path())) {
       group.isInParts = true;
       tellings.read(state.state(), question, telling -> group.telling = telling);
       return null;

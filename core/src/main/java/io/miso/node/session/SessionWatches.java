@@ -314,7 +314,7 @@ final class SessionWatches {
 
   private @Nullable Change begin(Open from, Change change, Crdt<?> state) {
     from.begun = change;
-    if (Tellings.isLong(state)) {
+    if (Tellings.isLong(state, WHOLE.path())) {
       tellings.read(state, WHOLE, telling -> {
         from.telling = telling;
         ready.add(from.number); // of a watch that is over by now nothing is taken

@@ -1,6 +1,8 @@
 package io.miso.node.session.frame;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Field;
+import io.miso.crdt.ORMap;
 import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.ArrayValue;
 import io.miso.grpc.session.v1.Entry;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads states for one stream. What takes long, since a large set has to be sorted, is done beside it. */
 public final class Tellings {
 
+  /** A map of such a weight may have a large set in it, however few fields it has. */
+  private static final long HEAVY_BYTES = 256 << 10;
+
   private final Consumer<Runnable> inStream;
 
   /** @param inStream runs something in the stream's turn, from any thread */
@@ -28,9 +33,15 @@ public final class Tellings {
     this.inStream = inStream;
   }
 
-  /** Whether the stream would be held up by reading the state. */
-  public static boolean isLong(Crdt<?> state) {
-    return LargeSets.isOne(state) || LargeMaps.isOne(state);
+  /** Whether the stream would be held up by reading all that is at a path into a state. */
+  public static boolean isLong(Crdt<?> state, List<Field> path) {
+    Crdt<?> asked = state;
+    for (Field field : path) {
+      asked = asked instanceof ORMap map ? map.get(field) : asked;
+    }
+    return LargeSets.isOne(asked)
+        || LargeMaps.isOne(asked)
+        || (asked instanceof ORMap && asked.weight() > HEAVY_BYTES);
   }
 
   /** Reads a state beside the stream, in whose turn it is handed over. */
