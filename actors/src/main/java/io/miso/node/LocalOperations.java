@@ -34,10 +34,13 @@ import io.miso.node.watch.Watch;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,10 +84,8 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public Optional<Outcome> readNow(CrdtKey key) {
-    @Nullable CrdtHandle handle = lives.current().objects().table().here(key);
-    Optional<Crdt<?>> readable = handle == null
-        ? Optional.empty()
-        : handle.readable(lives.current().node().clock());
+    @Nullable CrdtHandle handle = lives.table().here(key);
+    Optional<Crdt<?>> readable = handle == null ? Optional.empty() : handle.readable(lives.clock());
     if (handle != null && readable.isPresent()) {
       operations.increment();
       @Nullable ObservedOperations told = observed;
@@ -114,7 +115,7 @@ public final class LocalOperations implements NodeOperations {
     }
     operations.add(steps.size());
     renew(object.function());
-    lives.current().objects().batch(object, steps, reply);
+    lives.objects().batch(object, steps, reply);
     return reply;
   }
 
@@ -135,25 +136,25 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public @Nullable Object way(CrdtKey key) {
-    @Nullable CrdtHandle handle = lives.current().objects().table().here(key);
+    @Nullable CrdtHandle handle = lives.table().here(key);
     return handle == null ? null : handle.actorOrNull();
   }
 
   @Override
   public void confirmed(CrdtKey key, SessionId session, long number) {
-    lives.current().objects().confirmed(key, session, number);
+    lives.objects().confirmed(key, session, number);
   }
 
   @Override
   public void confirmed(ObjectKey object, String name, SessionRequest request) {
-    CrdtTable table = lives.current().objects().table();
+    CrdtTable table = lives.table();
     (name.isEmpty() ? table.here(object) : table.ofName(object, name))
         .forEach(handle -> handle.sessions().confirmed(request));
   }
 
   @Override
   public void retainSessions(Predicate<SessionId> known) {
-    CrdtTable table = lives.current().objects().table();
+    CrdtTable table = lives.table();
     table.functions().stream()
         .flatMap(function -> table.here(function).stream())
         .filter(CrdtHandle::hasSessions)
@@ -162,7 +163,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public void sessionOver(String function, SessionId session) {
-    lives.current().objects().sessionOver(function, session);
+    lives.objects().sessionOver(function, session);
   }
 
   /** From now on operations are refused, so that nothing is acknowledged that nobody would be told of. */
@@ -176,7 +177,7 @@ public final class LocalOperations implements NodeOperations {
       return;
     }
     operations.increment();
-    lives.current().objects().submit(key, operation);
+    lives.objects().submit(key, operation);
   }
 
   @Override
@@ -237,7 +238,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public SortedMap<String, Integer> objects(String function) {
-    return new Inventory(() -> lives.current().objects().table()).objects(function);
+    return new Inventory(lives::table).objects(function);
   }
 
   @Override
@@ -272,13 +273,13 @@ public final class LocalOperations implements NodeOperations {
   }
 
   private CompletionStage<SyncResult> sync(Covered covered, int enough, Duration timeout) {
-    Optional<Refused> refused = lives.current().node().durability().refusal();
+    Optional<Refused> refused = lives.node().durability().refusal();
     if (refused.isPresent()) {
       return CompletableFuture.failedStage(
           new UnavailableException(refused.get().message()));
     }
     CompletableFuture<SyncResult> reply = new CompletableFuture<>();
-    lives.current().peers().tell(peers -> peers.sync(covered, enough, timeout, reply));
+    lives.peers().tell(peers -> peers.sync(covered, enough, timeout, reply));
     return reply;
   }
 
@@ -313,7 +314,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public void renew(String function) {
-    lives.current().node().uses().local(function).ifPresent(FunctionUse::touch);
+    lives.node().uses().local(function).ifPresent(FunctionUse::touch);
   }
 
   @Override
@@ -323,10 +324,7 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    lives
-        .current()
-        .functions()
-        .tell(functions -> functions.register(function, pod, nodeName, nodeIp, reply));
+    lives.functions().tell(functions -> functions.register(function, pod, nodeName, nodeIp, reply));
     return reply;
   }
 
@@ -336,14 +334,14 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    lives.current().functions().tell(functions -> functions.unregister(function, pod, reply));
+    lives.functions().tell(functions -> functions.unregister(function, pod, reply));
     return reply;
   }
 
   @Override
   public void instanceGone(String function, String pod) {
     if (!leaving) {
-      lives.current().functions().tell(functions -> functions.instanceGone(function, pod));
+      lives.functions().tell(functions -> functions.instanceGone(function, pod));
     }
   }
 
@@ -357,5 +355,30 @@ public final class LocalOperations implements NodeOperations {
 
   private static <T> CompletionStage<T> left() {
     return CompletableFuture.failedStage(new NodeLeftException());
+  }
+
+  /** Batches that have no answer yet. They take longer on their way than single operations, so a node that leaves waits for them. Thread-safe. */
+  static final class BatchCalls {
+    private final AtomicLong begun = new AtomicLong();
+    private final Map<Long, CompletableFuture<BatchOutcome>> underWay = new ConcurrentHashMap<>();
+
+    /** One more, which is answered so. */
+    @SuppressWarnings("FutureReturnValueIgnored") // forgetting it does not fail
+    void begin(CompletableFuture<BatchOutcome> reply) {
+      long number = begun.incrementAndGet();
+      underWay.put(number, reply);
+      reply.whenComplete((outcome, failure) -> underWay.remove(number));
+    }
+
+    /** Completes once those are answered that were begun before. */
+    CompletionStage<Void> settled() {
+      return CompletableFuture.allOf(underWay.values().toArray(CompletableFuture[]::new))
+          .handle((done, failure) -> null);
+    }
+
+    /** The node is no more, and answers nothing. */
+    void stopped() {
+      underWay.values().forEach(reply -> reply.completeExceptionally(new NodeLeftException()));
+    }
   }
 }

@@ -77,7 +77,7 @@ public final class MisoNode implements AutoCloseable {
       HandOver handOver) {
     this.system = system;
     this.lives = lives;
-    this.firstRound = lives.current().node().firstRound().ready();
+    this.firstRound = lives.node().firstRound().ready();
     this.operations = operations;
     this.services = services;
     this.listening = listening;
@@ -143,7 +143,7 @@ public final class MisoNode implements AutoCloseable {
 
   /** Whether its heap is full, so that it refuses what would make it grow. Reads and removals go on. */
   public boolean isFull() {
-    return lives.current().node().heap().isFull();
+    return lives.heap().isFull();
   }
 
   /** What the node does for its local functions. */
@@ -153,7 +153,7 @@ public final class MisoNode implements AutoCloseable {
 
   /** What the node holds, for those who look on. */
   public Inventory inventory() {
-    return new Inventory(() -> lives.current().objects().table());
+    return new Inventory(lives::table, lives.clock());
   }
 
   /** The same for people. */
@@ -163,11 +163,11 @@ public final class MisoNode implements AutoCloseable {
 
   /** 32 hex digits. Another one after the other nodes forgot this one, because it was away for long or another node took its address. */
   public String nodeId() {
-    return lives.current().node().id().hex();
+    return lives.id().hex();
   }
 
   public NodeSettings settings() {
-    return lives.current().node().settings();
+    return lives.settings();
   }
 
   /** The address it can be reached at: the one configured for peers, else the bound one. */
@@ -206,7 +206,7 @@ public final class MisoNode implements AutoCloseable {
 
   /** For {@link NodeMetrics}: has it told of what peers do; null ends that. */
   void observe(PeerEvents.@Nullable Observer observer) {
-    lives.current().node().events().tell(observer);
+    lives.events().tell(observer);
   }
 
   /** For {@link NodeTracing}: has it told of gRPC calls; null ends that. */
@@ -216,7 +216,7 @@ public final class MisoNode implements AutoCloseable {
 
   /** For {@link NodeTracing}: has it told of batches; null ends that. */
   void observe(PeerEvents.@Nullable BatchObserver observer) {
-    lives.current().node().events().tellOfBatches(observer);
+    lives.events().tellOfBatches(observer);
   }
 
   /** For {@link NodeMetrics}: has something done again and again until the node leaves. */
@@ -231,7 +231,7 @@ public final class MisoNode implements AutoCloseable {
 
   /** For {@link NodeMetrics}: what the node is and holds now. Fails once it leaves. */
   CompletionStage<Figures> figures() {
-    NodeAssembly present = lives.current().node();
+    NodeAssembly present = lives.node();
     return operations
         .status()
         // Looks at every CRDT and at the disk, which is nothing for the actor that answers.

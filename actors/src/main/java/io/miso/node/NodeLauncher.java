@@ -147,7 +147,7 @@ final class NodeLauncher {
         settings,
         operations,
         guard,
-        () -> lives.current().node().directory().view(),
+        () -> lives.node().directory().view(),
         sessions(lives, operations, guard, address),
         settings.security().isOn() && !settings.security().isOpenTo(OpenTo.PEERS)
             ? request -> CompletableFuture.failedFuture(
@@ -227,16 +227,16 @@ final class NodeLauncher {
   private Sessions sessions(Lives lives, NodeOperations operations, Guard guard, String address) {
     SecureRandom random = new SecureRandom();
     Sessions sessions = new Sessions(
-        () -> lives.current().node().id(),
-        lives.current().node().incarnation(),
+        lives::id,
+        lives.node().incarnation(),
         address,
         settings,
         operations,
         guard,
-        lives.current().node().clock(),
+        lives.clock(),
         random::nextLong,
-        lives.current().node().storage().map(Storage::sessions).orElse(SessionsOnDisk.NONE),
-        lives.current().node().limits());
+        lives.node().storage().map(Storage::sessions).orElse(SessionsOnDisk.NONE),
+        lives.node().limits());
     system.every(settings.functions().checkInterval(), sessions::sweep);
     return sessions;
   }

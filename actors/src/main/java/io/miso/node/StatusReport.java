@@ -37,7 +37,7 @@ public final class StatusReport {
     this.security = security;
     this.lives = lives;
     this.address = address;
-    this.startedMs = lives.current().node().clock().millis();
+    this.startedMs = lives.clock().millis();
   }
 
   CompletionStage<StatusResponse> report(long operations) {

@@ -2,21 +2,32 @@ package io.miso.node.actor;
 
 import akka.actor.typed.ActorRef;
 import io.miso.crdt.Crdt;
+import io.miso.node.core.Mailbox;
 import io.miso.node.debounce.Debounce.Delta;
 import io.miso.node.debounce.Debounce.Delta.Versions;
 import io.miso.node.forgotten.Present;
+import io.miso.node.function.FunctionsCore;
+import io.miso.node.heap.HeapRoom;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.identity.NodeId;
+import io.miso.node.object.Objects;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.peer.PeersCore;
+import io.miso.node.settings.NodeSettings;
 import io.miso.node.state.CrdtHandle;
+import io.miso.node.state.CrdtTable;
 import io.miso.node.state.Intake.Incoming;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life that a node leads now, for everybody who outlives it: it begins another one where the others forgot it. Whoever has looked one up
+ * The life that a node leads now, for everybody who outlives it: it begins another one where the others forgot it. Who asks here for a part need not know that. Whoever has looked one up
  * may use it for a while longer. Thread-safe.
  */
 public final class Lives implements Present {
@@ -31,6 +42,46 @@ public final class Lives implements Present {
 
   public Life current() {
     return current;
+  }
+
+  public NodeAssembly node() {
+    return current.node();
+  }
+
+  public NodeId id() {
+    return node().id();
+  }
+
+  public NodeSettings settings() {
+    return node().settings();
+  }
+
+  public NodeClock clock() {
+    return node().clock();
+  }
+
+  public HeapRoom heap() {
+    return node().heap();
+  }
+
+  public PeerEvents events() {
+    return node().events();
+  }
+
+  public CrdtTable table() {
+    return node().crdts();
+  }
+
+  public Objects objects() {
+    return current.objects();
+  }
+
+  public Mailbox<Consumer<FunctionsCore>> functions() {
+    return current.functions();
+  }
+
+  public Mailbox<Consumer<PeersCore>> peers() {
+    return current.peers();
   }
 
   /** Who watches the life before is told to watch anew: the new one holds nothing yet, and its CRDTs are others. */
@@ -77,7 +128,7 @@ public final class Lives implements Present {
 
   @Override
   public boolean hasFromOthers(CrdtKey key) {
-    @Nullable CrdtHandle handle = current.objects().table().get(key);
+    @Nullable CrdtHandle handle = table().get(key);
     return handle != null && handle.published().joinedVersion() > 0;
   }
 

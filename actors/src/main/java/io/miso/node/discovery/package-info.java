@@ -1,4 +1,4 @@
-/** The actors that find other nodes, and know which function runs where. In: addresses, streams, rows, and what functions do. Out: peers, and a view of all functions. */
+/** The ways to find other nodes, by mDNS or Akka Discovery, and to tell when one is silent. In: settings, and heartbeats. Out: addresses to dial, and whom to suspect. */
 @NullMarked
 package io.miso.node.discovery;
 

@@ -3,6 +3,8 @@ package io.miso.node.rules;
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.DWFlag;
+import io.miso.crdt.EWFlag;
 import io.miso.crdt.Field;
 import io.miso.crdt.FieldChange;
 import io.miso.crdt.Mutation;
@@ -152,7 +154,7 @@ public final class UpdateRules {
       return registers.assign(state, assign.value(), replica);
     }
     if (update instanceof Update.FlagAssign assign) {
-      return FlagRules.assign(state, assign.value(), replica);
+      return assignFlag(state, assign.value(), replica);
     }
     if (update instanceof Update.MapUpdate inner) {
       return applyInside((ORMap) state, inner, replica, depth, () -> 0);
@@ -307,5 +309,14 @@ public final class UpdateRules {
         || update instanceof Update.Expire
         || update instanceof Update.MapRemove
         || update instanceof Update.MapClear);
+  }
+
+  private static Mutation<? extends Crdt<?>> assignFlag(
+      Crdt<?> state, boolean value, ReplicaId replica) {
+    if (state instanceof EWFlag flag) {
+      return value ? flag.enable(replica) : flag.disable();
+    }
+    DWFlag flag = (DWFlag) state;
+    return value ? flag.enable(replica) : flag.disable(replica);
   }
 }

@@ -24,17 +24,7 @@ final class BoundLasting extends BoundCrdts.OfObject<BoundLasting.Renewing> {
 
     @Override
     CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
-      return super.perform(crdt, renewed(op, end));
+      return super.perform(crdt, Place.renewed(op, end));
     }
-  }
-
-  /** With the end, where it is a change of content. */
-  static Op renewed(Op op, Op.Expire end) {
-    boolean isOfContent = op.changes()
-        && !(op instanceof Op.Expire
-            || op instanceof Op.Lasting
-            || op instanceof Op.Transfer
-            || op instanceof Op.Delete);
-    return isOfContent ? new Op.Lasting(op, end) : op;
   }
 }

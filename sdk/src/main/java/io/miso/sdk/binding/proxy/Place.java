@@ -72,11 +72,21 @@ record Place(
     Op outer = op;
     for (int level = path.size() - 1; level >= 0; level--) {
       if (renewal != null && renewal.level() == level) {
-        outer = BoundLasting.renewed(outer, renewal.end());
+        outer = renewed(outer, renewal.end());
       }
       outer = new Op.UpdateField(path.get(level), outer);
     }
     return way.perform(root, outer);
+  }
+
+  /** With the end, where it is a change of content. */
+  static Op renewed(Op op, Op.Expire end) {
+    boolean isOfContent = op.changes()
+        && !(op instanceof Op.Expire
+            || op instanceof Op.Lasting
+            || op instanceof Op.Transfer
+            || op instanceof Op.Delete);
+    return isOfContent ? new Op.Lasting(op, end) : op;
   }
 
   /** A change that is answered by nothing but that it is done. */
@@ -103,7 +113,7 @@ record Place(
   }
 
   /** Watches the set or map that is here. */
-  Watch watch(ToldContent<?, ?, ?> told) {
+  Watch watch(Told<?> told) {
     return way.watch(new Binding.Scope.One(root), told);
   }
 
