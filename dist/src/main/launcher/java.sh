@@ -140,7 +140,8 @@ warm_up() {
   choose_flags node
   made=$classes.$$
   [ -w "$classes_in" ] || fail "the archive of classes cannot be written to $classes_in"
-  if said=$("$java_home/bin/java" "${flags[@]}" -Xmx256m "-XX:ArchiveClassesAtExit=$made" -cp "$joined" io.miso.app.daemon.WarmUp 2>&1 </dev/null) && [ -s "$made" ]; then
+  # Options of the user could have it join a real cluster.
+  if said=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$java_home/bin/java" "${flags[@]}" -Xmx256m "-XX:ArchiveClassesAtExit=$made" -cp "$joined" io.miso.app.daemon.WarmUp 2>&1 </dev/null) && [ -s "$made" ]; then
     chmod 644 "$made"
     mv -f "$made" "$classes"
   else
@@ -149,11 +150,11 @@ warm_up() {
   fi
 }
 
-# A JVM passes over an archive of other jars or of another Java. It does not start with ours beside one that the user names.
+# A JVM passes over an archive of other jars or of another Java. It does not start with ours beside one that the user names, be it in a file of options.
 use_classes() {
   [ -r "$classes" ] || return 0
-  case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
-    *SharedArchive* | *ArchiveClasses* | *AOT* | *-Xshare*) return 0 ;;
+  case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+    *SharedArchive* | *ArchiveClasses* | *AOT* | *-Xshare* | *@* | *VMOptionsFile*) return 0 ;;
   esac
   flags+=("-XX:SharedArchiveFile=$classes" '-Xlog:cds*=off')
   [ "$java_release" -lt 25 ] || flags+=('-Xlog:aot*=off')
