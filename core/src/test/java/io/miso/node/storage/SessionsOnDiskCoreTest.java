@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
@@ -26,7 +27,10 @@ import io.miso.node.state.RecordedReplication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -53,8 +57,12 @@ final class SessionsOnDiskCoreTest {
     private boolean isDue;
 
     Node(MemoryDisk disk) throws IOException {
+      this(disk, disk.mount());
+    }
+
+    Node(MemoryDisk disk, Disk mounted) throws IOException {
       this.disk = disk;
-      storage = new Storage(disk.mount(), true, TestNodes.id(7), 0);
+      storage = new Storage(mounted, true, TestNodes.id(7), 0);
       objects = new SimulatedObjects(
           TestNodes.settings("replication.interval = 0"),
           storage.node().births(),
@@ -138,9 +146,46 @@ final class SessionsOnDiskCoreTest {
     }
   }
 
+  /** Commits states without what sessions did to them. */
+  private static final class DiskWithoutSessions extends ForwardingDisk {
+    private DiskWithoutSessions(Disk sound) {
+      super(sound);
+    }
+
+    static Node node() throws IOException {
+      MemoryDisk disk = new MemoryDisk();
+      return new Node(disk, new DiskWithoutSessions(disk.mount()));
+    }
+
+    @Override
+    public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
+      Map<Long, byte[]> without = new HashMap<>();
+      for (Map.Entry<Long, byte[]> each : written.entrySet()) {
+        var record = Records.decode(each.getKey(), each.getValue()).toBuilder();
+        if (record.hasCrdt()) {
+          record.getCrdtBuilder().clearSessions();
+        }
+        without.put(each.getKey(), record.build().toByteArray());
+      }
+      super.commit(without, removed);
+    }
+  }
+
   @Test
   void operationsThatAreSentAgain_afterACrashAtAnyMoment_areAppliedOnce() throws Exception {
-    Node node = new Node(new MemoryDisk());
+    assertOperationsAreAppliedOnce(new Node(new MemoryDisk()));
+  }
+
+  @Test
+  void diskThatCommitsOperations_withoutTheirSession_isCaught() throws Exception {
+    Node broken = DiskWithoutSessions.node();
+
+    assertThatThrownBy(() -> assertOperationsAreAppliedOnce(broken))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining(new StepResult.Count(3 + 5).toString());
+  }
+
+  private static void assertOperationsAreAppliedOnce(Node node) throws IOException {
     List<StepResult> first = node.perform(COUNTER, 1, add(5), add(-2));
     List<StepResult> second = node.perform(COUNTER, 3, add(4));
 
@@ -155,7 +200,19 @@ final class SessionsOnDiskCoreTest {
 
   @Test
   void batchThatIsAskedForAgain_afterACrashAtAnyMoment_isAppliedOnce() throws Exception {
-    Node node = new Node(new MemoryDisk());
+    assertBatchIsAppliedOnce(new Node(new MemoryDisk()));
+  }
+
+  @Test
+  void diskThatCommitsABatch_withoutItsSession_isCaught() throws Exception {
+    Node broken = DiskWithoutSessions.node();
+
+    assertThatThrownBy(() -> assertBatchIsAppliedOnce(broken))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining(new StepResult.Count(10 - 3 - 3).toString());
+  }
+
+  private static void assertBatchIsAppliedOnce(Node node) throws IOException {
     node.perform(COUNTER, 1, add(10));
     node.writeBetweenMessages();
     int before = node.crashes.size();
