@@ -266,6 +266,25 @@ def test_an_end(node: miso.Miso) -> None:
     assert end.result() == NEW_CENTURY
 
 
+def test_the_end_of_an_object(node: miso.Miso) -> None:
+    target = node.stateful_object()
+    later = NEW_CENTURY.replace(year=2101)
+    assert target.expires_at() is None
+    for name in "abc":
+        target.pn_counter(name).add()
+    assert target.expire_at(NEW_CENTURY) == 3
+    assert target.expires_at() == NEW_CENTURY
+    target.pn_counter("b").expire_at(later)
+    assert target.expires_at() == later
+    target.pn_counter("c").persist()
+    assert target.expires_at() is None
+    assert target.persist() == 3
+    assert target.pn_counter("b").expires_at() is None
+    target.bounded_counter("seats").add()
+    assert target.expire_at(NEW_CENTURY) == 3
+    assert target.expires_at() is None
+
+
 def test_what_is_over_begins_anew(node: miso.Miso) -> None:
     target = node.stateful_object()
     target.bounded_counter("seats").add()
@@ -368,6 +387,10 @@ def test_asyncio(miso_function: Function) -> None:  # noqa: ARG001
             assert await target.expire_after(60) == 2
             assert await counter.persist()
             assert await counter.expires_at() is None
+            assert await target.expire_at(NEW_CENTURY) == 2
+            assert await target.expires_at() == NEW_CENTURY
+            assert await target.persist() == 2
+            assert await target.expires_at() is None
 
     asyncio.run(use())
 

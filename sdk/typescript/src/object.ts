@@ -2,8 +2,8 @@ import { Gathering } from "./batch";
 import { ObjectCrdts } from "./crdts";
 import { Delivering, Delivery } from "./delivery";
 import { InvalidRequest } from "./errors";
-import { after, expire } from "./expiry";
-import type { Response } from "./generated/miso/session/v1/session";
+import { after, at, endOf, expire, never } from "./expiry";
+import type { Expire, Response } from "./generated/miso/session/v1/session";
 import { Renewing } from "./lasting";
 import { requireName, requirePositive, requireText } from "./names";
 import { type Holders, holdersOf } from "./nodes";
@@ -83,13 +83,24 @@ export class StatefulObject extends ObjectCrdts {
    * later are not over with them.
    */
   async expireAfter(timeMs: number): Promise<number> {
-    const end = after(timeMs);
-    const answers = (await this.list()).flatMap(({ name, type }) =>
-      type === "unknown" || type === "BoundedCounter"
-        ? []
-        : [expire(Place.of(this.direct, this.id, name, TYPES[type]), () => end)],
-    );
-    return (await Promise.all(answers)).filter(Boolean).length;
+    return this.expireAll(after(timeMs));
+  }
+
+  /** As {@link expireAfter}, at a time; at once where that has passed. */
+  async expireAt(moment: Date): Promise<number> {
+    return this.expireAll(at(moment));
+  }
+
+  /** Takes the end of every CRDT of this object away; fields of maps keep their own. Answers as {@link expireAfter}. */
+  persist(): Promise<number> {
+    return this.expireAll(never());
+  }
+
+  /** When the last CRDT of this object is over; `undefined` where there is none, or one of them stays, as a `BoundedCounter` always does. */
+  async expiresAt(): Promise<Date | undefined> {
+    const crdts = await this.list();
+    const ends = (await Promise.all(this.expiring(crdts).map(endOf))).filter((end) => end !== undefined);
+    return ends.length === 0 || ends.length < crdts.length ? undefined : ends.reduce((latest, end) => (end > latest ? end : latest));
   }
 
   /**
@@ -167,6 +178,18 @@ export class StatefulObject extends ObjectCrdts {
     return this.direct.watch(
       { objectId: this.id, what: prefix ? { $case: "prefix", value } : { $case: "everything", value: {} } },
       new ObjectLens((change) => changeOf(change, this.direct.endings)),
+    );
+  }
+
+  private async expireAll(end: Expire): Promise<number> {
+    const answers = this.expiring(await this.list()).map((place) => expire(place, () => end));
+    return (await Promise.all(answers)).filter(Boolean).length;
+  }
+
+  /** Those that can have an end. */
+  private expiring(crdts: CrdtEntry[]): Place[] {
+    return crdts.flatMap(({ name, type }) =>
+      type === "unknown" || type === "BoundedCounter" ? [] : [Place.of(this.direct, this.id, name, TYPES[type])],
     );
   }
 

@@ -129,6 +129,25 @@ test("what expires is over for watches as well, and whoever writes begins anew",
   await assert.rejects(object.lasting(60_000).getBoundedCounter("seats").add(1), InvalidRequest);
 });
 
+test("an object ends with its last CRDT, and not where one stays", async () => {
+  const object = miso.statefulObject("expiring object");
+  const [moment, later] = [new Date("2100-01-01"), new Date("2101-01-01")];
+  assert.equal(await object.expiresAt(), undefined);
+  await assert.rejects(object.expireAt(new Date(0)), { field: "at_ms" });
+  await Promise.all(["a", "b", "c"].map((name) => object.getPNCounter(name).add(1)));
+  assert.equal(await object.expireAt(moment), 3);
+  assert.deepEqual(await object.expiresAt(), moment);
+  await object.getPNCounter("b").expireAt(later);
+  assert.deepEqual(await object.expiresAt(), later);
+  await object.getPNCounter("c").persist();
+  assert.equal(await object.expiresAt(), undefined);
+  assert.equal(await object.persist(), 3);
+  assert.equal(await object.getPNCounter("b").expiresAt(), undefined);
+  await object.getBoundedCounter("seats").add(1);
+  assert.equal(await object.expireAt(moment), 3);
+  assert.equal(await object.expiresAt(), undefined);
+});
+
 test("a batch sets ends with its changes", async () => {
   const object = miso.statefulObject("expiring batch");
   const [, isSet, end] = await object.batch((batch) => [

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from datetime import datetime
 from typing import Any
 
 from ._ends import after, lasting
@@ -27,8 +28,23 @@ class Renewal:
 
 def all_over(object_id: str, entries: Iterable[CrdtEntry], end: wire.Expire) -> Sequence[Ask[bool]]:
     """Sets the end of those CRDTs of an object that can have one."""
+    return [place.expire(end) for place in _expiring(object_id, entries)]
+
+
+def all_ends(object_id: str, entries: Sequence[CrdtEntry]) -> Sequence[Ask[datetime | None]]:
+    """Reads the ends of the CRDTs of an object; of none where one of them cannot have any."""
+    places = _expiring(object_id, entries)
+    return [place.end() for place in places] if len(places) == len(entries) else []
+
+
+def latest(moments: Sequence[datetime | None]) -> datetime | None:
+    """The end of an object whose CRDTs have these."""
+    return None if None in moments else max(filter(None, moments), default=None)
+
+
+def _expiring(object_id: str, entries: Iterable[CrdtEntry]) -> Sequence[Place]:
     return [
-        Place.of(object_id, entry.name, _EXPIRING[entry.type]).expire(end)
+        Place.of(object_id, entry.name, _EXPIRING[entry.type])
         for entry in entries
         if entry.type in _EXPIRING
     ]

@@ -31,6 +31,7 @@ from ._looped import LoopedSession
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
+from ._wire import session_pb2 as wire
 from .batches import BatchCrdts
 from .elements import ANY, Elements, ElementType, element_type
 from .errors import MisoError
@@ -447,7 +448,19 @@ class StatefulObject(_Named):
         return Lasting(_Renewing(self._way, lasting.Renewal(seconds)), self._object_id)
 
     async def expire_after(self, seconds: float) -> int:
-        end = ends.after(seconds)
+        return await self._expire(ends.after(seconds))
+
+    async def expire_at(self, moment: datetime) -> int:
+        return await self._expire(ends.at(moment))
+
+    async def persist(self) -> int:
+        return await self._expire(ends.NEVER)
+
+    async def expires_at(self) -> datetime | None:
+        asks = lasting.all_ends(self._object_id, await self.list())
+        return lasting.latest(await self._way.ask_all(asks))
+
+    async def _expire(self, end: wire.Expire) -> int:
         asks = lasting.all_over(self._object_id, await self.list(), end)
         return sum(await self._way.ask_all(asks))
 

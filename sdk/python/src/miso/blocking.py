@@ -21,6 +21,7 @@ from ._feeds import Feed, Mark, ObjectFeed, value_feed, watching_object, watchin
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
+from ._wire import session_pb2 as wire
 from ._worker import Answer, ThreadedSession
 from .batches import BatchCrdts
 from .elements import ANY, Elements, ElementType, element_type
@@ -593,9 +594,31 @@ class StatefulObject(_Named):
 
         :return: how many there were
         """
-        end = ends.after(seconds)
-        asks = lasting.all_over(self._object_id, self.list(), end)
-        return sum(self._way.ask_all(asks))
+        return self._expire(ends.after(seconds))
+
+    def expire_at(self, moment: datetime) -> int:
+        """As :meth:`expire_after`, at a time; at once where that has passed.
+
+        :param moment: with a time zone
+        """
+        return self._expire(ends.at(moment))
+
+    def persist(self) -> int:
+        """Takes the end of every CRDT of this object away; fields of maps keep their own.
+
+        :return: as :meth:`expire_after`
+        """
+        return self._expire(ends.NEVER)
+
+    def expires_at(self) -> datetime | None:
+        """When the last CRDT of this object is over.
+
+        None where there is none, or one of them stays, as a BoundedCounter always does.
+        """
+        return lasting.latest(self._way.ask_all(lasting.all_ends(self._object_id, self.list())))
+
+    def _expire(self, end: wire.Expire) -> int:
+        return sum(self._way.ask_all(lasting.all_over(self._object_id, self.list(), end)))
 
     def sync(self, timeout: float = 5.0) -> SyncResult:
         """Waits until every node that runs the function, and can be reached, has what this one has.

@@ -1,7 +1,9 @@
 package io.miso.sdk;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -109,6 +111,48 @@ public interface StatefulObject extends ObjectCrdts {
 
   /** {@link #expireAfter} without waiting. */
   default CompletionStage<Integer> expireAfterAsync(Duration time) {
+    throw new UnsupportedOperationException("this object is not on a node");
+  }
+
+  /**
+   * As {@link #expireAfter}, at a time; at once where that has passed.
+   *
+   * @param moment after 1970
+   * @return how many there were
+   */
+  default int expireAt(Instant moment) {
+    throw new UnsupportedOperationException("this object is not on a node");
+  }
+
+  /** {@link #expireAt} without waiting. */
+  default CompletionStage<Integer> expireAtAsync(Instant moment) {
+    throw new UnsupportedOperationException("this object is not on a node");
+  }
+
+  /**
+   * Takes the end of every CRDT of this object away. Fields of maps keep their own. Not atomic, as {@link #delete}.
+   *
+   * @return as {@link #expireAfter}
+   */
+  default int persist() {
+    throw new UnsupportedOperationException("this object is not on a node");
+  }
+
+  /** {@link #persist} without waiting. */
+  default CompletionStage<Integer> persistAsync() {
+    throw new UnsupportedOperationException("this object is not on a node");
+  }
+
+  /**
+   * When the last CRDT of this object is over, by the clocks of the nodes; empty where there is none, or one of them stays, as a {@link BoundedCounter} always does.
+   * They are not read at one moment.
+   */
+  default Optional<Instant> expiresAt() {
+    throw new UnsupportedOperationException("this object is not on a node");
+  }
+
+  /** {@link #expiresAt} without waiting. */
+  default CompletionStage<Optional<Instant>> expiresAtAsync() {
     throw new UnsupportedOperationException("this object is not on a node");
   }
 

@@ -122,6 +122,40 @@ interface ExpiryContract {
   }
 
   @Test
+  default void endOfAnObject_isTheLatestOfItsCrdts_andNoneWhereOneStays() {
+    StatefulObject object = pair().objectHere();
+    Instant moment = Instant.ofEpochMilli(4_102_444_800_000L);
+    assertThat(object.expireAt(moment)).isZero();
+    assertThat(object.expiresAt()).isEmpty();
+    object.getPNCounter("a").add(1);
+    object.getORSet("b").add("x");
+    object.getPNCounter("c").add(1);
+
+    assertThat(object.expireAt(moment)).isEqualTo(3);
+    assertThat(object.expiresAt()).contains(moment);
+    object.getORSet("b").expireAt(moment.plus(LATER));
+    assertThat(object.expiresAt()).contains(moment.plus(LATER));
+    object.getPNCounter("c").persist();
+    assertThat(object.expiresAt()).isEmpty();
+
+    assertThat(object.persist()).isEqualTo(3);
+    assertThat(object.getORSet("b").expiresAt()).isEmpty();
+
+    object.getBoundedCounter("stock").add(1);
+    assertThat(object.expireAt(moment)).isEqualTo(3);
+    assertThat(object.expiresAt()).isEmpty();
+  }
+
+  @Test
+  default void momentThatCannotBe_isRefused_alsoByAnEmptyObject() {
+    for (Instant moment : new Instant[] {Instant.EPOCH, Instant.MAX}) {
+      assertThatExceptionOfType(MisoException.InvalidRequest.class)
+          .isThrownBy(() -> pair().objectHere().expireAt(moment))
+          .withMessageContaining("at_ms");
+    }
+  }
+
+  @Test
   default void batch_setsEndsWithItsChanges() {
     Batch batch = pair().objectHere().batch();
     CompletionStage<Long> sum = batch.getPNCounter("sum").addAsync(3);

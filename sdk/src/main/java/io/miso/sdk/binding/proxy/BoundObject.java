@@ -19,12 +19,18 @@ import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.proxy.Place.Way;
 import io.miso.sdk.binding.watch.Told;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An object, and what is asked of it as a whole. */
@@ -32,6 +38,13 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
 
   private static final Duration SHORTEST_WAIT = Duration.ofMillis(1);
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+  private static final Instant FIRST_END = Instant.ofEpochMilli(1);
+  private static final Instant LAST_END = Instant.ofEpochMilli(Long.MAX_VALUE);
+
+  /** By the names that a list has for them; a newer node may list others. */
+  private static final Map<String, CrdtKind> EXPIRING = Arrays.stream(CrdtKind.values())
+      .filter(kind -> kind != CrdtKind.BOUNDED_COUNTER)
+      .collect(Collectors.toUnmodifiableMap(CrdtKind::name, kind -> kind));
 
   BoundObject(Way way, String id) {
     super(way, id);
@@ -148,20 +161,68 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
 
   @Override
   public CompletionStage<Integer> expireAfterAsync(Duration time) {
-    Op.Expire end = Placed.after(time);
-    return listAsync().thenCompose(crdts -> {
-      CompletionStage<Integer> all = CompletableFuture.completedFuture(0);
-      for (CrdtKind kind : CrdtKind.values()) {
-        for (CrdtEntry crdt : crdts) {
-          if (kind != CrdtKind.BOUNDED_COUNTER && crdt.type().equals(kind.name())) {
-            all = all.thenCombine(
-                way.perform(new CrdtRef(objectId, crdt.name(), kind), end),
-                (count, answer) -> count + (answer.flag() ? 1 : 0));
-          }
-        }
+    return expire(Placed.after(time));
+  }
+
+  @Override
+  public int expireAt(Instant moment) {
+    return way.write(expireAtAsync(moment));
+  }
+
+  @Override
+  public CompletionStage<Integer> expireAtAsync(Instant moment) {
+    if (moment.isBefore(FIRST_END) || moment.isAfter(LAST_END)) {
+      throw new MisoException.InvalidRequest(
+          "at_ms", "at_ms: must be from 1 to 2^63 - 1 ms since 1970, not " + moment);
+    }
+    return expire(new Op.Expire(0, moment.toEpochMilli()));
+  }
+
+  @Override
+  public int persist() {
+    return way.write(persistAsync());
+  }
+
+  @Override
+  public CompletionStage<Integer> persistAsync() {
+    return expire(new Op.Expire(0, 0));
+  }
+
+  @Override
+  public Optional<Instant> expiresAt() {
+    return way.read(expiresAtAsync());
+  }
+
+  @Override
+  public CompletionStage<Optional<Instant>> expiresAtAsync() {
+    Op end = new Op.Read(List.of(), new Op.What.End());
+    return listAsync().thenCompose(crdts -> ofExpiring(crdts, end).thenApply(answers -> {
+      LongSummaryStatistics endsMs = answers.stream().mapToLong(OpResult::count).summaryStatistics();
+      boolean stays = crdts.isEmpty() || answers.size() < crdts.size() || endsMs.getMin() == 0;
+      return stays ? Optional.empty() : Optional.of(Instant.ofEpochMilli(endsMs.getMax()));
+    }));
+  }
+
+  private CompletionStage<Integer> expire(Op.Expire end) {
+    return listAsync()
+        .thenCompose(crdts -> ofExpiring(crdts, end))
+        .thenApply(answers -> (int) answers.stream().filter(OpResult::flag).count());
+  }
+
+  /** The answers of those that can have an end, all asked at once. */
+  private CompletionStage<List<OpResult>> ofExpiring(List<CrdtEntry> crdts, Op op) {
+    CompletionStage<List<OpResult>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    for (CrdtEntry crdt : crdts) {
+      @Nullable CrdtKind kind = EXPIRING.get(crdt.type());
+      if (kind != null) {
+        all = all.thenCombine(
+            way.perform(new CrdtRef(objectId, crdt.name(), kind), op), (answers, answer) -> {
+              answers.add(answer);
+              return answers;
+            });
       }
-      return all;
-    });
+    }
+    return all;
   }
 
   private static Duration checked(Duration timeout) {
