@@ -72,7 +72,13 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     this.system = mat.system();
     this.calls = new Calls(settings, guard, clock, mat, limits);
     Map<ServiceDescription, Function<HttpRequest, CompletionStage<HttpResponse>>> services =
-        UnaryServices.of(settings, calls.operations(node), calls.forOperators(view), mat, limits);
+        UnaryServices.of(
+            settings,
+            calls.operations(node),
+            calls.operationsOfCaller(node),
+            calls.forOperators(view),
+            mat,
+            limits);
     services.put(
         SessionService.description,
         new SessionRequests(sessions, calls, settings.limits().requestBytes(), mat, limits));

@@ -24,7 +24,9 @@ import io.miso.grpc.middleware.SetOrRegisterSetValueRequest;
 import io.miso.grpc.node.v1.CrdtSelector;
 import io.miso.grpc.node.v1.ExpireObjectRequest;
 import io.miso.grpc.node.v1.ExpireRequest;
+import io.miso.grpc.node.v1.FieldSelector;
 import io.miso.grpc.node.v1.GetEndRequest;
+import io.miso.grpc.node.v1.GetObjectEndRequest;
 import io.miso.grpc.node.v1.ListRequest;
 import io.miso.grpc.node.v1.ObjectAddress;
 import io.miso.grpc.node.v1.SetReplicationIntervalRequest;
@@ -92,7 +94,8 @@ final class BadRequestsTest {
         NODE_SERVICE + "Status",
         EXPIRY + "Expire",
         EXPIRY + "ExpireObject",
-        EXPIRY + "GetEnd"
+        EXPIRY + "GetEnd",
+        EXPIRY + "GetObjectEnd"
       })
   void bytesThatAreNoMessage_areAnInvalidRequest(String method) {
     for (String garbage : new String[] {"ff", "0a ff ff ff ff 07", "0a 05 61", "0b", "07", "00"}) {
@@ -142,6 +145,16 @@ final class BadRequestsTest {
         wrong("after_ms", EXPIRY + "ExpireObject", expireObject().setAfterMs(0)),
         wrong("at_ms", EXPIRY + "ExpireObject", expireObject().setAtMs(0)),
         wrong("crdt.type", EXPIRY + "GetEnd", end().setCrdt(selector("x", "Counter"))),
+        wrong("crdt.type", EXPIRY + "Expire", expire("PNCOUNTER").setField(field(""))),
+        wrong("field.type", EXPIRY + "Expire", expire("OR_MAP").setField(field("Counter"))),
+        wrong("field.type", EXPIRY + "Expire", expire("OR_MAP").setField(field("BOUNDED_COUNTER"))),
+        wrong(
+            "field.key_string", EXPIRY + "Expire", expire("OR_MAP").setField(field("").clearKey())),
+        wrong(
+            "field.key_number",
+            EXPIRY + "GetEnd",
+            end().setCrdt(selector("x", "OR_MAP")).setField(field("").setKeyNumber(Double.NaN))),
+        wrong("object.function", EXPIRY + "GetObjectEnd", GetObjectEndRequest.newBuilder()),
         wrong("value", GCOUNTERS + "Add", REQUESTS.amount(0).toBuilder()),
         wrong("value", GCOUNTERS + "Add", REQUESTS.amount(-1).toBuilder()),
         wrong("value", PNCOUNTERS + "Add", REQUESTS.amount(0).toBuilder()),
@@ -234,6 +247,10 @@ final class BadRequestsTest {
 
   private static ExpireRequest.Builder expire(String type) {
     return ExpireRequest.newBuilder().setFunction("f").setCrdt(selector("x", type));
+  }
+
+  private static FieldSelector.Builder field(String type) {
+    return FieldSelector.newBuilder().setKeyString("k").setType(type);
   }
 
   private static ExpireObjectRequest.Builder expireObject() {

@@ -140,7 +140,10 @@ class TokensTest {
     for (FieldDescriptor field : type.getFields()) {
       boolean isSecondOfOne =
           field.getContainingOneof() != null && message.hasOneof(field.getContainingOneof());
-      if (field.isRepeated() || isSecondOfOne || level > 3) {
+      // The CRDT that is named is a counter, which has no fields.
+      boolean isOfAMap = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+          && field.getMessageType().getName().equals("FieldSelector");
+      if (field.isRepeated() || isSecondOfOne || isOfAMap || level > 3) {
         continue;
       }
       String name = field.getName().toLowerCase(java.util.Locale.ROOT);
@@ -229,8 +232,9 @@ class TokensTest {
             .as(change)
             .isEqualTo(Code.PERMISSION_DENIED);
       }
-      assertThat(reports.call(EXPIRY + "GetEnd", request(input(EXPIRY + "GetEnd"))))
-          .isNotEmpty();
+      for (String look : List.of(EXPIRY + "GetEnd", EXPIRY + "GetObjectEnd")) {
+        assertThat(reports.call(look, request(input(look)))).as(look).isNotEmpty();
+      }
       assertThat(CounterResponse.parseFrom(books.call(ADD, request(counter))).getValue())
           .isEqualTo(2);
     }

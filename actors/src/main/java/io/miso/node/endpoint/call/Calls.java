@@ -83,6 +83,14 @@ public final class Calls {
     return guard.guarded(node, CALLER::get);
   }
 
+  /** What a node does for whoever calls when this is asked, also later and on other threads. */
+  public Supplier<NodeOperations> operationsOfCaller(NodeOperations node) {
+    return () -> {
+      Caller caller = CALLER.get();
+      return guard.guarded(node, () -> caller);
+    };
+  }
+
   /** What only operators may see. */
   public <T> Supplier<T> forOperators(Supplier<T> seen) {
     return () -> {

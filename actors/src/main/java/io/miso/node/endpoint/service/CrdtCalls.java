@@ -7,6 +7,7 @@ import io.miso.grpc.middleware.StatefulObjectService;
 import io.miso.node.endpoint.call.CallDeadline;
 import io.miso.node.endpoint.call.Statuses;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Deadline;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
@@ -23,7 +24,12 @@ record CrdtCalls(NodeOperations operations, Requests requests) implements Statef
 
   /** The same of the state as it is. */
   <R> CompletionStage<R> read(CrdtKey crdt, Function<Crdt<?>, R> reply) {
-    return reply(crdt, operations.read(crdt, CallDeadline.current()), reply);
+    return read(crdt, CallDeadline.current(), reply);
+  }
+
+  /** The same on a thread that does not know the deadline of the call. */
+  <R> CompletionStage<R> read(CrdtKey crdt, Deadline deadline, Function<Crdt<?>, R> reply) {
+    return reply(crdt, operations.read(crdt, deadline), reply);
   }
 
   private static <R> CompletionStage<R> reply(

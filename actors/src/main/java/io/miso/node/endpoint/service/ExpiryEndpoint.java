@@ -3,6 +3,8 @@ package io.miso.node.endpoint.service;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Expiries;
+import io.miso.crdt.Field;
+import io.miso.crdt.ORMap;
 import io.miso.grpc.node.v1.ExpireObjectRequest;
 import io.miso.grpc.node.v1.ExpireObjectResponse;
 import io.miso.grpc.node.v1.ExpireRequest;
@@ -10,15 +12,29 @@ import io.miso.grpc.node.v1.ExpireResponse;
 import io.miso.grpc.node.v1.ExpiryService;
 import io.miso.grpc.node.v1.GetEndRequest;
 import io.miso.grpc.node.v1.GetEndResponse;
+import io.miso.grpc.node.v1.GetObjectEndRequest;
 import io.miso.node.endpoint.call.CallDeadline;
 import io.miso.node.endpoint.call.Statuses;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Deadline;
+import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The service that sets and tells when CRDTs expire. */
-record ExpiryEndpoint(CrdtCalls crdts, Requests requests) implements ExpiryService {
+/**
+ * The service that sets and tells when CRDTs expire.
+ *
+ * @param ofCaller for a call that goes on after an answer, on a thread that does not know who calls
+ */
+record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperations> ofCaller)
+    implements ExpiryService {
+  private static final GetEndResponse STAYS =
+      GetEndResponse.newBuilder().setFound(true).build();
 
   @Override
   public CompletionStage<ExpireResponse> expire(ExpireRequest request) {
@@ -28,11 +44,13 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests) implements ExpiryServi
     }
     Update.Expire end =
         end(request.hasAfterMs(), request.getAfterMs(), request.hasAtMs(), request.getAtMs());
+    @Nullable Field field = request.hasField() ? requests.field(key, request.getField()) : null;
+    Function<Crdt<?>, Boolean> isLive = state -> meant(state, field).isLive();
     // Asked before, as nothing is left after an end that has passed. Both at once: whoever calls is
     // known on this thread alone.
-    CompletionStage<Boolean> before = crdts.read(key, Crdt::isLive);
+    CompletionStage<Boolean> before = crdts.read(key, isLive);
     return crdts
-        .update(key, end, Crdt::isLive)
+        .update(key, field == null ? end : new Update.MapUpdate(field, end), isLive)
         .thenCombine(
             before,
             (isThere, wasThere) ->
@@ -53,11 +71,40 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests) implements ExpiryServi
   @Override
   public CompletionStage<GetEndResponse> getEnd(GetEndRequest request) {
     CrdtKey key = requests.crdt(request.getFunction(), request.getCrdt());
-    return crdts.read(key, state -> {
-      GetEndResponse.Builder response = GetEndResponse.newBuilder().setFound(state.isLive());
-      long endMs = state.endMs();
-      return (endMs == Expiries.NEVER ? response : response.setAtMs(endMs)).build();
+    @Nullable Field field = request.hasField() ? requests.field(key, request.getField()) : null;
+    return crdts.read(key, state -> endOf(meant(state, field)));
+  }
+
+  /** Reads one CRDT after the other, and no more once one stays. */
+  @Override
+  public CompletionStage<GetEndResponse> getObjectEnd(GetObjectEndRequest request) {
+    ObjectKey object = requests.object(request.getObject());
+    CrdtCalls calls = new CrdtCalls(ofCaller.get(), requests);
+    Deadline deadline = CallDeadline.current();
+    return calls.operations().list(object).thenCompose(keys -> {
+      CompletionStage<GetEndResponse> all =
+          CompletableFuture.completedFuture(GetEndResponse.getDefaultInstance());
+      for (CrdtKey key : keys) {
+        all = all.thenCompose(latest -> latest.equals(STAYS)
+            ? CompletableFuture.completedFuture(latest)
+            : calls.read(key, deadline, state -> later(latest, endOf(state))));
+      }
+      return all;
     });
+  }
+
+  private static GetEndResponse later(GetEndResponse latest, GetEndResponse next) {
+    return next.equals(STAYS) || next.getAtMs() > latest.getAtMs() ? next : latest;
+  }
+
+  private static Crdt<?> meant(Crdt<?> state, @Nullable Field field) {
+    return field == null ? state : ((ORMap) state).get(field);
+  }
+
+  private static GetEndResponse endOf(Crdt<?> state) {
+    GetEndResponse.Builder response = GetEndResponse.newBuilder().setFound(state.isLive());
+    long endMs = state.endMs();
+    return (endMs == Expiries.NEVER ? response : response.setAtMs(endMs)).build();
   }
 
   private static Update.Expire end(boolean isFromNow, long afterMs, boolean isMoment, long atMs) {

@@ -2,12 +2,14 @@ package io.miso.node.endpoint.service;
 
 import akka.grpc.GrpcServiceException;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Field;
 import io.miso.crdt.Value;
 import io.miso.grpc.common.CRDTSetType;
 import io.miso.grpc.common.ServerlessFunctionBaseInformation;
 import io.miso.grpc.common.SetGenericType;
 import io.miso.grpc.common.StatefulObjectBaseInformation;
 import io.miso.grpc.node.v1.CrdtSelector;
+import io.miso.grpc.node.v1.FieldSelector;
 import io.miso.grpc.node.v1.ObjectAddress;
 import io.miso.node.codec.JsonText;
 import io.miso.node.endpoint.call.Statuses;
@@ -63,13 +65,38 @@ final class Requests {
   CrdtKey crdt(String function, CrdtSelector crdt) {
     ObjectKey object = object(function, "function", crdt.getObjectId(), "crdt.object_id");
     String name = checked("crdt.name", crdt.getName());
+    return new CrdtKey(object, name, typeNamed("crdt.type", crdt.getType()));
+  }
+
+  /** Without a type it is the map in which the published service keeps the names of a key. */
+  Field field(CrdtKey map, FieldSelector field) {
+    if (map.type() != CrdtType.OR_MAP) {
+      throw Statuses.invalid(
+          "crdt.type", "must be OR_MAP where there is a field, not " + map.type().name());
+    }
+    CrdtType type =
+        field.getType().isEmpty() ? CrdtType.OR_MAP : typeNamed("field.type", field.getType());
+    if (!type.isMapValue()) {
+      throw Statuses.invalid("field.type", "a map holds no " + type.label());
+    }
+    if (field.hasKeyString()) {
+      return new Field(Value.of(field.getKeyString()), type);
+    }
+    if (!field.hasKeyNumber()) {
+      throw Statuses.invalid("field.key_string", "must be set, or else key_number");
+    }
+    if (Double.isNaN(field.getKeyNumber())) {
+      throw Statuses.invalid("field.key_number", "must be a number, not NaN");
+    }
+    return new Field(Value.of(field.getKeyNumber()), type);
+  }
+
+  private static CrdtType typeNamed(String field, String name) {
     return Arrays.stream(CrdtType.values())
-        .filter(type -> type.name().equals(crdt.getType()))
+        .filter(type -> type.name().equals(name))
         .findFirst()
-        .map(type -> new CrdtKey(object, name, type))
         .orElseThrow(() -> Statuses.invalid(
-            "crdt.type",
-            "must be a type's name, for example PNCOUNTER, not '" + crdt.getType() + "'"));
+            field, "must be a type's name, for example PNCOUNTER, not '" + name + "'"));
   }
 
   ObjectKey object(String function, String functionField, String objectId, String objectField) {

@@ -53,6 +53,7 @@ public final class UnaryServices {
   public static Map<ServiceDescription, Function<HttpRequest, CompletionStage<HttpResponse>>> of(
       NodeSettings settings,
       NodeOperations operations,
+      Supplier<NodeOperations> ofCaller,
       Supplier<FunctionView> view,
       Materializer mat,
       LimitCounts limits) {
@@ -95,7 +96,7 @@ public final class UnaryServices {
     all.add(
         ExpiryService.description,
         ExpiryServiceHandlerFactory::partial,
-        new ExpiryEndpoint(crdts, requests));
+        new ExpiryEndpoint(crdts, requests, ofCaller));
     return all.handlers;
   }
 
