@@ -143,6 +143,36 @@ final class CommandLineIT {
   }
 
   @Test
+  void endOfAnObject_isSetShownAndTakenAway() {
+    out("add", "whole", "total", "5");
+    out("add", "whole", "cart", "2", "--key", "milk");
+    assertThat(out("expire", "whole", "--all")).isEqualTo("never\n");
+    assertThat(Instant.parse(out("expire", "whole", "--all", "10m").strip()))
+        .isAfter(Instant.now().plusSeconds(300));
+    assertThat(out("expire", "whole", "--all", "2100-01-01T00:00:00Z", "--json"))
+        .endsWith("\"crdts\":2,\"expiresAtMs\":4102444800000}\n");
+    assertThat(out("expire", "whole", "--all")).isEqualTo("2100-01-01T00:00:00Z\n");
+    assertThat(out("expire", "whole", "--all", "never")).isEqualTo("never\n");
+    assertThat(out("expire", "whole", "cart")).isEqualTo("never\n");
+    for (Ended misuse : List.of(
+        miso("expire", "whole"),
+        miso("expire", "whole", "--all", "total"),
+        miso("expire", "whole", "--all", "total", "10m"),
+        miso("expire", "whole", "--all", "10m", "--key", "milk"))) {
+      assertThat(misuse.code()).isEqualTo(2);
+      assertThat(misuse.err()).contains("--all");
+    }
+    assertThat(out("expire", "whole", "--all", "2020-01-01T00:00:00Z"))
+        .isEqualTo("2020-01-01T00:00:00Z\n");
+    assertThat(miso("expire", "whole", "--all", "10m").code()).isEqualTo(1);
+
+    out("add", "whole", "total", "5");
+    out("add", "whole", "stock", "5", "--type", "BoundedCounter");
+    assertThat(out("expire", "whole", "--all", "10m")).isEqualTo("never\n");
+    assertThat(out("expire", "whole", "total")).isNotEqualTo("never\n");
+  }
+
+  @Test
   void whatCannotBeDone_isOneLine_andChangesNothing() {
     out("add", "wrong", "total", "5");
     for (Ended failed : List.of(

@@ -2,6 +2,7 @@ package io.miso.app.object;
 
 import io.miso.app.process.Stopwatch;
 import io.miso.sdk.Expiring;
+import io.miso.sdk.StatefulObject;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,9 @@ sealed interface End {
   /** Sets it; false where there is no value. */
   boolean setOf(Expiring value);
 
+  /** Sets it of all values of an object that can expire, and answers how many there were. */
+  int setOfAll(StatefulObject object);
+
   /** When a value expired that has it, and is gone already. */
   Optional<Instant> passed();
 
@@ -29,6 +33,11 @@ sealed interface End {
     @Override
     public boolean setOf(Expiring value) {
       return value.expireAfter(time);
+    }
+
+    @Override
+    public int setOfAll(StatefulObject object) {
+      return object.expireAfter(time);
     }
 
     @Override
@@ -45,6 +54,11 @@ sealed interface End {
     }
 
     @Override
+    public int setOfAll(StatefulObject object) {
+      return object.expireAt(moment);
+    }
+
+    @Override
     public Optional<Instant> passed() {
       return Optional.of(moment);
     }
@@ -55,6 +69,11 @@ sealed interface End {
     @Override
     public boolean setOf(Expiring value) {
       return value.persist();
+    }
+
+    @Override
+    public int setOfAll(StatefulObject object) {
+      return object.persist();
     }
 
     @Override

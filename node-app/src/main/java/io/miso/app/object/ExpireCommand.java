@@ -2,6 +2,8 @@ package io.miso.app.object;
 
 import io.miso.app.object.FunctionArguments.ObjectArguments;
 import io.miso.app.terminal.Output;
+import io.miso.app.terminal.UserFailure;
+import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.app.value.TypedPlace;
 import io.miso.sdk.Expiring;
 import java.time.Instant;
@@ -13,13 +15,15 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
-/** {@code miso expire}: sets, takes away or shows when a value expires. */
+/** {@code miso expire}: sets, takes away or shows when a value, or all of an object, expires. */
 @Command(
     name = "expire",
     description = {
-      "Set when a value expires, and show it; without a TIME, only show it.",
+      "Set when a value, or with --all everything in an object, expires, and show it; without a TIME, only show it.",
       "From then on it is on all nodes as though nobody had written it. Asking registers the function with the node for ten minutes."
     })
 public final class ExpireCommand implements Callable<Integer> {
@@ -28,10 +32,11 @@ public final class ExpireCommand implements Callable<Integer> {
 
   @Parameters(
       index = "1",
+      arity = "0..1",
       paramLabel = "NAME",
       converter = FunctionArguments.Name.class,
       description = "Name of the counter, set, register, flag or map.")
-  private String name = "";
+  private @Nullable String name;
 
   /** Null where somebody only looks. */
   @Parameters(
@@ -43,6 +48,9 @@ public final class ExpireCommand implements Callable<Integer> {
           "How long from now on, such as 90s, 10m, 12h or 7d; or a moment such as 2030-12-31T23:00:00Z; or never, so that it stays.")
   private @Nullable End end;
 
+  @Option(names = "--all", description = "Everything in the object, instead of a NAME.")
+  private boolean all;
+
   @Mixin
   private PathOptions path = new PathOptions();
 
@@ -51,26 +59,66 @@ public final class ExpireCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    return FunctionObject.use(where, this::answer);
+    @Nullable String first = name;
+    if (all ? end != null : first == null) {
+      throw new Misuse("say a NAME, or --all for everything in the object");
+    }
+    if (first != null && !all) {
+      return FunctionObject.use(where, object -> one(object, first));
+    }
+    if (!path.keys.isEmpty() || path.type().isPresent()) {
+      throw new Misuse("--key and --type go with a NAME, not with --all");
+    }
+    @Nullable End wanted = first == null ? null : inPlaceOfName(first);
+    return FunctionObject.use(where, object -> all(object, wanted));
   }
 
-  private int answer(FunctionObject object) {
-    TypedPlace<?> place = object.existing(name, path);
+  private static End inPlaceOfName(String word) {
+    try {
+      return new End.Word().convert(word);
+    } catch (TypeConversionException e) {
+      throw new Misuse("--all takes a TIME and no NAME: " + e.getMessage());
+    }
+  }
+
+  private int one(FunctionObject object, String only) {
+    TypedPlace<?> place = object.existing(only, path);
     Expiring value = place.expiring();
     @Nullable End wanted = end;
     if (wanted != null && !wanted.setOf(value)) {
       throw object.nothing(place.label());
     }
+    Map<String, Object> what = new LinkedHashMap<>();
+    what.put("name", only);
+    if (!path.keys.isEmpty()) {
+      what.put("keys", path.keys);
+    }
+    what.put("type", place.kind().label());
+    return report(object, what, value.expiresAt().or(() -> passed(wanted)));
+  }
+
+  private int all(FunctionObject object, @Nullable End wanted) {
+    int there = object.entries().size();
+    int crdts = wanted == null ? there : wanted.setOfAll(object.object());
+    if (crdts == 0) {
+      throw new UserFailure("function '%s' has nothing that can expire in this object on %s"
+          .formatted(object.object().function(), object.address()));
+    }
+    // What was left out is a BoundedCounter, with which the object stays.
     Optional<Instant> expires =
-        value.expiresAt().or(() -> wanted == null ? Optional.empty() : wanted.passed());
+        object.object().expiresAt().or(() -> crdts < there ? Optional.empty() : passed(wanted));
+    return report(object, Map.of("crdts", crdts), expires);
+  }
+
+  private static Optional<Instant> passed(@Nullable End wanted) {
+    return wanted == null ? Optional.empty() : wanted.passed();
+  }
+
+  private int report(FunctionObject object, Map<String, Object> what, Optional<Instant> expires) {
     Map<String, @Nullable Object> line = new LinkedHashMap<>();
     line.put("function", object.object().function());
     line.put("object", object.object().id());
-    line.put("name", name);
-    if (!path.keys.isEmpty()) {
-      line.put("keys", path.keys);
-    }
-    line.put("type", place.kind().label());
+    line.putAll(what);
     line.put("expiresAtMs", expires.map(Instant::toEpochMilli).orElse(null));
     output.print(
         () -> List.of(expires.map(Instant::toString).orElse(End.NEVER)), () -> List.of(line));
