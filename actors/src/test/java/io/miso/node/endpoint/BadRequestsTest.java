@@ -149,7 +149,9 @@ final class BadRequestsTest {
         wrong("field.type", EXPIRY + "Expire", expire("OR_MAP").setField(field("Counter"))),
         wrong("field.type", EXPIRY + "Expire", expire("OR_MAP").setField(field("BOUNDED_COUNTER"))),
         wrong(
-            "field.key_string", EXPIRY + "Expire", expire("OR_MAP").setField(field("").clearKey())),
+            "field.key_string",
+            EXPIRY + "Expire",
+            expire("OR_MAP").setField(field("").clearKey())),
         wrong(
             "field.key_number",
             EXPIRY + "GetEnd",

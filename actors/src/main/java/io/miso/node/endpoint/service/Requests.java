@@ -72,7 +72,8 @@ final class Requests {
   Field field(CrdtKey map, FieldSelector field) {
     if (map.type() != CrdtType.OR_MAP) {
       throw Statuses.invalid(
-          "crdt.type", "must be OR_MAP where there is a field, not " + map.type().name());
+          "crdt.type",
+          "must be OR_MAP where there is a field, not " + map.type().name());
     }
     CrdtType type =
         field.getType().isEmpty() ? CrdtType.OR_MAP : typeNamed("field.type", field.getType());

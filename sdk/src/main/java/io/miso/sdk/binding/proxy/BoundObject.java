@@ -38,8 +38,6 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
 
   private static final Duration SHORTEST_WAIT = Duration.ofMillis(1);
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
-  private static final Instant FIRST_END = Instant.ofEpochMilli(1);
-  private static final Instant LAST_END = Instant.ofEpochMilli(Long.MAX_VALUE);
 
   /** By the names that a list has for them; a newer node may list others. */
   private static final Map<String, CrdtKind> EXPIRING = Arrays.stream(CrdtKind.values())
@@ -171,11 +169,7 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
 
   @Override
   public CompletionStage<Integer> expireAtAsync(Instant moment) {
-    if (moment.isBefore(FIRST_END) || moment.isAfter(LAST_END)) {
-      throw new MisoException.InvalidRequest(
-          "at_ms", "at_ms: must be from 1 to 2^63 - 1 ms since 1970, not " + moment);
-    }
-    return expire(new Op.Expire(0, moment.toEpochMilli()));
+    return expire(Placed.at(moment));
   }
 
   @Override
@@ -196,17 +190,18 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
   @Override
   public CompletionStage<Optional<Instant>> expiresAtAsync() {
     Op end = new Op.Read(List.of(), new Op.What.End());
-    return listAsync().thenCompose(crdts -> ofExpiring(crdts, end).thenApply(answers -> {
-      LongSummaryStatistics endsMs = answers.stream().mapToLong(OpResult::count).summaryStatistics();
-      boolean stays = crdts.isEmpty() || answers.size() < crdts.size() || endsMs.getMin() == 0;
-      return stays ? Optional.empty() : Optional.of(Instant.ofEpochMilli(endsMs.getMax()));
-    }));
+    return listAsync()
+        .thenCompose(crdts -> ofExpiring(crdts, end).thenApply(answers -> {
+          LongSummaryStatistics endsMs =
+              answers.stream().mapToLong(OpResult::count).summaryStatistics();
+          boolean stays = crdts.isEmpty() || answers.size() < crdts.size() || endsMs.getMin() == 0;
+          return stays ? Optional.empty() : Optional.of(Instant.ofEpochMilli(endsMs.getMax()));
+        }));
   }
 
   private CompletionStage<Integer> expire(Op.Expire end) {
-    return listAsync()
-        .thenCompose(crdts -> ofExpiring(crdts, end))
-        .thenApply(answers -> (int) answers.stream().filter(OpResult::flag).count());
+    return listAsync().thenCompose(crdts -> ofExpiring(crdts, end)).thenApply(answers ->
+        (int) answers.stream().filter(OpResult::flag).count());
   }
 
   /** The answers of those that can have an end, all asked at once. */

@@ -32,7 +32,7 @@ interface Placed extends Expiring {
 
   @Override
   default CompletionStage<Boolean> expireAtAsync(Instant moment) {
-    return set(new Op.Expire(0, positive("at_ms", moment::toEpochMilli)));
+    return set(at(moment));
   }
 
   @Override
@@ -69,6 +69,11 @@ interface Placed extends Expiring {
    */
   static Op.Expire after(Duration time) {
     return new Op.Expire(positive("after_ms", time::toMillis), 0);
+  }
+
+  /** @throws MisoException.InvalidRequest as {@link #after} does, of the time since the epoch */
+  static Op.Expire at(Instant moment) {
+    return new Op.Expire(0, positive("at_ms", moment::toEpochMilli));
   }
 
   private static long positive(String field, LongSupplier millis) {
