@@ -2,12 +2,18 @@ package io.miso.node.simulation.core;
 
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.BatchAcknowledgement;
+import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.EscrowRow;
+import io.miso.grpc.replication.v1.Gift;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
 import io.miso.node.debounce.Debounce.Delta;
 import io.miso.node.dropping.Holders;
 import io.miso.node.heap.HeapRoom;
 import io.miso.node.identity.Births;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -17,6 +23,7 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.Durability;
 import io.miso.node.state.Replication;
+import io.miso.node.state.SavedCrdt;
 import io.miso.node.storage.Disk;
 import io.miso.node.storage.ForwardingDisk;
 import java.io.IOException;
@@ -115,6 +122,163 @@ final class BrokenCores {
           sound.commit(written, removed, all);
         }
       };
+    }
+  }
+
+  /** A copy that left memory is taken for gone. */
+  static final class GoneWhenAside implements CoreVariant {
+    @Override
+    public Durability durability(Durability sound) {
+      return new ForwardingDurability(sound) {
+        @Override
+        public @Nullable SavedCrdt read(long place) {
+          return null;
+        }
+      };
+    }
+  }
+
+  /** Clocks differ, one jumps by a year, and only the network fails; nothing is broken. */
+  static class SkewedClocks implements CoreVariant {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(
+          FaultKind.CUT, FaultKind.ISOLATION, FaultKind.DELAY, FaultKind.STREAM_BREAK);
+    }
+
+    @Override
+    public boolean leasesEnd() {
+      return false;
+    }
+
+    @Override
+    public boolean hasWrongClocks() {
+      return true;
+    }
+  }
+
+  /** Each node goes by the clock of its machine. */
+  static final class RawClocks extends SkewedClocks {
+    @Override
+    public NodeClock clock(NodeClock sound) {
+      return sound.machine();
+    }
+  }
+
+  /** More is wanted of stocks than there is; nothing is broken. */
+  static class ScarceStocks implements CoreVariant {
+    @Override
+    public long delivery() {
+      return 5;
+    }
+  }
+
+  /** Who asked for rights gets twice as many as the giver gave up. */
+  static final class DoubledRights extends ScarceStocks {
+    @Override
+    public StreamHandler streams(StreamHandler sound) {
+      return new StreamHandler() {
+        @Override
+        public CompletionStage<?> onFrame(PeerFrame frame) {
+          if (!frame.hasRightsAnswer()) {
+            return sound.onFrame(frame);
+          }
+          PeerFrame.Builder doubled = frame.toBuilder();
+          doubled.getRightsAnswerBuilder().getUpdatesBuilderList().forEach(update -> update
+              .getStateBuilder()
+              .getBoundedCounterBuilder()
+              .getRowsBuilderList()
+              .forEach(DoubledRights::doubleGifts));
+          return sound.onFrame(doubled.build());
+        }
+
+        @Override
+        public void onClosed(@Nullable Throwable cause) {
+          sound.onClosed(cause);
+        }
+      };
+    }
+
+    private static void doubleGifts(EscrowRow.Builder row) {
+      for (Gift.Builder gift : row.getGiftsBuilderList()) {
+        row.setGranted(row.getGranted() + gift.getAmount());
+        gift.setAmount(2 * gift.getAmount());
+      }
+    }
+  }
+
+  /** A node starts from an old backup; nothing is broken. It has kept its id since, and no clock was set. */
+  static class OldBackups implements CoreVariant {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.complementOf(EnumSet.of(FaultKind.CRASH_WITHOUT_DISK, FaultKind.CLOCK_JUMP));
+    }
+
+    @Override
+    public boolean leasesEnd() {
+      return false;
+    }
+
+    @Override
+    public boolean startsFromBackup() {
+      return true;
+    }
+  }
+
+  /** A node that starts again takes its disk for the latest, and asks nobody. Only the start from the backup shows it. */
+  static final class TrustedBackup extends OldBackups {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(FaultKind.DELAY, FaultKind.STREAM_BREAK);
+    }
+
+    @Override
+    public Replication afterRestart(Replication sound) {
+      return new MissingRestore().replication(sound);
+    }
+  }
+
+  /** Large states are read where they are not yet; nothing is broken. */
+  static class LargeReads implements CoreVariant {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(FaultKind.DELAY, FaultKind.STREAM_BREAK);
+    }
+
+    @Override
+    public boolean readsLargeStates() {
+      return true;
+    }
+  }
+
+  /** The restore of a large state is over with its first part. */
+  static final class FirstPartOnly extends LargeReads {
+    @Override
+    public StreamHandler answers(StreamHandler sound, Map<CrdtAddress, Long> requests) {
+      return new StreamHandler() {
+        @Override
+        public CompletionStage<?> onFrame(PeerFrame frame) {
+          CompletionStage<?> handled = sound.onFrame(frame);
+          for (CrdtUpdate part : frame.getBatch().getUpdatesList()) {
+            Long request = requests.remove(part.getAddress());
+            if (request != null && Workload.isLong(part.getAddress().getName())) {
+              handled = handled.thenCompose(joined -> sound.onFrame(complete(request)));
+            }
+          }
+          return handled;
+        }
+
+        @Override
+        public void onClosed(@Nullable Throwable cause) {
+          sound.onClosed(cause);
+        }
+      };
+    }
+
+    private static PeerFrame complete(long request) {
+      return PeerFrame.newBuilder()
+          .setRestoreAnswer(RestoreAnswer.newBuilder().setRequest(request).setComplete(true))
+          .build();
     }
   }
 

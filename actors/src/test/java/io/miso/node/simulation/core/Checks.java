@@ -67,6 +67,11 @@ final class Checks {
     changes.clear();
   }
 
+  /** A node on an old copy of its disk may give an id to one CRDT that it gave to another since (docs/adr/0030). */
+  void countsBirthsAgain(Identity identity) {
+    writers.values().removeIf(writer -> writer.identity() == identity);
+  }
+
   private static boolean isIdle(Update update, Crdt<?> before) {
     if (update instanceof Update.SetRemove remove) {
       return !((ORSet) before).contains(remove.element());

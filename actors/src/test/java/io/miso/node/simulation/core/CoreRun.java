@@ -2,7 +2,10 @@ package io.miso.node.simulation.core;
 
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.storage.MemoryDisk;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
@@ -23,6 +26,8 @@ final class CoreRun {
   private static final int ROUNDS_TO_FORGET = 5;
 
   private static final long LONGEST_GAP_MS = 1_000;
+  private static final int LATEST_BACKUP_MS = 20_000;
+  private static final long LONGEST_DOWN_MS = 5_000;
   private static final long MEETING_MS = 1_000;
   private static final long QUIET_MS = 60_000;
 
@@ -52,16 +57,27 @@ final class CoreRun {
   /** Throws a {@link Violation} where a rule is broken. */
   RunReport run() {
     workload.spread(world.places());
+    WrongClocks clocks = world.variant().hasWrongClocks() ? new WrongClocks(world) : null;
     world.places().forEach(Place::start);
     world.time().runUntil(MEETING_MS);
-    operate();
-    faults.heal();
+    if (world.variant().startsFromBackup()) {
+      operateAndStartFromBackup();
+    } else {
+      operate();
+      faults.heal();
+    }
     settle();
+    if (clocks != null) {
+      clocks.outlast();
+    }
     // Nothing else goes over a stream at rest, and shows that it broke.
     Expiring.checkGone(world);
     if (world.variant().comparesCopies()) {
       new SellOut(world).of(workload.keys(), workload::keepCalling);
       forget();
+    }
+    if (world.variant().readsLargeStates()) {
+      readLargeStates();
     }
     checkItWasARun();
     world.report().runs = 1;
@@ -73,12 +89,51 @@ final class CoreRun {
     workload.spread(world.places());
     world.places().forEach(Place::start);
     world.time().runUntil(MEETING_MS);
-    for (int step = 0; step < OPERATIONS; step++) {
+    operateCalmly(OPERATIONS);
+    settle();
+    passes(QUIET_MS);
+  }
+
+  private void operateCalmly(int steps) {
+    for (int step = 0; step < steps; step++) {
       workload.step();
       passes(random.nextInt((int) LONGEST_STEP_MS));
     }
+  }
+
+  /** The backup is from the time of the faults. The node is started from it where it reaches the others, as docs/operations.md demands, and is called at once. */
+  private void operateAndStartFromBackup() {
+    Place place = world.places().get(random.nextInt(world.places().size()));
+    List<MemoryDisk> backup = new ArrayList<>();
+    world.time().after(random.nextInt(LATEST_BACKUP_MS), () -> backup.add(place.disk().copied()));
+    operate();
+    faults.heal();
+    passes(LONGEST_DOWN_MS);
     settle();
-    passes(QUIET_MS);
+    world.trace().note(() -> "FAULT an old backup at " + place);
+    world.disturbed();
+    place.restore(backup.get(0), MEETING_MS);
+    passes(MEETING_MS);
+    operateCalmly(OPERATIONS / 2);
+  }
+
+  /** A node that has none of it reads each large state, and has to see all parts. */
+  private void readLargeStates() {
+    for (CrdtKey key : workload.keys()) {
+      boolean hasParts = Workload.isLong(key.name())
+          && world.union(key).weight() > 2 * world.settings().replication().batchBytes();
+      world.places().stream()
+          .map(Place::life)
+          .filter(life -> hasParts && life != null && life.table().get(key) == null)
+          .findFirst()
+          .ifPresent(life -> {
+            RestoreCheck restore = RestoreCheck.begin(world, life, key);
+            long checked = world.report().restoresChecked;
+            life.enter(() -> life.read(key, restore::answered));
+            passes(world.settings().restore().timeout().toMillis());
+            world.report().readsInParts += world.report().restoresChecked - checked;
+          });
+    }
   }
 
   private void passes(long ms) {

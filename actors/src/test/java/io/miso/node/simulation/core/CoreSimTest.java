@@ -52,6 +52,13 @@ final class CoreSimTest {
 
   private static final int CASES_OF_DEPARTURES = Integer.getInteger("miso.departures", 50);
 
+  /** For each of wrong clocks, scarce stocks, old backups and large reads. */
+  private static final int CASES_OF_A_VARIANT = Integer.getInteger("miso.variant-cases", 8);
+
+  /** Large states come in many parts, and there is time for all of them. */
+  private static final NodeSettings IN_PARTS =
+      TestNodes.settings("replication { window = 1, batch-bytes = 1000 }, restore.timeout = 5 s");
+
   /** So that windows are full, deltas outgrow what may wait, intervals are short and long, and functions are kept. */
   private static final List<NodeSettings> STEADY_SETTINGS = List.of(
       TestNodes.settings(""),
@@ -96,6 +103,17 @@ final class CoreSimTest {
   private static void setLevel(@Nullable Level level) {
     for (Class<?> told : List.of(Committing.class, AgreedClock.class)) {
       ((Logger) LoggerFactory.getLogger(told)).setLevel(level);
+    }
+  }
+
+  /** A copy warns where peers know more of its events than it does, which some runs bring about on purpose. */
+  private static void whileCopiesWarn(Runnable test) {
+    Logger copies = (Logger) LoggerFactory.getLogger("io.miso.node.object.CrdtCore");
+    copies.setLevel(Level.ERROR);
+    try {
+      test.run();
+    } finally {
+      copies.setLevel(null);
     }
   }
 
@@ -152,6 +170,71 @@ final class CoreSimTest {
         CASES_OF_ENDING_FIELDS,
         seed -> run(seed, endingFields),
         report -> assertThat(report.expiring).as("changes that expire").isPositive());
+  }
+
+  @Test
+  void whereClocksDiffer_andOneJumpsByAYear_whatExpiresLastsUntilItsEnd() {
+    runs(
+        CASES_OF_A_VARIANT,
+        seed -> run(seed, new BrokenCores.SkewedClocks()),
+        report ->
+            assertThat(report.endsChecked).as("ends checked").isGreaterThan(CASES_OF_A_VARIANT));
+  }
+
+  @Test
+  void coreThatLetsOneWrongClock_endWhatOthersShow_isCaught() {
+    assertCaughtSoon(new BrokenCores.RawClocks(), null, "vanishes before its end on another node");
+  }
+
+  @Test
+  void coreThatLetsAWrongClock_bringBackWhatIsOver_isCaught() {
+    assertCaughtSoon(new BrokenCores.RawClocks(), null, "returns without a renewal");
+  }
+
+  @Test
+  void ofAScarceStock_noMoreIsSold_thanThereIs() {
+    runs(
+        CASES_OF_A_VARIANT,
+        seed -> run(seed, new BrokenCores.ScarceStocks()),
+        report -> assertThat(report.sold).as("sales of what was left").isPositive());
+  }
+
+  @Test
+  void coreThatSellsMore_thanTheStock_isCaught() {
+    whileCopiesWarn(() ->
+        assertCaughtSoon(new BrokenCores.DoubledRights(), null, "more are sold than were ever in stock"));
+  }
+
+  @Test
+  void nodeThatStartsFromAnOldBackup_whereItReachesTheOthers_losesNothing() {
+    whileCopiesWarn(() -> runs(
+        CASES_OF_A_VARIANT,
+        seed -> run(seed, new BrokenCores.OldBackups()),
+        report ->
+            assertThat(report.outdated).as("outdated copies").isGreaterThan(CASES_OF_A_VARIANT)));
+  }
+
+  @Test
+  void coreThatTakesAnOldBackup_forTheLatest_isCaught() {
+    whileCopiesWarn(() -> assertCaughtSoon(new BrokenCores.TrustedBackup(), null, ", not "));
+  }
+
+  @Test
+  void firstReadOfALargeState_seesAllItsParts() {
+    runs(
+        CASES_OF_A_VARIANT,
+        seed -> run(seed, IN_PARTS, new BrokenCores.LargeReads()),
+        report -> assertThat(report.readsInParts).as("reads of states in parts").isPositive());
+  }
+
+  @Test
+  void restoreThatIsOver_beforeTheLastPart_isCaught() {
+    assertCaughtSoon(new BrokenCores.FirstPartOnly(), IN_PARTS, "went on without what holders have");
+  }
+
+  @Test
+  void coreThatTakesACopyOnDisk_forGone_isCaught() {
+    assertCaught(new BrokenCores.GoneWhenAside(), FORGETFUL, "is lost");
   }
 
   @Test
@@ -329,6 +412,8 @@ final class CoreSimTest {
     assertThat(report.leasesEnded).as("leases ended").isPositive();
     assertThat(report.leasesRenewed).as("leases begun again").isPositive();
     assertThat(report.dropped).as("copies dropped").isPositive();
+    assertThat(report.putAside).as("copies that left memory").isPositive();
+    assertThat(report.cameBack).as("copies that came back from disk").isPositive();
     assertThat(report.restoresChecked).as("restores checked").isPositive();
     assertThat(report.syncsChecked).as("syncs checked").isPositive();
     assertThat(report.sold).as("sales of what was left").isPositive();
@@ -343,8 +428,19 @@ final class CoreSimTest {
   /** @param always null where the settings differ from run to run */
   private static void assertCaught(
       CoreVariant mistake, @Nullable NodeSettings always, String broken) {
+    assertCaught(LongStream.range(0, CASES_FOR_A_MISTAKE).parallel(), mistake, always, broken);
+  }
+
+  /** Tries one seed after the other, which takes fewer runs where one of the first shows it. */
+  private static void assertCaughtSoon(
+      CoreVariant mistake, @Nullable NodeSettings always, String broken) {
+    assertCaught(LongStream.range(0, CASES_FOR_A_MISTAKE), mistake, always, broken);
+  }
+
+  private static void assertCaught(
+      LongStream seeds, CoreVariant mistake, @Nullable NodeSettings always, String broken) {
     Set<String> others = new ConcurrentSkipListSet<>();
-    boolean isCaught = LongStream.range(0, CASES_FOR_A_MISTAKE).parallel().anyMatch(seed -> {
+    boolean isCaught = seeds.anyMatch(seed -> {
       try {
         NodeSettings settings = always == null ? settings(seed, mistake) : always;
         new CoreRun(seed, settings, mistake, false).run();

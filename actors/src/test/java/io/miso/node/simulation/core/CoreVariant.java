@@ -1,8 +1,10 @@
 package io.miso.node.simulation.core;
 
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.heap.HeapRoom;
 import io.miso.node.identity.Births;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.StreamHandler;
 import io.miso.node.settings.NodeSettings;
@@ -10,6 +12,7 @@ import io.miso.node.state.Durability;
 import io.miso.node.state.Replication;
 import io.miso.node.storage.Disk;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -35,6 +38,31 @@ interface CoreVariant {
   /** Whether nodes find out who has what, without which nothing that deletions left may go. */
   default boolean comparesCopies() {
     return true;
+  }
+
+  /** Whether there are {@link WrongClocks}. */
+  default boolean hasWrongClocks() {
+    return false;
+  }
+
+  /** Whether a node starts from an old backup once all is quiet, and operations go on. */
+  default boolean startsFromBackup() {
+    return false;
+  }
+
+  /** Whether large states are read in the end on nodes that do not have them. */
+  default boolean readsLargeStates() {
+    return false;
+  }
+
+  /** How much is added to a stock at once. */
+  default long delivery() {
+    return 20;
+  }
+
+  /** By what clock a node goes. */
+  default NodeClock clock(NodeClock sound) {
+    return sound;
   }
 
   /** By what settings the cores go; the checkers go by the sound ones. */
@@ -72,8 +100,22 @@ interface CoreVariant {
     return sound;
   }
 
+  /** What objects ask of replication on a node that was started before. */
+  default Replication afterRestart(Replication sound) {
+    return sound;
+  }
+
   /** What a node hears of one stream. */
   default StreamHandler streams(StreamHandler sound) {
+    return sound;
+  }
+
+  /**
+   * What a node hears of one stream, where that depends on what it asked.
+   *
+   * @param requests the number of its last request to that peer for each CRDT
+   */
+  default StreamHandler answers(StreamHandler sound, Map<CrdtAddress, Long> requests) {
     return sound;
   }
 

@@ -12,6 +12,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -53,6 +54,9 @@ final class Ledger {
   /** Nodes whose disk was full may have applied something to them, as they said. */
   private final Set<CrdtKey> doubtful = new HashSet<>();
 
+  /** Of each bounded counter all that anybody tried to add, less what was sold. */
+  private final Map<CrdtKey, Long> unsold = new HashMap<>();
+
   Ledger(World world) {
     this.world = world;
   }
@@ -68,6 +72,17 @@ final class Ledger {
         .computeIfAbsent(key, k -> new ArrayList<>())
         .add(new Entry(life.identity(), update, change, delta));
     owed.merge(key, delta, Crdt::join);
+  }
+
+  /** Somebody is about to add to a stock. */
+  void delivered(CrdtKey key, long amount) {
+    unsold.merge(key, amount, Long::sum);
+  }
+
+  /** A sale was acknowledged. Whatever is lost or deleted, no unit is sold twice. */
+  void sold(CrdtKey key, long amount) {
+    long left = unsold.merge(key, -amount, Long::sum);
+    Violation.unless(left >= 0, "of {}, {} more are sold than were ever in stock", key, -left);
   }
 
   /** What was acknowledged and is not lost is with some node or on some disk, where no deletion makes less of it. */

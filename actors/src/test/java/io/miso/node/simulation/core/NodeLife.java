@@ -1,6 +1,7 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -36,6 +37,7 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.CrdtTable;
 import io.miso.node.state.Durability;
+import io.miso.node.state.Replication;
 import io.miso.node.storage.Committing;
 import io.miso.node.storage.Storage;
 import java.time.Duration;
@@ -78,6 +80,7 @@ final class NodeLife {
   private final List<Dialler> diallers = new ArrayList<>();
 
   private final Map<CrdtKey, Crdt<?>> dropped = new HashMap<>();
+  private final Map<Place, Map<CrdtAddress, Long>> requests = new HashMap<>();
   private final Acquaintances acquaintances = new Acquaintances();
   private final FirstRoundGate firstRound;
   private final Leases leases;
@@ -89,10 +92,12 @@ final class NodeLife {
     this.place = place;
     this.identity = identity;
     this.storage = storage;
-    this.durability = world.variant().durability(storage.node().durability());
+    this.durability = world
+        .variant()
+        .durability(ForwardingDurability.counting(storage.node().durability(), world.report()));
     this.incarnation = storage.node().incarnation();
     NodeSettings settings = world.coreSettings();
-    clock = new AgreedClock(place.clock(), settings.limits().clockSkew());
+    clock = world.variant().clock(new AgreedClock(place.clock(), settings.limits().clockSkew()));
     this.directory = new FunctionDirectory(
         identity.id(), storage.node().known(), storage.node().absentHours(), storage::knowsMore);
     storage.knows(directory::others, directory::absentHours);
@@ -102,13 +107,14 @@ final class NodeLife {
     PeerTable table = new PeerTable();
     PeerReplication replication = new PeerReplication(directory, table, copies);
     this.firstRound = new FirstRoundGate(this, replication);
+    Replication ofObjects = world.variant().replication(firstRound);
     this.objects = new SimulatedObjects(
         settings,
         world.variant().births(storage.node().births()),
         clock,
         copies,
         uses,
-        world.variant().replication(firstRound),
+        place.wasStarted() ? world.variant().afterRestart(ofObjects) : ofObjects,
         durability,
         this::later,
         world.checks().of(this),
@@ -234,6 +240,12 @@ final class NodeLife {
   /** See {@link Checks#forgetHistory}. */
   void forgetHistory() {
     dropped.clear();
+    requests.values().forEach(Map::clear);
+  }
+
+  /** The number of its last request to a peer for each CRDT; modifiable. */
+  Map<CrdtAddress, Long> requestsTo(NodeLife other) {
+    return requests.computeIfAbsent(other.place, same -> new HashMap<>());
   }
 
   /** Its time of day. */
@@ -364,7 +376,7 @@ final class NodeLife {
   /** The way of frames to this node, which notes what others say of themselves. */
   StreamHandler hearing(NodeLife other, StreamLink link) {
     NodeId from = other.identity.id();
-    return world.variant().streams(new StreamHandler() {
+    StreamHandler heard = world.variant().streams(new StreamHandler() {
       @Override
       public CompletionStage<?> onFrame(PeerFrame frame) {
         world.checks().joins(NodeLife.this, frame);
@@ -383,6 +395,7 @@ final class NodeLife {
         link.onClosed(cause);
       }
     });
+    return world.variant().answers(heard, requestsTo(other));
   }
 
   void attached(NodeLife other, StreamLink link) {

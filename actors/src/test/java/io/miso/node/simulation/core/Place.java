@@ -1,5 +1,6 @@
 package io.miso.node.simulation.core;
 
+import io.miso.crdt.Crdt;
 import io.miso.node.heap.HeapRoom;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
@@ -9,6 +10,7 @@ import io.miso.node.storage.Storage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,7 +35,9 @@ final class Place {
   private MemoryDisk disk = new MemoryDisk();
   private @Nullable NodeLife life;
   private boolean paused;
+  private boolean wasStarted;
   private long skewMs;
+  private long jumpedMs;
   private long begunMs;
 
   Place(int index, World world) {
@@ -77,7 +81,7 @@ final class Place {
     return new NodeClock() {
       @Override
       public long millis() {
-        return EPOCH_MS + world.time().nowMs() + skewMs;
+        return unjumpedMs() + jumpedMs;
       }
 
       @Override
@@ -98,14 +102,30 @@ final class Place {
     };
   }
 
+  /** The time of day that its clock would tell had it never jumped. */
+  long unjumpedMs() {
+    return EPOCH_MS + world.time().nowMs() + skewMs;
+  }
+
+  /** Its clock is ahead from the start. */
+  void skewClock(long byMs) {
+    skewMs = byMs;
+  }
+
   void jumpClock(long byMs) {
-    skewMs += byMs;
+    jumpedMs += byMs;
+  }
+
+  /** Whether a node ran on it before the one that starts. */
+  boolean wasStarted() {
+    return wasStarted;
   }
 
   void start() {
     begunMs = world.time().nowMs();
     NodeLife begun = new NodeLife(world, this, identity, storage());
     life = begun;
+    wasStarted = true;
     begun.begin();
   }
 
@@ -160,6 +180,17 @@ final class Place {
       world.ledger().diskLost();
     }
     world.time().after(downMs, this::startAgain);
+  }
+
+  /** Ends the node; it comes back later from an old copy of its disk. The others have to have all that it acknowledged. */
+  void restore(MemoryDisk backup, long downMs) {
+    crash(true, downMs);
+    Map<CrdtKey, Crdt<?>> old = backup.states();
+    disk.states()
+        .forEach((key, state) -> world.report().outdated += state.equals(old.get(key)) ? 0 : 1);
+    disk = backup;
+    world.survives(identity, old);
+    world.checks().countsBirthsAgain(identity);
   }
 
   void pause() {

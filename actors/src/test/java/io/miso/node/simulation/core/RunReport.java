@@ -16,6 +16,21 @@ final class RunReport {
   long valuesChecked;
   long dropped;
 
+  /** Copies that left memory. */
+  long putAside;
+
+  /** Those of them that came back. */
+  long cameBack;
+
+  /** How often a node was seen to show a counter no more, while clocks were wrong. */
+  long endsChecked;
+
+  /** CRDTs of which an old backup lacked something when a node started from it. */
+  long outdated;
+
+  /** First reads of states that are larger than a batch. */
+  long readsInParts;
+
   /** Changes that were over after a while. */
   long expiring;
 
@@ -55,6 +70,11 @@ final class RunReport {
     syncsChecked += other.syncsChecked;
     valuesChecked += other.valuesChecked;
     dropped += other.dropped;
+    putAside += other.putAside;
+    cameBack += other.cameBack;
+    endsChecked += other.endsChecked;
+    outdated += other.outdated;
+    readsInParts += other.readsInParts;
     expiring += other.expiring;
     joint += other.joint;
     sold += other.sold;
@@ -77,7 +97,7 @@ final class RunReport {
   @Override
   public String toString() {
     return String.format(
-        "%d runs, %d operations, %d updates in batches, %d frames, %d MB, %d summaries, %d refusals; %d copies dropped; %d leases ended, %d of them begun again; checked %d restores, %d syncs, %d values, %d sales; %d strikes, faults %s",
+        "%d runs, %d operations, %d updates in batches, %d frames, %d MB, %d summaries, %d refusals; %d copies dropped, %d put aside, %d of them back; %d leases ended, %d of them begun again; checked %d restores, %d syncs, %d values, %d sales; %d strikes, faults %s",
         runs,
         operations,
         joint,
@@ -86,6 +106,8 @@ final class RunReport {
         summaries,
         refusals,
         dropped,
+        putAside,
+        cameBack,
         leasesEnded,
         leasesRenewed,
         restoresChecked,

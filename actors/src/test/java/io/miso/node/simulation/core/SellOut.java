@@ -63,6 +63,7 @@ final class SellOut {
           left,
           key,
           outcomes);
+      world.ledger().sold(key, amount);
       world.report().sold++;
     }
   }
@@ -93,9 +94,19 @@ final class SellOut {
       @Nullable CrdtHandle handle = life == null ? null : life.table().get(key);
       @Nullable ReplicaId replica = handle == null ? null : handle.published().replica();
       if (handle != null && replica != null) {
-        left += ((BoundedCounter) handle.published().state()).rights(replica);
+        BoundedCounter stock = (BoundedCounter) handle.published().state();
+        left += isOverlooked(replica, stock) ? 0 : stock.rights(replica);
       }
     }
     return left;
+  }
+
+  /** Peers ask a node for the rights of its highest id alone. On an old backup it counts births again, and may write under a lower one. */
+  private boolean isOverlooked(ReplicaId replica, BoundedCounter stock) {
+    ReplicaId next = stock.replicas().higher(replica);
+    return world.variant().startsFromBackup()
+        && next != null
+        && next.nodeHigh() == replica.nodeHigh()
+        && next.nodeLow() == replica.nodeLow();
   }
 }

@@ -72,8 +72,8 @@ final class Workload {
   }
 
   /** Whether its elements are so long that a few of them make a state that goes in parts. */
-  private static boolean isLong(CrdtKey key) {
-    return key.name().equals("texts") || key.name().equals("letters");
+  static boolean isLong(String name) {
+    return name.equals("texts") || name.equals("letters");
   }
 
   /** CRDTs that operations were on. */
@@ -185,6 +185,9 @@ final class Workload {
   }
 
   private void acknowledged(NodeLife life, CrdtKey key, Update update, Crdt<?> state) {
+    if (key.type() == CrdtType.BOUNDED_COUNTER && update instanceof Update.CounterSubtract sale) {
+      world.ledger().sold(key, sale.amount());
+    }
     Checks.Change change = world.checks().changeTo(state, update);
     world
         .trace()
@@ -199,19 +202,25 @@ final class Workload {
     if (isErased(key) && random.nextInt(8) == 0) {
       return new Update.Delete();
     }
-    Value value = isLong(key) ? longText() : Value.of(random.nextInt(12));
+    Value value = isLong(key.name()) ? longText() : Value.of(random.nextInt(12));
     long amount = 1L + random.nextInt(9);
     return switch (key.type()) {
       case GCOUNTER -> new Update.CounterAdd(amount);
       case PNCOUNTER ->
         random.nextInt(3) > 0 ? new Update.CounterAdd(amount) : new Update.CounterSubtract(amount);
       case BOUNDED_COUNTER ->
-        random.nextInt(3) > 0 ? new Update.CounterSubtract(amount) : new Update.CounterAdd(20);
-      case GSET -> new Update.SetAdd(isLong(key) ? value : Value.of(random.nextInt(500)));
+        random.nextInt(3) > 0 ? new Update.CounterSubtract(amount) : delivery(key);
+      case GSET -> new Update.SetAdd(isLong(key.name()) ? value : Value.of(random.nextInt(500)));
       case OR_SET -> random.nextInt(3) > 0 ? new Update.SetAdd(value) : new Update.SetRemove(value);
       case MV_REGISTER -> new Update.RegisterAssign(value);
       default -> new Update.FlagAssign(random.nextBoolean());
     };
+  }
+
+  private Update delivery(CrdtKey key) {
+    long amount = world.variant().delivery();
+    world.ledger().delivered(key, amount);
+    return new Update.CounterAdd(amount);
   }
 
   private Value longText() {

@@ -2,6 +2,7 @@ package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.NodeSettings;
@@ -206,6 +207,10 @@ final class World implements Wire.Watcher {
     report.refusals += frame.hasBatchRefusal() ? 1 : 0;
     report.summaries += frame.getSummaryAnswer().hasSummary() ? 1 : 0;
     checks.sent(from, to, frame, bytes);
+    if (frame.hasRestoreRequest()) {
+      RestoreRequest request = frame.getRestoreRequest();
+      from.requestsTo(to).put(request.getAddress(), request.getRequest());
+    }
     if (!frame.hasHeartbeat()) {
       trace.note(() -> from + " -> " + to + " " + Text.of(frame));
     }
