@@ -58,7 +58,12 @@ public final class HeapRoom {
 
   /** Whether more actors of CRDTs would fill the heap, and some are ending: who needs another one does well to wait a moment. */
   public boolean isCrowded() {
-    return emptying && actors() > mostActors;
+    return emptying && hasTooManyActors();
+  }
+
+  /** Whether there are more actors of CRDTs than the last collection left room for. */
+  public boolean hasTooManyActors() {
+    return actors() > mostActors;
   }
 
   long actors() {

@@ -30,7 +30,7 @@ public final class Packing {
   public static final int DIRECT_BYTES = 2048;
 
   /** The peer may start an actor for each before it can look at its heap again. */
-  private static final int MOST_ITEMS = 2_000;
+  private static final int MOST_ITEMS = 1_000;
 
   private final Outbox.Bounds bounds;
   private final Pending pending;

@@ -8,14 +8,22 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.node.TestNodes;
+import io.miso.node.copy.NameSlot;
+import io.miso.node.copy.Published;
+import io.miso.node.function.FunctionUse;
 import io.miso.node.heap.HeapRoom;
 import io.miso.node.heap.HeapUse;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.rules.Growth;
 import io.miso.node.rules.UpdateRules;
 import io.miso.node.settings.LimitCounts;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 /** What a node does whose heap is full. */
@@ -62,6 +70,30 @@ final class FullHeapCoreTest {
     assertApplied(stock, new Update.CounterSubtract(1), HERE);
     assertApplied(map, in("x", new Update.CounterAdd(1)), HERE);
     assertApplied(map, new Update.MapRemove(Value.of("x")), HERE);
+  }
+
+  @Test
+  void withTooManyActors_itTakesFromPeersWhatNeedsNoOtherOne() throws Exception {
+    CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);
+    Crdt<?> counter = after(CrdtType.PNCOUNTER, new Update.CounterAdd(1));
+    Published saved = new Published(counter, true, 1, 0, HERE, 0);
+    CrdtHandle idle = new CrdtHandle(key, new NameSlot(), FunctionUse.NONE, Durability.NONE, saved);
+    CrdtTable table = new CrdtTable();
+    table.put(idle);
+    Crdt<?> theirs = rules.apply(counter, new Update.CounterAdd(1), THERE).delta();
+    Batch batch = Batch.newBuilder().addUpdates(CrdtUpdate.getDefaultInstance()).build();
+    IntSupplier taken = () -> new Intake(table, room)
+        .take(batch, List.of(new Intake.Incoming(key, theirs)), any -> false)
+        .states()
+        .size();
+    fill(true);
+    assertThat(taken.getAsInt()).isOne();
+
+    room.allow(-1);
+    assertThat(taken.getAsInt()).isZero();
+
+    idle.startedAs(command -> {});
+    assertThat(taken.getAsInt()).isOne();
   }
 
   @Test
