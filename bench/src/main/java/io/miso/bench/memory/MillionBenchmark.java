@@ -49,6 +49,7 @@ public final class MillionBenchmark {
   private final Report report;
   private final int counters;
   private final int heap;
+  private final int before;
   private final Random random = new Random(1);
   private final Machine first = Machine.create(1);
   private final Table steps;
@@ -61,6 +62,7 @@ public final class MillionBenchmark {
     this.counters =
         report.setting("counters", arguments.number("--counters", 2 * LOOKS, 1_000_000));
     this.heap = report.setting("heap, MiB", arguments.number("--heap", 32, 256));
+    this.before = report.setting("additions to each before", arguments.number("--before", 0, 1));
     this.steps =
         report.table("step", "seconds", "resident memory of a daemon until then, MB at most");
     this.memory =
@@ -70,8 +72,8 @@ public final class MillionBenchmark {
   /** Takes {@code restart} or {@code cut}, then options. */
   public static void main(String[] args) {
     Report.of(report -> {
-      Arguments arguments =
-          new Arguments(Set.of("--counters", "--heap"), Arrays.copyOfRange(args, 1, args.length));
+      Arguments arguments = new Arguments(
+          Set.of("--counters", "--heap", "--before"), Arrays.copyOfRange(args, 1, args.length));
       new MillionBenchmark(report, arguments).run(args[0].equals("cut"));
     });
   }
@@ -84,7 +86,9 @@ public final class MillionBenchmark {
       miso.statefulObject().getPNCounter("first").add(1);
       long empty = daemon.heapBytes();
       stepBegan = System.nanoTime();
-      addToAll(miso);
+      for (int round = 0; round < before; round++) {
+        addToAll(miso);
+      }
       resident = done("fill", daemon);
       if (withPeer) {
         report.atMost(
@@ -132,7 +136,7 @@ public final class MillionBenchmark {
       int number = unread.nextInt();
       for (double[] ofRead : millis) {
         long began = System.nanoTime();
-        Report.require("counter " + number, counter(miso, number).getValue(), 1);
+        Report.require("counter " + number, counter(miso, number).getValue(), before);
         ofRead[look] = Wait.millisSince(began);
       }
     }
@@ -163,7 +167,7 @@ public final class MillionBenchmark {
           List.of(here, there),
           (counter, number) -> counter
               .getValueAsync()
-              .thenAccept(sum -> Report.require("counter " + number, sum, 3)));
+              .thenAccept(sum -> Report.require("counter " + number, sum, before + 2)));
       return done("check all sums", daemon, peer);
     }
   }
@@ -181,8 +185,8 @@ public final class MillionBenchmark {
   private boolean agree(Miso here, Miso there) {
     long right = random
         .ints(PROBES, 0, counters)
-        .filter(number ->
-            counter(here, number).getValue() == 3 && counter(there, number).getValue() == 3)
+        .filter(number -> counter(here, number).getValue() == before + 2
+            && counter(there, number).getValue() == before + 2)
         .count();
     report.progress(right + " of " + PROBES + " sums are right on both nodes");
     return right == PROBES;
