@@ -184,11 +184,14 @@ final class BrokenCores {
             return sound.onFrame(frame);
           }
           PeerFrame.Builder doubled = frame.toBuilder();
-          doubled.getRightsAnswerBuilder().getUpdatesBuilderList().forEach(update -> update
-              .getStateBuilder()
-              .getBoundedCounterBuilder()
-              .getRowsBuilderList()
-              .forEach(DoubledRights::doubleGifts));
+          doubled
+              .getRightsAnswerBuilder()
+              .getUpdatesBuilderList()
+              .forEach(update -> update
+                  .getStateBuilder()
+                  .getBoundedCounterBuilder()
+                  .getRowsBuilderList()
+                  .forEach(DoubledRights::doubleGifts));
           return sound.onFrame(doubled.build());
         }
 

@@ -105,7 +105,9 @@ final class CoreRun {
   private void operateAndStartFromBackup() {
     Place place = world.places().get(random.nextInt(world.places().size()));
     List<MemoryDisk> backup = new ArrayList<>();
-    world.time().after(random.nextInt(LATEST_BACKUP_MS), () -> backup.add(place.disk().copied()));
+    world
+        .time()
+        .after(random.nextInt(LATEST_BACKUP_MS), () -> backup.add(place.disk().copied()));
     operate();
     faults.heal();
     passes(LONGEST_DOWN_MS);

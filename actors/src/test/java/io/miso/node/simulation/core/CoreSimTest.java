@@ -201,8 +201,8 @@ final class CoreSimTest {
 
   @Test
   void coreThatSellsMore_thanTheStock_isCaught() {
-    whileCopiesWarn(() ->
-        assertCaughtSoon(new BrokenCores.DoubledRights(), null, "more are sold than were ever in stock"));
+    whileCopiesWarn(() -> assertCaughtSoon(
+        new BrokenCores.DoubledRights(), null, "more are sold than were ever in stock"));
   }
 
   @Test
@@ -229,7 +229,8 @@ final class CoreSimTest {
 
   @Test
   void restoreThatIsOver_beforeTheLastPart_isCaught() {
-    assertCaughtSoon(new BrokenCores.FirstPartOnly(), IN_PARTS, "went on without what holders have");
+    assertCaughtSoon(
+        new BrokenCores.FirstPartOnly(), IN_PARTS, "went on without what holders have");
   }
 
   @Test

@@ -97,7 +97,8 @@ final class NodeLife {
         .durability(ForwardingDurability.counting(storage.node().durability(), world.report()));
     this.incarnation = storage.node().incarnation();
     NodeSettings settings = world.coreSettings();
-    clock = world.variant().clock(new AgreedClock(place.clock(), settings.limits().clockSkew()));
+    clock =
+        world.variant().clock(new AgreedClock(place.clock(), settings.limits().clockSkew()));
     this.directory = new FunctionDirectory(
         identity.id(), storage.node().known(), storage.node().absentHours(), storage::knowsMore);
     storage.knows(directory::others, directory::absentHours);

@@ -81,7 +81,9 @@ final class WrongClocks {
     long beginMs = FIRST_MS + random.nextInt(BUSY_MS);
     world.time().after(beginMs, () -> setEnd(counter, anyRunner(), true));
     if (random.nextBoolean()) {
-      world.time().after(beginMs + random.nextInt(BUSY_MS), () -> setEnd(counter, anyRunner(), false));
+      world
+          .time()
+          .after(beginMs + random.nextInt(BUSY_MS), () -> setEnd(counter, anyRunner(), false));
     }
   }
 
