@@ -71,7 +71,7 @@ interface Placed extends Expiring {
     return new Op.Expire(positive("after_ms", time::toMillis), 0);
   }
 
-  /** @throws MisoException.InvalidRequest as {@link #after} does, of the time since the epoch */
+  /** At a moment; refused as by {@link #after}, by its time since the epoch. */
   static Op.Expire at(Instant moment) {
     return new Op.Expire(0, positive("at_ms", moment::toEpochMilli));
   }
