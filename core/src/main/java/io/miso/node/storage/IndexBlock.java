@@ -8,21 +8,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * One block of the index of a file: under which of 64 numbers there are records, and the entries that some of them have ({@link Disk#readIndex}). Its bytes are a bit for
  * each record, a bit for each entry, and the entries: of each how many bytes it begins with, how many it ends with that the one before it ends with too, and the former.
+ *
+ * <p>Which of the entries are void is kept apart, in eight bytes: those of many blocks share a page, so that writing records all over a file changes few pages of the index.
  */
 final class IndexBlock {
   static final int NUMBERS = Long.SIZE;
 
   private long present;
   private long indexed;
+  private long voided;
 
   /** The entries as they were read, until one is asked for or changed: most commits do neither. */
   private ByteBuffer packed = ByteBuffer.allocate(0);
 
   private byte @Nullable [] @Nullable [] entries;
   private boolean changed;
+  private boolean moreAreVoid;
 
-  /** @param bytes null where there is no record in this block */
-  IndexBlock(byte @Nullable [] bytes) {
+  /**
+   * As it was kept.
+   *
+   * @param bytes null where there is no record in this block
+   * @param voids null where no entry is void
+   */
+  IndexBlock(byte @Nullable [] bytes, byte @Nullable [] voids) {
+    voided = voids == null ? 0 : ByteBuffer.wrap(voids).getLong();
     if (bytes != null) {
       packed = ByteBuffer.wrap(bytes);
       present = packed.getLong();
@@ -47,16 +57,24 @@ final class IndexBlock {
   }
 
   byte @Nullable [] entry(long number) {
-    return (indexed & bit(number)) == 0 ? null : entries()[slot(number)];
+    return hasEntry(number) ? entries()[slot(number)] : null;
+  }
+
+  private boolean hasEntry(long number) {
+    return (indexed & ~voided & bit(number)) != 0;
   }
 
   /** There is a record under the number, with this entry or without any. */
   void put(long number, byte @Nullable [] entry) {
     changed |= !has(number);
     present |= bit(number);
-    if (!Arrays.equals(entry, entry(number))) {
+    if (entry == null) {
+      moreAreVoid |= hasEntry(number);
+      voided |= indexed & bit(number);
+    } else if (!Arrays.equals(entry, entry(number))) {
       entries()[slot(number)] = entry;
-      indexed = entry == null ? indexed & ~bit(number) : indexed | bit(number);
+      indexed |= bit(number);
+      voided &= ~bit(number);
       changed = true;
     }
   }
@@ -76,8 +94,14 @@ final class IndexBlock {
     }
   }
 
+  /** Whether its {@link #bytes} are to be written, which have no void entries. */
   boolean isChanged() {
     return changed;
+  }
+
+  /** Which entries are void; null where that is as it was read. */
+  byte @Nullable [] newVoids() {
+    return moreAreVoid ? ByteBuffer.allocate(Long.BYTES).putLong(voided).array() : null;
   }
 
   private byte[] @Nullable [] entries() {
@@ -108,9 +132,10 @@ final class IndexBlock {
     for (byte[] entry : entries()) {
       most += entry == null ? 0 : entry.length + 2 * DataUtils.getVarIntLen(entry.length);
     }
-    ByteBuffer bytes = ByteBuffer.allocate(most).putLong(present).putLong(indexed);
+    ByteBuffer bytes = ByteBuffer.allocate(most).putLong(present).putLong(indexed & ~voided);
     byte[] last = new byte[0];
-    for (byte[] entry : entries()) {
+    for (int slot = 0; slot < NUMBERS; slot++) {
+      byte[] entry = entry(slot);
       if (entry != null) {
         int shared = sharedEnd(entry, last);
         DataUtils.writeVarInt(bytes, entry.length - shared);

@@ -18,10 +18,12 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -32,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * calls one after the other.
  */
 final class KeptLife implements Durability {
+  /** A commit takes so many entries for the index, or such a part of those that wait: the more do, the more of them share a page. */
+  private static final int FEW_ENTRIES = 256;
+
+  private static final int PART_OF_ENTRIES = 32;
+
   private final Storage storage;
   private final NodeId node;
   private final long number;
@@ -45,8 +52,11 @@ final class KeptLife implements Durability {
   /** The numbers of copies that left memory and stand under several, by the first of them. */
   private final Map<Long, List<Long>> aside = new HashMap<>();
 
-  /** For the index, of records whose copies left memory since the last commit began. */
-  private Map<Long, byte[]> entries = new HashMap<>();
+  /** For the index, of records whose copies left memory and that were not written since. */
+  private final NavigableMap<Long, byte[]> entries = new TreeMap<>();
+
+  /** The number of the last of them that was taken. */
+  private long reached;
 
   private boolean anyAside;
   private boolean ending;
@@ -243,11 +253,21 @@ final class KeptLife implements Durability {
     for (CrdtHandle handle = dropped.poll(); handle != null; handle = dropped.poll()) {
       takenDropped.add(handle);
     }
-    // After the copies, so that no entry comes after the write that voids it; and before the node's
-    // own record is made, which has to say that the sessions are over whose results an entry hides.
+    takeEntries();
+  }
+
+  /** Before the node's own record is made, which has to say that the sessions are over whose results an entry hides. */
+  private void takeEntries() {
+    takenEntries = new HashMap<>();
     synchronized (records) {
-      takenEntries = entries;
-      entries = new HashMap<>();
+      int most = Math.max(FEW_ENTRIES, entries.size() / PART_OF_ENTRIES);
+      while (takenEntries.size() < most && !entries.isEmpty()) {
+        reached = Objects.requireNonNullElse(entries.higherKey(reached), entries.firstKey());
+        takenEntries.put(reached, entries.remove(reached));
+      }
+      if (!entries.isEmpty()) {
+        storage.commitSoon();
+      }
     }
   }
 
@@ -284,6 +304,8 @@ final class KeptLife implements Durability {
         records.values().forEach(each -> commit.remove(each.numbers()));
         next.values().forEach(each -> commit.remove(each.numbers()));
       }
+      commit.written().keySet().forEach(entries::remove);
+      commit.removed().forEach(entries::remove);
     }
   }
 

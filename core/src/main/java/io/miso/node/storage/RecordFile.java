@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.DataUtils;
@@ -47,6 +51,10 @@ final class RecordFile implements AutoCloseable {
   private static final long SUM = 0;
   private static final long INDEXED_SUM = 1;
   private static final long SUM_OF_INDEX = 2;
+
+  /** Added to the number of a block, the key of which of its entries are void: below those of all blocks. */
+  private static final long VOIDS = Long.MIN_VALUE / 2;
+
   private static final String BROKEN = "its structure is broken";
 
   /** To see what compaction would gain takes a look at all chunks: not after each small commit. */
@@ -159,7 +167,14 @@ final class RecordFile implements AutoCloseable {
 
   void readIndex(Disk.IndexReader reader) throws IOException {
     if (isIndexed) {
-      index.read((block, bytes) -> readBlock(block, new IndexBlock(bytes), reader));
+      Map<Long, byte[]> voids = new HashMap<>();
+      index.read((key, bytes) -> {
+        if (key < VOIDS / 2) {
+          voids.put(key - VOIDS, bytes);
+        } else {
+          readBlock(key, new IndexBlock(bytes, voids.remove(key)), reader);
+        }
+      });
     } else {
       indexAnew(reader);
     }
@@ -174,7 +189,7 @@ final class RecordFile implements AutoCloseable {
         entries.put(number, reader.record(number, Objects.requireNonNull(record(number))));
       }
     }
-    keep(Map.of(block, entries));
+    keep(block, entries);
   }
 
   /** In several commits, as one takes twice its size of the heap. None comes before all records were found sound, and it is their index only after the last. */
@@ -190,22 +205,30 @@ final class RecordFile implements AutoCloseable {
           guarded(path, this::commit);
         }
       }
-      last.computeIfAbsent(IndexBlock.blockOf(number), block -> new IndexBlock(null))
+      last.computeIfAbsent(IndexBlock.blockOf(number), block -> new IndexBlock(null, null))
           .put(number, reader.record(number, record));
     });
     keep(last);
     isIndexed = true;
   }
 
-  /** Has the next commit write those of these blocks that changed. */
   private void keep(Map<Long, IndexBlock> blocks) throws DiskException {
+    for (Map.Entry<Long, IndexBlock> block : blocks.entrySet()) {
+      keep(block.getKey(), block.getValue());
+    }
+  }
+
+  /** Has the next commit write what changed of a block. */
+  private void keep(long number, IndexBlock block) throws DiskException {
     guarded(path, () -> {
-      blocks.forEach((number, block) -> {
-        if (block.isChanged()) {
-          index.put(number, block.bytes());
-        }
-      });
-      return blocks;
+      byte[] voids = block.newVoids();
+      if (block.isChanged()) {
+        index.put(number, block.bytes());
+        index.put(VOIDS + number, null);
+      } else if (voids != null) {
+        index.put(VOIDS + number, voids);
+      }
+      return block;
     });
   }
 
@@ -217,7 +240,7 @@ final class RecordFile implements AutoCloseable {
   byte @Nullable [] record(long number) throws DiskException {
     byte[] record = records.get(number);
     // A commit takes a record out of the index first, and nobody asks for a new one before its end.
-    if (record == null && isIndexed && block(number, new HashMap<>()).has(number)) {
+    if (record == null && isIndexed && block(IndexBlock.blockOf(number)).has(number)) {
       throw DiskException.damaged(path, "record " + number + " is missing", null);
     }
     return record;
@@ -226,17 +249,18 @@ final class RecordFile implements AutoCloseable {
   void commit(Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
       throws DiskException {
     if (isIndexed) {
-      Map<Long, IndexBlock> blocks = new HashMap<>();
-      for (Map.Entry<Long, byte[]> entry : entries.entrySet()) {
-        block(entry.getKey(), blocks).index(entry.getKey(), entry.getValue());
+      Map<Long, List<Consumer<IndexBlock>>> changes = new TreeMap<>();
+      LongFunction<List<Consumer<IndexBlock>>> of =
+          number -> changes.computeIfAbsent(IndexBlock.blockOf(number), block -> new ArrayList<>());
+      entries.forEach((number, entry) -> of.apply(number).add(block -> block.index(number, entry)));
+      removed.forEach(number -> of.apply(number).add(block -> block.remove(number)));
+      written.keySet().forEach(number -> of.apply(number).add(block -> block.put(number, null)));
+      // One at a time: unpacked, a block takes more memory than a page of records.
+      for (Map.Entry<Long, List<Consumer<IndexBlock>>> ofBlock : changes.entrySet()) {
+        IndexBlock block = block(ofBlock.getKey());
+        ofBlock.getValue().forEach(change -> change.accept(block));
+        keep(ofBlock.getKey(), block);
       }
-      for (long number : removed) {
-        block(number, blocks).remove(number);
-      }
-      for (long number : written.keySet()) {
-        block(number, blocks).put(number, null);
-      }
-      keep(blocks);
     }
     guarded(path, () -> {
       removed.forEach(number -> records.put(number, null));
@@ -248,15 +272,8 @@ final class RecordFile implements AutoCloseable {
     });
   }
 
-  /** That of a record, which is among these from now on. */
-  private IndexBlock block(long record, Map<Long, IndexBlock> blocks) throws DiskException {
-    long number = IndexBlock.blockOf(record);
-    IndexBlock block = blocks.get(number);
-    if (block == null) {
-      block = new IndexBlock(index.get(number));
-      blocks.put(number, block);
-    }
-    return block;
+  private IndexBlock block(long number) throws DiskException {
+    return new IndexBlock(index.get(number), index.get(VOIDS + number));
   }
 
   private long commit() {

@@ -26,6 +26,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a start in mode sync reads of the disk. */
@@ -60,6 +61,28 @@ final class IndexCoreTest {
     update(COUNTER, new Update.CounterAdd(2));
     assertStarts(COUNTER, 1);
     assertStarts(COUNTER, 0);
+  }
+
+  @Test
+  void entryThatStillWaits_isVoid_onceItsCopyChanged() throws IOException {
+    List<CrdtKey> keys = IntStream.range(0, 2_000)
+        .mapToObj(number -> new CrdtKey(OBJECT, "counter-" + number, CrdtType.PNCOUNTER))
+        .toList();
+    keys.forEach(key -> objects.update(key, new Update.CounterAdd(1), answer -> {}));
+    while (objects.table().countAside(OBJECT) == 0) {
+      step();
+    }
+
+    keys.forEach(key -> objects.update(key, new Update.CounterAdd(1), answer -> {}));
+    for (int commits = 0; commits < 10; commits++) {
+      storage.commit();
+    }
+
+    assertThat(disk.notAsIndexed()).isEmpty();
+    idle();
+    idle();
+    start();
+    assertThat(read).isEmpty();
   }
 
   @Test
@@ -153,11 +176,15 @@ final class IndexCoreTest {
 
   private void idle() throws IOException {
     for (long endMs = nowMs + 90_000; nowMs < endMs; ) {
-      Due next = due.remove();
-      nowMs = next.atMs();
-      next.action().run();
-      storage.commit();
+      step();
     }
+  }
+
+  private void step() throws IOException {
+    Due next = due.remove();
+    nowMs = next.atMs();
+    next.action().run();
+    storage.commit();
   }
 
   private void update(CrdtKey key, Update update) throws IOException {

@@ -117,6 +117,39 @@ final class MvDiskIndexTest {
   }
 
   @Test
+  void recordsAllOverAFile_areReplacedAtAboutTheCostThatTheyHaveWithoutEntries()
+      throws IOException {
+    Random random = new Random(1);
+    Map<Long, byte[]> all = new HashMap<>();
+    Map<Long, byte[]> entries = new HashMap<>();
+    Map<Long, byte[]> some = new HashMap<>();
+    for (long number = 0; number < 30_000; number++) {
+      all.put(number, new byte[120]);
+      entries.put(number, bytes(random.nextLong() + " " + random.nextInt()));
+      if (number % 150 == 0) {
+        some.put(number, new byte[120]);
+      }
+    }
+    long without = growthBy(some, all, Map.of(), "without");
+    long with = growthBy(some, all, entries, "with");
+
+    assertThat(with).isLessThan(without * 5 / 4);
+  }
+
+  private long growthBy(
+      Map<Long, byte[]> some, Map<Long, byte[]> all, Map<Long, byte[]> entries, String folder)
+      throws IOException {
+    Path file = directory.resolve(folder).resolve("miso.store");
+    try (MvDisk disk = MvDisk.open(directory.resolve(folder))) {
+      disk.commit(all, List.of());
+      disk.commit(Map.of(), List.of(), entries);
+      long before = Files.size(file);
+      disk.commit(some, List.of());
+      return Files.size(file) - before;
+    }
+  }
+
+  @Test
   void recordThatTheIndexHas_andTheFileLacks_isDamage() throws IOException {
     try (MvDisk disk = MvDisk.open(directory)) {
       disk.commit(Map.of(1L, bytes("a"), 2L, bytes("b")), List.of());
