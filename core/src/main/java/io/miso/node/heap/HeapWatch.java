@@ -28,16 +28,20 @@ public final class HeapWatch implements Runnable {
   /** Of a small CRDT with its actor, and what is under way of it. */
   private static final long ACTOR_BYTES = 4_096;
 
-  /** For so many there is room in what the limit leaves free, and for such a part of the heap. */
+  /** For so many there is room in what the limit leaves free. */
   private static final long FEWEST_ACTORS = 1_000;
-
-  private static final int LEAST_PART = 12;
 
   /** Of the serial collector, which waits until all of it is used, and stops the process then anyway. */
   private static final String FILLED_POOL = "Tenured Gen";
 
   /** The part of what may be in use that actors leave free. The less a collection leaves, the less of the heap is ever resident, and the rarer collections are. */
   private static final int MARGIN = 3;
+
+  /** Where states take all the rest, actors get such a part of the heap, or they would come too slowly. */
+  private static final int LEAST_PART = 12;
+
+  /** The part that they leave free even then, for what else comes until the next collection. */
+  private static final int LEAST_MARGIN = 10;
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
 
@@ -86,9 +90,10 @@ public final class HeapWatch implements Runnable {
     boolean wasFull = room.isFull();
     long allowed = use.most() / 100 * percent;
     if (use.most() > 0 && use.collections() != room.seen().use().collections()) {
-      long spare = allowed - allowed / MARGIN - use.live();
-      long fewest = Math.max(FEWEST_ACTORS, use.most() / LEAST_PART / ACTOR_BYTES);
-      room.allow(Math.max(fewest, room.actors() + spare / ACTOR_BYTES));
+      long modest = Math.max(
+          actorsWithin(allowed - allowed / MARGIN, use), use.most() / LEAST_PART / ACTOR_BYTES);
+      long safe = actorsWithin(allowed - allowed / LEAST_MARGIN, use);
+      room.allow(Math.max(FEWEST_ACTORS, Math.min(modest, safe)));
     }
     room.see(use, gauge.isFull());
     room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
@@ -100,6 +105,11 @@ public final class HeapWatch implements Runnable {
     } else if (!gauge.isFull() && wasFull) {
       LOG.info("there is room on the heap again: nothing is refused for want of it");
     }
+  }
+
+  /** With how many actors so many bytes are in use. */
+  private long actorsWithin(long bytes, HeapUse use) {
+    return room.actors() + (bytes - use.live()) / ACTOR_BYTES;
   }
 
   private void lookForLeaving() {
