@@ -47,7 +47,7 @@ public record FunctionDigests(Trie<DigestEntry> live, Trie<DigestEntry> leftover
     if (!aside.isEmpty()) {
       // Of two with one hash, the one in memory.
       entries.addAll(aside);
-      entries.sort((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
+      sort(entries);
       long[] last = {entries.get(0).hash() - 1};
       entries.removeIf(entry -> {
         boolean again = entry.hash() == last[0];
@@ -56,6 +56,24 @@ public record FunctionDigests(Trie<DigestEntry> live, Trie<DigestEntry> leftover
       });
     }
     return Trie.ofAscending(entries);
+  }
+
+  /** Keeps the order of those with one hash. First by the highest bits, in two passes: each look at one of a million entries waits for memory, and a peer waits for all. */
+  private static void sort(List<DigestEntry> entries) {
+    int shift = Long.SIZE - Math.max(1, 28 - Integer.numberOfLeadingZeros(entries.size()));
+    int[] ends = new int[(1 << (Long.SIZE - shift)) + 1];
+    entries.forEach(entry -> ends[(int) (entry.hash() >>> shift) + 1]++);
+    for (int part = 1; part < ends.length; part++) {
+      ends[part] += ends[part - 1];
+    }
+    for (DigestEntry entry : entries.toArray(new DigestEntry[0])) {
+      entries.set(ends[(int) (entry.hash() >>> shift)]++, entry);
+    }
+    for (int part = 0; part < ends.length - 1; part++) {
+      entries
+          .subList(part == 0 ? 0 : ends[part - 1], ends[part])
+          .sort((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
+    }
   }
 
   int count() {
