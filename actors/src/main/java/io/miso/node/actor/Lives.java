@@ -69,7 +69,7 @@ public final class Lives implements Present {
   }
 
   public CrdtTable table() {
-    return node().crdts();
+    return current.objects().table();
   }
 
   public Objects objects() {
