@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
@@ -65,6 +66,9 @@ final class RecordFile implements AutoCloseable {
   /** What is read again soon is in memory anyway. */
   private static final int CACHE_MEGABYTES = 1;
 
+  private static final int REMEMBERED = 4096;
+  private static final long NONE = Long.MIN_VALUE;
+
   private final Path path;
   private final ForcedFileStore file;
   private final MVStore store;
@@ -72,6 +76,10 @@ final class RecordFile implements AutoCloseable {
   private final Checked index;
   private final MVMap<Long, Long> sums;
   private final Compaction compaction;
+
+  /** Numbers of records that were written lately and have no entry, each at its place: to write one of them again changes nothing in the index. */
+  private final long[] withoutEntry =
+      LongStream.generate(() -> NONE).limit(REMEMBERED).toArray();
 
   /** Whether the index is that of the records. */
   private volatile boolean isIndexed;
@@ -166,6 +174,7 @@ final class RecordFile implements AutoCloseable {
   }
 
   void readIndex(Disk.IndexReader reader) throws IOException {
+    Arrays.fill(withoutEntry, NONE);
     if (isIndexed) {
       Map<Long, byte[]> voids = new HashMap<>();
       index.read((key, bytes) -> {
@@ -249,18 +258,7 @@ final class RecordFile implements AutoCloseable {
   void commit(Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
       throws DiskException {
     if (isIndexed) {
-      Map<Long, List<Consumer<IndexBlock>>> changes = new TreeMap<>();
-      LongFunction<List<Consumer<IndexBlock>>> of =
-          number -> changes.computeIfAbsent(IndexBlock.blockOf(number), block -> new ArrayList<>());
-      entries.forEach((number, entry) -> of.apply(number).add(block -> block.index(number, entry)));
-      removed.forEach(number -> of.apply(number).add(block -> block.remove(number)));
-      written.keySet().forEach(number -> of.apply(number).add(block -> block.put(number, null)));
-      // One at a time: unpacked, a block takes more memory than a page of records.
-      for (Map.Entry<Long, List<Consumer<IndexBlock>>> ofBlock : changes.entrySet()) {
-        IndexBlock block = block(ofBlock.getKey());
-        ofBlock.getValue().forEach(change -> change.accept(block));
-        keep(ofBlock.getKey(), block);
-      }
+      changeIndex(written.keySet(), removed, entries);
     }
     guarded(path, () -> {
       removed.forEach(number -> records.put(number, null));
@@ -270,6 +268,34 @@ final class RecordFile implements AutoCloseable {
       isNew = true;
       return written;
     });
+  }
+
+  private void changeIndex(
+      Collection<Long> written, Collection<Long> removed, Map<Long, byte[]> entries)
+      throws DiskException {
+    Map<Long, List<Consumer<IndexBlock>>> changes = new TreeMap<>();
+    LongFunction<List<Consumer<IndexBlock>>> of = number -> {
+      withoutEntry[place(number)] = NONE;
+      return changes.computeIfAbsent(IndexBlock.blockOf(number), block -> new ArrayList<>());
+    };
+    entries.forEach((number, entry) -> of.apply(number).add(block -> block.index(number, entry)));
+    removed.forEach(number -> of.apply(number).add(block -> block.remove(number)));
+    for (long number : written) {
+      if (withoutEntry[place(number)] != number) {
+        of.apply(number).add(block -> block.put(number, null));
+        withoutEntry[place(number)] = number;
+      }
+    }
+    // One at a time: unpacked, a block takes more memory than a page of records.
+    for (Map.Entry<Long, List<Consumer<IndexBlock>>> ofBlock : changes.entrySet()) {
+      IndexBlock block = block(ofBlock.getKey());
+      ofBlock.getValue().forEach(change -> change.accept(block));
+      keep(ofBlock.getKey(), block);
+    }
+  }
+
+  private static int place(long number) {
+    return Math.floorMod(number, REMEMBERED);
   }
 
   private IndexBlock block(long number) throws DiskException {

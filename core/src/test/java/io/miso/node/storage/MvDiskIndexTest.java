@@ -78,6 +78,19 @@ final class MvDiskIndexTest {
   }
 
   @Test
+  void recordThatIsWrittenAgainAndAgain_losesAnEntryAndComesBackAfterItsRemoval()
+      throws IOException {
+    try (MvDisk disk = MvDisk.open(directory)) {
+      disk.commit(Map.of(1L, bytes("a"), 3L, bytes("a")), List.of());
+      disk.commit(Map.of(1L, bytes("b"), 3L, bytes("b")), List.of());
+      disk.commit(Map.of(), List.of(3L), Map.of(1L, bytes("of b")));
+      disk.commit(Map.of(1L, bytes("c"), 3L, bytes("c")), List.of());
+
+      assertThat(start(disk)).isEqualTo(Map.of(1L, "record c", 3L, "record c"));
+    }
+  }
+
+  @Test
   void fileThatAReleaseWithoutAnIndexWroteTo_getsANewOne() throws IOException {
     try (MvDisk disk = MvDisk.open(directory)) {
       disk.commit(Map.of(1L, bytes("a"), 2L, bytes("b"), 3L, bytes("c")), List.of());
