@@ -130,13 +130,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
     this.owner = owner;
     this.runner = runner;
     Effects effects = new Effects();
-    this.copy = new CrdtCopy(
-        handle.key(),
-        handle.slot(),
-        handle.sessions(),
-        scope.copies(),
-        handle.published(),
-        effects);
+    this.copy = copy(handle, scope, effects);
     this.rights =
         Rights.of(copy, scope.copies().clock(), scope.settings().restore().timeout(), effects);
   }
@@ -455,8 +449,34 @@ public final class CrdtCore implements Core<CrdtCommand> {
     }
   }
 
-  /** Performs what the copy decides, and the fetching of rights. */
-  private final class Effects implements CrdtCopy.Effects, RightsFetch.Effects {
+  /**
+   * Joins a state of a peer to a copy that has no core; called by its object. Nothing of either may expire, and the copy is not what a deletion left: then it has nothing
+   * of its own to say to what it joins.
+   */
+  static void join(CrdtHandle handle, ObjectScope scope, Crdt<?> theirs) {
+    copy(handle, scope, new Publishing(handle, scope)).join(theirs);
+  }
+
+  private static CrdtCopy copy(CrdtHandle handle, ObjectScope scope, CrdtCopy.Effects effects) {
+    return new CrdtCopy(
+        handle.key(),
+        handle.slot(),
+        handle.sessions(),
+        scope.copies(),
+        handle.published(),
+        effects);
+  }
+
+  /** Performs what a copy decides, as far as that needs no core. */
+  private static class Publishing implements CrdtCopy.Effects {
+    private final CrdtHandle handle;
+    private final ObjectScope scope;
+
+    private Publishing(CrdtHandle handle, ObjectScope scope) {
+      this.handle = handle;
+      this.scope = scope;
+    }
+
     @Override
     public void publish(Published latest, @Nullable Crdt<?> delta) {
       Published before = handle.published();
@@ -468,11 +488,6 @@ public final class CrdtCore implements Core<CrdtCommand> {
     @Override
     public void decided(Crdt<?> state, @Nullable ReplicaId replica) {
       handle.decided(state, replica);
-    }
-
-    @Override
-    public void leftover(boolean isLeftover) {
-      owner.leftover(isLeftover);
     }
 
     @Override
@@ -496,13 +511,68 @@ public final class CrdtCore implements Core<CrdtCommand> {
     }
 
     @Override
-    public void leaveTogether(Runnable left) {
-      owner.leaveTogether(left);
+    public void confirm(NodeId peer) {
+      scope.replication().confirm(peer, handle.key());
     }
 
     @Override
-    public void confirm(NodeId peer) {
-      scope.replication().confirm(peer, handle.key());
+    public void conflict(List<CrdtType> types) {
+      List<String> labels = types.stream().map(CrdtType::label).toList();
+      LOG.warn(
+          "two types were created under one name on nodes that did not reach each other: '{}' of {} is {}; "
+              + "operations on the {} are answered on every node, others are refused, and deleting the name takes all",
+          handle.key().name(),
+          handle.key().object(),
+          String.join(" and ", labels),
+          labels.get(0));
+    }
+
+    @Override
+    public void impersonated() {
+      LOG.warn(
+          "a peer has events of this copy of {} that it never wrote; it goes on under a fresh replica id",
+          handle.key());
+    }
+
+    @Override
+    public void leaveTogether(Runnable left) {
+      throw needsCore();
+    }
+
+    @Override
+    public void startDebounce(Duration interval) {
+      throw needsCore();
+    }
+
+    @Override
+    public void stopDebounce() {
+      throw needsCore();
+    }
+
+    @Override
+    public void askPeers() {
+      throw needsCore();
+    }
+
+    private IllegalStateException needsCore() {
+      return new IllegalStateException(handle.key() + " has no core");
+    }
+  }
+
+  /** Performs all that the copy decides, and the fetching of rights. */
+  private final class Effects extends Publishing implements RightsFetch.Effects {
+    private Effects() {
+      super(handle, scope);
+    }
+
+    @Override
+    public void leftover(boolean isLeftover) {
+      owner.leftover(isLeftover);
+    }
+
+    @Override
+    public void leaveTogether(Runnable left) {
+      owner.leaveTogether(left);
     }
 
     /** Behind what is in the mailbox, an interval of zero lets that join the delta first. */
@@ -525,25 +595,6 @@ public final class CrdtCore implements Core<CrdtCommand> {
     @Override
     public void askPeers() {
       owner.askPeers();
-    }
-
-    @Override
-    public void conflict(List<CrdtType> types) {
-      List<String> labels = types.stream().map(CrdtType::label).toList();
-      LOG.warn(
-          "two types were created under one name on nodes that did not reach each other: '{}' of {} is {}; "
-              + "operations on the {} are answered on every node, others are refused, and deleting the name takes all",
-          handle.key().name(),
-          handle.key().object(),
-          String.join(" and ", labels),
-          labels.get(0));
-    }
-
-    @Override
-    public void impersonated() {
-      LOG.warn(
-          "a peer has events of this copy of {} that it never wrote; it goes on under a fresh replica id",
-          handle.key());
     }
 
     /** Rights of an id that a crash takes back would be lost: it is on disk before anybody hears of it. */

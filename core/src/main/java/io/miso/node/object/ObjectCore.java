@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * is in the {@link CrdtTable}.
  */
 final class ObjectCore implements Core<Consumer<ObjectCore>> {
+  /** The {@link Crdt#weight} of states that are joined so quickly that the other CRDTs of the object may wait for it. */
+  private static final long MOST_JOINED_HERE = 16 * 1024;
+
   private final ObjectKey key;
   private final ObjectScope scope;
   private final FunctionUse use;
@@ -136,6 +139,8 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
         drop(known);
       }
       names.forgetUnknown(crdt.name());
+    } else if (command instanceof CrdtCommand.Join join && needsNoCore(crdt, known, join.state())) {
+      join(crdt, join);
     } else if (!(command instanceof Operation operation)) {
       start(crdt, command);
     } else if (known != null && known.hasContent()) {
@@ -162,6 +167,28 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
         start(crdt, operation);
       }
     }
+  }
+
+  /** Where memory is tight, a core that only joins would be gone at once, and a peer that has much to tell would be heard no faster than they go. */
+  private boolean needsNoCore(CrdtKey crdt, @Nullable CrdtHandle known, Crdt<?> theirs) {
+    return scope.heap().isTight()
+        && isPlain(theirs)
+        && (known == null || isPlain(known.published().state()))
+        && !forRoom.has(crdt)
+        && !forActor.has(crdt);
+  }
+
+  private static boolean isPlain(Crdt<?> state) {
+    return state.isLive() && !state.expires() && state.weight() <= MOST_JOINED_HERE;
+  }
+
+  private void join(CrdtKey crdt, CrdtCommand.Join join) {
+    CrdtHandle copy = toBeWritten(crdt);
+    idle -= copy.hasContent() ? 1 : 0;
+    keep(copy);
+    CrdtCore.join(copy, scope, join.state());
+    idle += copy.hasContent() ? 1 : 0;
+    join.receipt().joined();
   }
 
   /** Then a copy that just came from the disk needs no actor, as one in memory needs none. */
@@ -284,13 +311,18 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     handle.sessions().load(saved.sessions());
     saved.loaded().accept(handle);
     idle += handle.hasContent() ? 1 : 0;
-    names.get(crdt.name()).handles.put(handle);
-    scope.table().put(handle);
+    keep(handle);
     scope.replication().held(crdt.object().function());
   }
 
   /** Starts the core of a CRDT, with its first command where there is one. */
   CrdtHandle start(CrdtKey crdt, @Nullable CrdtCommand first) {
+    CrdtHandle handle = toBeWritten(crdt);
+    start(handle, first);
+    return handle;
+  }
+
+  private CrdtHandle toBeWritten(CrdtKey crdt) {
     ObjectNames.Name name = names.get(crdt.name());
     CrdtHandle left = name.handles.get(crdt.type());
     CrdtHandle read = name.unwritten.get(crdt.type());
@@ -298,8 +330,12 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     name.unwritten.remove(handle);
     unwritten.started(handle);
     leftovers.started(handle);
-    start(handle, first);
     return handle;
+  }
+
+  private void keep(CrdtHandle copy) {
+    names.get(copy.key().name()).handles.put(copy);
+    scope.table().put(copy);
   }
 
   /**
@@ -319,8 +355,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     scope.heap().came();
     deleted.addAndGet(handle.isLeftover() ? 1 : 0);
     idle -= handle.hasContent() ? 1 : 0;
-    names.get(handle.key().name()).handles.put(handle);
-    scope.table().put(handle);
+    keep(handle);
     handle.startedAs(mailbox);
     if (isAsked) {
       mailbox.tell(CrdtCore.BEGIN);

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.miso.node.TestNodes;
 import io.miso.node.core.AgreedClock;
+import io.miso.node.heap.HeapRoom;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Committing;
 import java.io.BufferedReader;
@@ -135,6 +136,22 @@ final class CoreSimTest {
         seed -> run(seed, DEPARTING, new Departures()),
         report ->
             assertThat(report.dropped).as("copies dropped").isGreaterThan(CASES_OF_DEPARTURES));
+  }
+
+  /** Copies have an actor for no longer than they need it, and none for what peers send. */
+  @Test
+  void whereMemoryIsTight_nothingIsLost() {
+    CoreVariant tight = new CoreVariant() {
+      @Override
+      public HeapRoom heap(HeapRoom sound) {
+        sound.tighten(true);
+        return sound;
+      }
+    };
+    runs(
+        CASES_OF_FULL_NODES,
+        seed -> run(seed, tight),
+        report -> assertThat(report.cameBack).isPositive());
   }
 
   /** Copies leave memory between two changes, and of one of them alone may something wait for a peer. */

@@ -35,6 +35,7 @@ final class LargeStateSimTest {
   private final Place one = world.places().get(0);
   private final Place other = world.places().get(1);
   private int mostWaiting;
+  private boolean hadTooManyActors;
 
   @Test
   void afterACut_allSumsAreRight_andFewHaveWaitedAtATime() {
@@ -61,6 +62,20 @@ final class LargeStateSimTest {
 
     assertThat(sums(other)).containsOnly(1L);
     assertThat(mostWaiting).isBetween(1, MOST_WAITING);
+  }
+
+  @Test
+  void peerWhoseMemoryIsTight_getsAllWithoutAnActor() {
+    start(one);
+    addToAll(one);
+    other.heap().tighten(true);
+    other.heap().allow(0);
+    start(other);
+
+    run(60);
+
+    assertThat(sums(other)).containsOnly(1L);
+    assertThat(hadTooManyActors).isFalse();
   }
 
   @Test
@@ -130,6 +145,7 @@ final class LargeStateSimTest {
     for (int i = 0; i < 10 * seconds; i++) {
       world.time().runUntil(world.time().nowMs() + 100);
       mostWaiting = Math.max(mostWaiting, life(one).peers().unacknowledged());
+      hadTooManyActors |= other.heap().hasTooManyActors();
     }
   }
 
