@@ -16,24 +16,36 @@ final class TrieNode {
   /** The longest path through nodes. */
   static final int MAX_DEPTH = (Long.SIZE + BITS - 1) / BITS;
 
-  private final long prefix;
-  private final int shift;
+  /** The prefix, and in its five lowest bits, which are always open, a fifth of the shift: a field for that would make a node a fifth larger. */
+  private final long place;
+
   private final int bitmap;
   private final Object[] slots;
   private final int count;
   private final long sum;
 
-  private TrieNode(long prefix, int shift, int bitmap, Object[] slots, int count, long sum) {
-    this.prefix = prefix;
-    this.shift = shift;
+  private TrieNode(long place, int bitmap, Object[] slots, int count, long sum) {
+    this.place = place;
     this.bitmap = bitmap;
     this.slots = slots;
     this.count = count;
     this.sum = sum;
   }
 
+  private static long place(long key, int shift) {
+    return (key & ~span(shift)) | (shift / BITS);
+  }
+
+  private long prefix() {
+    return place & ~MASK;
+  }
+
+  private int shift() {
+    return ((int) place & MASK) * BITS;
+  }
+
   private TrieNode with(int changedBitmap, Object[] changedSlots, int counted, long summed) {
-    return new TrieNode(prefix, shift, changedBitmap, changedSlots, count + counted, sum + summed);
+    return new TrieNode(place, changedBitmap, changedSlots, count + counted, sum + summed);
   }
 
   /** The part of at least one entry; keys ascend strictly. */
@@ -61,7 +73,7 @@ final class TrieNode {
     }
     Object[] exact = new Object[used];
     System.arraycopy(slots, 0, exact, 0, used);
-    return new TrieNode(first.key() & ~span(shift), shift, bitmap, exact, counted, summed);
+    return new TrieNode(place(first.key(), shift), bitmap, exact, counted, summed);
   }
 
   static Object plus(Object at, Trie.Entry entry) {
@@ -79,8 +91,7 @@ final class TrieNode {
         ? new Object[] {at, entry}
         : new Object[] {entry, at};
     return new TrieNode(
-        key & ~span(shift),
-        shift,
+        place(key, shift),
         present | added,
         slots,
         count(at) + entry.count(),
@@ -88,7 +99,7 @@ final class TrieNode {
   }
 
   private TrieNode plus(Trie.Entry entry) {
-    int bit = bit(entry.key(), shift);
+    int bit = bit(entry.key(), shift());
     int index = index(entry.key());
     if ((bitmap & bit) != 0) {
       return replaced(index, plus(slots[index], entry));
@@ -117,7 +128,7 @@ final class TrieNode {
 
   @SuppressWarnings("ReferenceEquality") // the very same part: nothing changed
   private Object minus(long key) {
-    int bit = bit(key, shift);
+    int bit = bit(key, shift());
     if ((bitmap & bit) == 0) {
       return this;
     }
@@ -181,8 +192,8 @@ final class TrieNode {
   static void forEachNew(Object part, @Nullable Object other, Consumer<Trie.Entry> action) {
     Object before = other;
     if (part instanceof TrieNode node) {
-      while (before instanceof TrieNode wider && wider.shift > node.shift) {
-        before = wider.covers(node.prefix) ? wider.child(node.prefix) : null;
+      while (before instanceof TrieNode wider && wider.shift() > node.shift()) {
+        before = wider.covers(node.prefix()) ? wider.child(node.prefix()) : null;
       }
       if (before != node) {
         for (Object slot : node.slots) {
@@ -214,19 +225,22 @@ final class TrieNode {
 
   /** The lowest key that the part can have; the key of an entry. */
   static long first(Object at) {
-    return at instanceof TrieNode node ? node.prefix : ((Trie.Entry) at).key();
+    return at instanceof TrieNode node ? node.prefix() : ((Trie.Entry) at).key();
   }
 
   private static long last(Object at) {
-    return at instanceof TrieNode node ? node.prefix | span(node.shift) : ((Trie.Entry) at).key();
+    return at instanceof TrieNode node
+        ? node.prefix() | span(node.shift())
+        : ((Trie.Entry) at).key();
   }
 
   boolean covers(long key) {
-    return ((key ^ prefix) & ~span(shift)) == 0;
+    return ((key ^ prefix()) & ~span(shift())) == 0;
   }
 
   boolean overlaps(long first, long last) {
-    return Long.compareUnsigned(prefix, last) <= 0 && Long.compareUnsigned(first, last(this)) <= 0;
+    return Long.compareUnsigned(prefix(), last) <= 0
+        && Long.compareUnsigned(first, last(this)) <= 0;
   }
 
   static boolean isWithin(long key, long first, long last) {
@@ -243,13 +257,13 @@ final class TrieNode {
 
   /** The index of the first slot at or after a key that this covers. */
   int index(long key) {
-    return Integer.bitCount(bitmap & (bit(key, shift) - 1));
+    return Integer.bitCount(bitmap & (bit(key, shift()) - 1));
   }
 
   /** The part that a key is in, if this covers it. */
   @Nullable
   Object child(long key) {
-    return (bitmap & bit(key, shift)) == 0 ? null : slots[index(key)];
+    return (bitmap & bit(key, shift())) == 0 ? null : slots[index(key)];
   }
 
   /** Where the five bits lie in which two different keys part. */

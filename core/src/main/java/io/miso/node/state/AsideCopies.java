@@ -31,23 +31,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AsideCopies implements DigestIndex.Aside {
 
-  /** One copy. */
-  public static final class Aside implements DigestEntry {
+  /** One copy, in 48 bytes. */
+  public static class Aside implements DigestEntry {
     /** Beside the number of the type: something of the copy came from a peer. */
     private static final int JOINED = 0x80;
+
+    private static final int ERA_AT = Byte.SIZE;
+    private static final int PLACE_AT = ERA_AT + Short.SIZE;
+
+    /** A node that makes 10,000 records a second comes there in three years; the copies after that take eight bytes more. */
+    private static final long NEAR = 1L << (Long.SIZE - PLACE_AT);
 
     private final OfObject object;
     private final long hash;
     private final long digest;
     private final long version;
-    private final long place;
-    private final short era;
-    private final byte type;
 
-    /** When some of it is over, in seconds since the epoch, rounded up; 0 where it stays. */
-    private final int nextS;
+    /** The place, the era, and the type. */
+    private final long rest;
 
-    private Aside(
+    private Aside(OfObject object, long hash, long digest, long version, long rest) {
+      this.object = object;
+      this.hash = hash;
+      this.digest = digest;
+      this.version = version;
+      this.rest = rest;
+    }
+
+    private static Aside of(
         OfObject object,
         CrdtType type,
         long hash,
@@ -57,19 +68,24 @@ public final class AsideCopies implements DigestIndex.Aside {
         long place,
         int era,
         long nextMs) {
-      this.object = object;
-      this.hash = hash;
-      this.digest = digest;
-      this.version = version;
-      this.place = place;
-      this.era = (short) era;
-      this.type = (byte) (type.number() | (isJoined ? JOINED : 0));
-      this.nextS =
+      long rest = (place << PLACE_AT)
+          | (Short.toUnsignedLong((short) era) << ERA_AT)
+          | type.number()
+          | (isJoined ? JOINED : 0);
+      if (nextMs == Expiries.NEVER && place < NEAR) {
+        return new Aside(object, hash, digest, version, rest);
+      }
+      int nextS =
           nextMs == Expiries.NEVER ? 0 : (int) Math.floorDiv(nextMs + SECOND_MS - 1, SECOND_MS);
+      return new Larger(object, hash, digest, version, rest, (int) (place / NEAR), nextS);
     }
 
-    private long nextMs() {
-      return nextS == 0 ? Expiries.NEVER : SECOND_MS * Integer.toUnsignedLong(nextS);
+    long place() {
+      return rest >>> PLACE_AT;
+    }
+
+    long nextMs() {
+      return Expiries.NEVER;
     }
 
     /** Those of a start have one version together. */
@@ -98,7 +114,7 @@ public final class AsideCopies implements DigestIndex.Aside {
     }
 
     CrdtType type() {
-      return CrdtType.ofNumber(type & ~JOINED & 0xff);
+      return CrdtType.ofNumber((int) rest & (JOINED - 1));
     }
 
     /** Nothing where it came back meanwhile. */
@@ -107,13 +123,14 @@ public final class AsideCopies implements DigestIndex.Aside {
       CrdtHandle copy = look();
       return copy == null
           ? List.of()
-          : List.of(new CopyDigest(copy.key(), hash, version(), digest, true, 0, nextS != 0));
+          : List.of(new CopyDigest(
+              copy.key(), hash, version(), digest, true, 0, nextMs() != Expiries.NEVER));
     }
 
     /** The copy as it is on disk, for a look; null where it came back. */
     @Nullable
     CrdtHandle look() {
-      SavedCrdt saved = object.read(place);
+      SavedCrdt saved = object.read(place());
       // What was read of a copy that came back meanwhile may be half of it, or not be committed.
       return saved == null || !object.has(this)
           ? null
@@ -123,9 +140,9 @@ public final class AsideCopies implements DigestIndex.Aside {
     private CrdtHandle handle(SavedCrdt saved, NameSlot slot, FunctionUse use, long nowMs) {
       Published latest = new Published(
           saved.state(),
-          object.isNow(era),
+          object.isNow((short) (rest >>> ERA_AT)),
           version(),
-          (type & JOINED) == 0 ? 0 : version(),
+          (rest & JOINED) == 0 ? 0 : version(),
           saved.replica(),
           nowMs);
       CrdtKey key = new CrdtKey(object.key, saved.key().name(), saved.key().type());
@@ -133,6 +150,31 @@ public final class AsideCopies implements DigestIndex.Aside {
       // Others may have got something of it before.
       copy.share();
       return copy;
+    }
+  }
+
+  /** One of which some expires, or whose place is far. */
+  private static final class Larger extends Aside {
+    private final int farPlace;
+
+    /** When some of it is over, in seconds since the epoch, rounded up; 0 where it stays. */
+    private final int nextS;
+
+    private Larger(
+        OfObject object, long hash, long digest, long version, long rest, int farPlace, int nextS) {
+      super(object, hash, digest, version, rest);
+      this.farPlace = farPlace;
+      this.nextS = nextS;
+    }
+
+    @Override
+    long place() {
+      return farPlace * Aside.NEAR + super.place();
+    }
+
+    @Override
+    long nextMs() {
+      return nextS == 0 ? Expiries.NEVER : SECOND_MS * Integer.toUnsignedLong(nextS);
     }
   }
 
@@ -305,7 +347,7 @@ public final class AsideCopies implements DigestIndex.Aside {
   public void add(ObjectKey key, CrdtType type, long hash, long digest, long nextMs, long place) {
     OfObject object = made(key);
     object.put(
-        new Aside(object, type, hash, digest == 0 ? 1 : digest, 0, true, place, NEVER, nextMs));
+        Aside.of(object, type, hash, digest == 0 ? 1 : digest, 0, true, place, NEVER, nextMs));
   }
 
   private OfObject made(ObjectKey key) {
@@ -317,7 +359,7 @@ public final class AsideCopies implements DigestIndex.Aside {
   public long place(String objectId, long hash) {
     OfObject object = objects.get(objectId);
     Aside aside = object == null ? null : object.get(hash);
-    return aside == null ? 0 : aside.place;
+    return aside == null ? 0 : aside.place();
   }
 
   /** Whether a state that was read may stay on disk alone. */
@@ -332,7 +374,7 @@ public final class AsideCopies implements DigestIndex.Aside {
       return 0;
     }
     aside.object.remove(aside);
-    return aside.place;
+    return aside.place();
   }
 
   /** Whether a copy may be on disk alone: no peer may ask for its rights, and reading it holds up nobody. */
@@ -365,7 +407,7 @@ public final class AsideCopies implements DigestIndex.Aside {
     if (place == 0) {
       return false;
     }
-    object.put(new Aside(
+    object.put(Aside.of(
         object,
         copy.key().type(),
         digest.hash(),
@@ -389,7 +431,7 @@ public final class AsideCopies implements DigestIndex.Aside {
   @Nullable
   Back back(CrdtKey key, NameSlot slot, FunctionUse use, long nowMs) {
     Aside aside = get(key);
-    SavedCrdt saved = aside == null ? null : durability.read(aside.place);
+    SavedCrdt saved = aside == null ? null : durability.read(aside.place());
     if (aside == null || saved == null || !saved.key().equals(key)) {
       return null;
     }

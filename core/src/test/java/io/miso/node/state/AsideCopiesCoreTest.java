@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Expiries;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.copy.NameSlot;
@@ -49,6 +50,21 @@ final class AsideCopiesCoreTest {
       return saved.get((int) place - 1);
     }
   };
+
+  @Test
+  void placeAndEnd_areKeptWhole_howeverFar() {
+    AsideCopies aside = new AsideCopies();
+    long[] places = {1, (1L << 40) - 1, 1L << 40, Long.MAX_VALUE};
+    for (int hash = 0; hash < places.length; hash++) {
+      aside.add(OBJECT, CrdtType.ORMAP, hash, 7, Expiries.NEVER, places[hash]);
+      aside.add(OBJECT, CrdtType.ORMAP, 10 + hash, 7, 5_000, places[hash]);
+
+      assertThat(aside.place(OBJECT.objectId(), hash)).isEqualTo(places[hash]);
+      assertThat(aside.place(OBJECT.objectId(), 10 + hash)).isEqualTo(places[hash]);
+    }
+    assertThat(aside.of(OBJECT)).extracting(AsideCopies.Aside::type).containsOnly(CrdtType.ORMAP);
+    assertThat(aside.nextMs()).isEqualTo(5_000);
+  }
 
   @Test
   void copyThatComesBackWhileItIsRead_isTheOneInMemory() {
