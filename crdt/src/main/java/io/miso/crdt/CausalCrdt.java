@@ -333,8 +333,11 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
       T joined = store.join(context, small.store, small.context, new Changes());
       CausalContext heard = context.join(small.context);
       Expiries both = small.expires() ? expiries.join(small.expiries) : expiries;
-      return joined == store && heard == context && both == expiries
-          ? this
+      if (joined == store && heard == context && both == expiries) {
+        return this;
+      }
+      return joined == small.store && heard == small.context && both == small.expiries
+          ? small
           : new Causal<>(joined, heard, both);
     }
 

@@ -37,12 +37,14 @@ final class Tallies extends Store<Tallies> {
   }
 
   Tallies join(Tallies other) {
-    return join(added.join(other.added), subtracted.join(other.subtracted));
+    Tally up = added.join(other.added);
+    Tally down = subtracted.join(other.subtracted);
+    return has(up, down) ? this : other.has(up, down) ? other : new Tallies(up, down);
   }
 
   @SuppressWarnings("ReferenceEquality") // the very same parts: nothing changed
-  private Tallies join(Tally up, Tally down) {
-    return up == added && down == subtracted ? this : new Tallies(up, down);
+  private boolean has(Tally up, Tally down) {
+    return up == added && down == subtracted;
   }
 
   @Override
@@ -254,10 +256,13 @@ final class Tallies extends Store<Tallies> {
       return new Tally(replicas, totals, totals);
     }
 
-    /** The join; this very tally where the other adds nothing to it. */
+    /** The join; this very tally where the other adds nothing to it, and the other where this adds nothing, as with two changes of one replica. */
     Tally join(Tally other) {
       if (containsAll(other)) {
         return this;
+      }
+      if (other.containsAll(this)) {
+        return other;
       }
       ReplicaId[] names = containsReplicas(other) ? replicas : union(other);
       long[] joinedTotals = align(names, totals);

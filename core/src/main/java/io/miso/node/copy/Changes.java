@@ -15,6 +15,8 @@ import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import io.miso.node.rules.CounterRules;
 import io.miso.node.rules.UpdateRules;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +142,46 @@ public final class Changes {
     return step == Step.Look.RIGHTS
         ? CounterRules.rights(shown, replica)
         : new StepResult.State(shown);
+  }
+
+  /** One after the other; but after the first of some additions, the others are applied as their sum. */
+  List<StepResult> perform(List<Step> steps) {
+    List<StepResult> results = new ArrayList<>(steps.size());
+    results.add(perform(steps.get(0)));
+    List<Step> rest = steps.subList(1, steps.size());
+    if (results.get(0) instanceof StepResult.Count first
+        && amount(steps.get(0)) > 0
+        && addAtOnce(first.value(), rest)) {
+      long value = first.value();
+      for (Step step : rest) {
+        value += amount(step);
+        results.add(new StepResult.Count(value));
+      }
+    } else {
+      rest.forEach(step -> results.add(perform(step)));
+    }
+    return results;
+  }
+
+  /** False where nothing is applied: not all are additions, or one of them may be refused. */
+  private boolean addAtOnce(long value, List<Step> steps) {
+    long room = Long.MAX_VALUE - Math.max(0, value);
+    long sum = 0;
+    for (Step step : steps) {
+      long amount = amount(step);
+      if (amount <= 0 || amount > room - sum) {
+        return false;
+      }
+      sum += amount;
+    }
+    return sum > 0 && make(new Update.CounterAdd(sum)) == null;
+  }
+
+  /** 0 where it is no addition. */
+  private static long amount(Step step) {
+    return step instanceof Step.Change change && change.update() instanceof Update.CounterAdd add
+        ? add.amount()
+        : 0;
   }
 
   /** They do not come about: a name that was taken for them is free again, before anybody hears of it. Called from any thread. */

@@ -114,7 +114,9 @@ public final class CrdtCopy {
   /** Answers steps of a session on a copy that is {@link #ready}. */
   List<StepResult> perform(Steps steps) {
     Changes changes = changes();
-    SessionRecords.Performed performed = sessions.perform(steps, changes::perform);
+    SessionRecords.Performed performed = sessions.haveSomeOf(steps)
+        ? sessions.perform(steps, changes::perform)
+        : new SessionRecords.Performed(steps, changes.perform(steps.steps()));
     // First: where the disk is written in between, it has neither.
     sessions.note(performed, versionWith(changes));
     publish(changes);

@@ -19,6 +19,10 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Done;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
 import io.miso.node.rules.UpdateRules;
 import io.miso.node.settings.LimitCounts;
@@ -28,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +50,39 @@ final class CrdtCopyCoreTest {
       new ReplicationIntervals(settings, new LimitCounts());
   private final Births births = new Births(TestNodes.id(1));
   private final Performed performed = new Performed();
+
+  @Test
+  void stepsOfOneGroup_areAnsweredAsTheyAreOneByOne_alsoWhereSumsOverflow() {
+    long[] amounts = {1, 2, 7, Long.MAX_VALUE / 3, Long.MAX_VALUE - 9};
+    SessionId session = new SessionId(1, 1);
+    Random random = new Random(1);
+    for (int round = 0; round < 2_000; round++) {
+      int kinds = 1 + random.nextInt(amounts.length);
+      List<Step> steps = new ArrayList<>();
+      for (int left = 1 + random.nextInt(6); left > 0; left--) {
+        long amount = amounts[random.nextInt(kinds)];
+        steps.add(new Step.Change(
+            random.nextInt(8) == 0
+                ? new Update.CounterSubtract(amount)
+                : new Update.CounterAdd(amount)));
+      }
+      Crdt<?> theirs = random.nextBoolean()
+          ? PNCounter.empty().add(new ReplicaId(9, 9, 1), amounts[kinds - 1]).state()
+          : PNCounter.empty()
+              .subtract(new ReplicaId(9, 9, 1), amounts[kinds - 1])
+              .state();
+      CrdtCopy together = copy(new Published(theirs, true, 1, 1, null, 0));
+      CrdtCopy apart = copy(new Published(theirs, true, 1, 1, null, 0));
+      List<StepResult> oneByOne = new ArrayList<>();
+      for (Step step : steps) {
+        oneByOne.addAll(apart.perform(new Steps(session, oneByOne.size() + 1, 0, List.of(step))));
+      }
+
+      assertThat(together.perform(new Steps(session, 1, 0, steps))).isEqualTo(oneByOne);
+      assertThat(((PNCounter) together.state()).exactValue())
+          .isEqualTo(((PNCounter) apart.state()).exactValue());
+    }
+  }
 
   @Test
   void changesThatKeepComing_areSentOncePerInterval() {
