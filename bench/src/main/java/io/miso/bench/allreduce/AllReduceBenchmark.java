@@ -247,7 +247,7 @@ public final class AllReduceBenchmark {
             call(store, nodes, chunk % nodes, "write/" + job + "/" + chunk, chunks.get(chunk)));
     double writingMs = Wait.millisSince(began);
     if (isMiso(store)) {
-      all(nodes, machine -> call(store, nodes, machine, "share", new byte[0]));
+      all(nodes, machine -> call(store, nodes, machine, "share/" + job, new byte[0]));
     }
     all(
         nodes,

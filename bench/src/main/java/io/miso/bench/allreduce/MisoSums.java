@@ -1,22 +1,22 @@
 package io.miso.bench.allreduce;
 
-import io.miso.sdk.StatefulObject;
+import io.miso.sdk.Miso;
 import java.time.Duration;
 
-/** One counter, the same with a daemon and with an embedded node. */
-record MisoSums(StatefulObject object) implements Sums {
+/** An object with one counter for each job, the same with a daemon and with an embedded node. */
+record MisoSums(Miso miso) implements Sums {
   @Override
   public void write(String job, String chunk, long partial) {
-    object.getPNCounter(job).add(partial);
+    miso.statefulObject(job).getPNCounter("sum").add(partial);
   }
 
   @Override
-  public void share() {
-    object.sync(Duration.ofSeconds(30));
+  public void share(String job) {
+    miso.statefulObject(job).sync(Duration.ofSeconds(30));
   }
 
   @Override
   public long read(String job) {
-    return object.getPNCounter(job).getValue();
+    return miso.statefulObject(job).getPNCounter("sum").getValue();
   }
 }

@@ -113,7 +113,7 @@ public final class SummingFunction {
             path[4],
             path[5],
             Stream.of(numbers.split(",", -1)).mapToLong(Long::parseLong).sum());
-      case "share" -> sums.share();
+      case "share" -> sums.share(path[4]);
       default -> {
         return sums.read(path[4]);
       }
@@ -124,9 +124,8 @@ public final class SummingFunction {
   private Sums open(Store store, String function) {
     return switch (store) {
       case DAEMON ->
-        new MisoSums(
-            Miso.builder().environment(Map.of()).function(function).connect().statefulObject());
-      case EMBEDDED -> new MisoSums(EmbeddedMiso.of(node, function).statefulObject());
+        new MisoSums(Miso.builder().environment(Map.of()).function(function).connect());
+      case EMBEDDED -> new MisoSums(EmbeddedMiso.of(node, function));
       case HASH -> new RedisHashSums(redis);
       case INCRBY -> new RedisCounterSums(redis);
       case S3 -> new S3Sums(s3, Executors.newFixedThreadPool(S3_READERS));

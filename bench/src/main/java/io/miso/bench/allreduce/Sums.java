@@ -5,7 +5,7 @@ interface Sums {
   void write(String job, String chunk, long partial);
 
   /** Returns once what was written here can be read everywhere. */
-  default void share() {}
+  default void share(String job) {}
 
   long read(String job);
 }
