@@ -56,13 +56,13 @@ final class AsideCopiesCoreTest {
     AsideCopies aside = new AsideCopies();
     long[] places = {1, (1L << 40) - 1, 1L << 40, Long.MAX_VALUE};
     for (int hash = 0; hash < places.length; hash++) {
-      aside.add(OBJECT, CrdtType.ORMAP, hash, 7, Expiries.NEVER, places[hash]);
-      aside.add(OBJECT, CrdtType.ORMAP, 10 + hash, 7, 5_000, places[hash]);
+      aside.add(OBJECT, CrdtType.OR_MAP, hash, 7, Expiries.NEVER, places[hash]);
+      aside.add(OBJECT, CrdtType.OR_MAP, 10 + hash, 7, 5_000, places[hash]);
 
       assertThat(aside.place(OBJECT.objectId(), hash)).isEqualTo(places[hash]);
       assertThat(aside.place(OBJECT.objectId(), 10 + hash)).isEqualTo(places[hash]);
     }
-    assertThat(aside.of(OBJECT)).extracting(AsideCopies.Aside::type).containsOnly(CrdtType.ORMAP);
+    assertThat(aside.of(OBJECT)).extracting(AsideCopies.Aside::type).containsOnly(CrdtType.OR_MAP);
     assertThat(aside.nextMs()).isEqualTo(5_000);
   }
 
