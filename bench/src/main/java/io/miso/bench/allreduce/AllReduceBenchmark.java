@@ -56,6 +56,7 @@ public final class AllReduceBenchmark {
   private final int rounds;
   private final int s3Rounds;
   private final int warmup;
+  private final int practice;
   private final ExecutorService callers;
   private final List<byte[]> chunks = new ArrayList<>();
   private final List<Machine> machines = new ArrayList<>();
@@ -68,7 +69,9 @@ public final class AllReduceBenchmark {
     this.report = report;
     rounds = report.setting("rounds", arguments.number("--rounds", 1, 100));
     s3Rounds = report.setting("rounds of MinIO", arguments.number("--s3-rounds", 0, rounds));
-    warmup = report.setting("rounds to warm up", arguments.number("--warmup", 1, 100));
+    warmup = report.setting("rounds to warm up", arguments.number("--warmup", 1, 30));
+    practice = report.setting(
+        "writes of each machine before them", arguments.number("--writes", 0, 80_000));
     callers = Executors.newFixedThreadPool(
         report.setting("callers", arguments.number("--callers", 1, 16)));
     Random random = new Random(1);
@@ -84,7 +87,9 @@ public final class AllReduceBenchmark {
 
   public static void main(String[] args) {
     Report.of(report -> new AllReduceBenchmark(
-            report, new Arguments(Set.of("--rounds", "--s3-rounds", "--warmup", "--callers"), args))
+            report,
+            new Arguments(
+                Set.of("--rounds", "--s3-rounds", "--warmup", "--writes", "--callers"), args))
         .run());
   }
 
@@ -94,6 +99,7 @@ public final class AllReduceBenchmark {
     while (machines.size() < MACHINES) {
       startMachine();
     }
+    practise();
     turns(MACHINES).run(report, warmup, 0);
     Table trips = report.table("added round trip, ms", "measured by ping under load, ms");
     trips.row(0, measure(0, 0.85));
@@ -102,6 +108,21 @@ public final class AllReduceBenchmark {
       machine.slow(SLOW_MS);
     }
     trips.row(SLOW_MS, measure(SLOW_MS, 0.7));
+  }
+
+  /** A job has 200 writes for each machine, so jobs alone would take hundreds of rounds until ten JVMs have compiled them. */
+  private void practise() {
+    for (Store store : turns(MACHINES).contenders()) {
+      report.progress("warming up " + store);
+      all(
+          MACHINES * practice / SummingFunction.PRACTISED,
+          number -> call(
+              store,
+              MACHINES,
+              number % MACHINES,
+              "practise/" + store.name() + "-" + number / MACHINES,
+              new byte[0]));
+    }
   }
 
   private void startStores() throws Exception {

@@ -28,6 +28,9 @@ public final class SummingFunction {
   /** Of the S3 store that the experiment starts, in a network of its own. */
   static final String S3_KEY = "allreduce";
 
+  /** Writes of one request that warms up. */
+  static final int PRACTISED = 200;
+
   private static final int EMBEDDED_PORT = 5011;
   private static final int S3_READERS = 16;
 
@@ -113,6 +116,13 @@ public final class SummingFunction {
             path[4],
             path[5],
             Stream.of(numbers.split(",", -1)).mapToLong(Long::parseLong).sum());
+      case "practise" -> {
+        for (int chunk = 0; chunk < PRACTISED; chunk++) {
+          sums.write(path[4], Integer.toString(chunk), 1);
+        }
+        sums.share(path[4]);
+        return sums.read(path[4]);
+      }
       case "share" -> sums.share(path[4]);
       default -> {
         return sums.read(path[4]);

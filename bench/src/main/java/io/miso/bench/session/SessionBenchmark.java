@@ -22,7 +22,9 @@ import java.util.regex.Pattern;
  * and Valkey with as many. Servers and clients have processes of their own.
  */
 public final class SessionBenchmark {
-  private static final Options DEFAULTS = new Options(11, 4, 10_000, 1_000_000);
+  /** A daemon compiles what it has done some 50,000 times. */
+  private static final Options DEFAULTS = new Options(11, 8, 10_000, 1_000_000);
+
   private static final String MISO = "MISO";
   private static final String ECHO = "an echo on a bare stream";
   private static final String REDIS = "Redis";
