@@ -4,8 +4,10 @@ import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Series;
+import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
+import io.miso.bench.session.Outstanding;
 import io.miso.crdt.CrdtType;
 import io.miso.node.MisoNode;
 import io.miso.node.operation.CrdtKey;
@@ -14,20 +16,29 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
+import io.miso.sdk.StatefulObject;
+import io.miso.sdk.embedded.EmbeddedMiso;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** The heap that a small counter takes just after it was changed, and some seconds later. {@link MillionBenchmark} has that of an idle one. */
+/** The heap that a small counter takes just after it was changed, some seconds later, and once it is on disk alone. */
 public final class MemoryBenchmark {
   private static final int COUNTERS = 100_000;
   private static final int UNDER_WAY = 100;
 
   /** Until nothing of any is under way; none is idle yet. */
   private static final long ACTIVE_SECONDS = 15;
+
+  /** Until copies that are idle after a second have left memory, and were compared. */
+  private static final long IDLE_SECONDS = 25;
 
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("bench");
 
@@ -60,7 +71,48 @@ public final class MemoryBenchmark {
             each.apply("changed 15 s ago"),
             1_000);
       }
+      report.progress("two nodes with idle counters");
+      double idle = idleBytes(counters);
+      plot.add("heap", "idle", idle);
+      report.atMost(
+          "heap for one more idle counter on a node with a peer, bytes", Series.of(idle), 100);
     });
+  }
+
+  /** What the second half of the counters adds, so that what a node takes for any number of them is left out. */
+  private static double idleBytes(int counters) throws Exception {
+    try (MisoNode first = idling(List.of());
+        MisoNode second = idling(List.of(first.host() + ":" + first.port()))) {
+      StatefulObject object = EmbeddedMiso.of(first, OBJECT.function()).statefulObject();
+      EmbeddedMiso.of(second, OBJECT.function()).statefulObject().registerServerlessFunction();
+      AtomicInteger next = new AtomicInteger();
+      int half = (counters + 1) / 2;
+      long[] heaps = new long[2];
+      for (int step = 0; step < heaps.length; step++) {
+        var unused = new Outstanding(
+                () -> object.getPNCounter("counter-" + next.getAndIncrement()).addAsync(1), half)
+            .run(UNDER_WAY);
+        Wait.until(
+            "the peer has all",
+            Duration.ofSeconds(1),
+            () -> !object.sync(Duration.ofMinutes(1)).acknowledged().isEmpty());
+        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        heaps[step] = LocalNodes.heapBytes();
+      }
+      return (heaps[1] - heaps[0]) / 2.0 / half;
+    }
+  }
+
+  private static MisoNode idling(List<String> seeds) throws IOException {
+    return LocalNodes.start(Map.of(
+        "miso.limits.crdts-per-object",
+        Integer.MAX_VALUE,
+        "miso.functions.idle-after",
+        "1 s",
+        "miso.discovery.seeds",
+        seeds,
+        "miso.storage.directory",
+        Daemon.directory().toString()));
   }
 
   /** Answers how many were refused. */

@@ -97,7 +97,7 @@ public final class MillionBenchmark {
             400);
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
         report.atMost(
-            "heap for an idle counter, bytes",
+            "all that the heap has grown by, for each idle counter, bytes",
             Series.of((double) (daemon.heapBytes() - empty) / counters),
             100);
         return;
