@@ -11,6 +11,8 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -18,6 +20,9 @@ import java.util.function.ToLongFunction;
 /** A function with one counter that runs on some nodes of a cluster, and is called there by unary requests. */
 final class Deployment {
   private static final int UNDER_WAY = 100;
+
+  /** Where replication takes nearly all of the processors, the requests of a turn would take minutes. */
+  private static final Duration LONGEST = Duration.ofSeconds(3);
 
   /**
    * What a load came to.
@@ -49,14 +54,17 @@ final class Deployment {
     }
   }
 
-  /** Sends requests to the first so many nodes in turn, and waits until all nodes have the sum. */
-  Load load(int called, int intervalMs, int requests) throws Exception {
+  /** Sends requests to the first so many nodes in turn, as many as may be or for {@link #LONGEST}, and waits until all nodes have the sum. */
+  Load load(int called, int intervalMs, int most) throws Exception {
     setInterval(intervalMs);
     List<PeerStatus> before = peers();
     AtomicInteger next = new AtomicInteger();
-    double seconds = new Outstanding(
-            () -> clients.get(next.getAndIncrement() % called).addAsync(name), requests)
-        .run(UNDER_WAY);
+    Outstanding calls =
+        new Outstanding(() -> clients.get(next.getAndIncrement() % called).addAsync(name), most);
+    CompletableFuture.delayedExecutor(LONGEST.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(calls::stop);
+    double seconds = calls.run(UNDER_WAY);
+    int requests = next.get();
     added += requests;
     awaitSum();
     Wait.until(

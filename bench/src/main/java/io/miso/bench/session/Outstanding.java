@@ -20,6 +20,13 @@ public final class Outstanding {
     this.answered = new CountDownLatch(operations);
   }
 
+  /** Begins no more. */
+  public void stop() {
+    for (int left = toBegin.getAndSet(0); left > 0; left--) {
+      answered.countDown();
+    }
+  }
+
   /** Seconds until all are answered. */
   public double run(int underWay) throws InterruptedException {
     long began = System.nanoTime();
