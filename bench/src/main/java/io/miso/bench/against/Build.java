@@ -131,7 +131,14 @@ record Build(Path home, Duration scrapeEvery, @Nullable Proofs proofs) {
 
   /** A function with a node in its own JVM, which has no options. */
   MeasuredProcess embedded() throws IOException {
-    return function("embedded", 0, Map.of());
+    return function(
+        "embedded",
+        0,
+        Map.of(
+            "MISO_STORAGE_MODE",
+            Daemon.storage(),
+            "MISO_DATA_DIR",
+            Daemon.directory().toString()));
   }
 
   /** See {@link MeteredNode}. */
