@@ -242,7 +242,7 @@ final class Tallies extends Store<Tallies> {
         throw new IllegalArgumentException("amount must be above 0, not " + amount);
       }
       int index = Arrays.binarySearch(replicas, replica);
-      long before = total(replica);
+      long before = index < 0 ? 0 : totals[index];
       if (amount > Long.MAX_VALUE - before) {
         throw new ArithmeticException(
             "adding " + amount + " to the " + before + " counted by " + replica + " overflows");

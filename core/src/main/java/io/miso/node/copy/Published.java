@@ -8,6 +8,8 @@ import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * it has it unpacked.
  */
 public final class Published {
+  private static final VarHandle STATE = stateHandle();
+
   private final boolean restored;
   private final boolean live;
   private final long version;
@@ -25,8 +29,8 @@ public final class Published {
   /** Null where nothing of it expires. */
   private final @Nullable Expiring expiring;
 
-  /** The state, or its bytes. */
-  private volatile Object state;
+  /** The state, or its bytes. Reached by {@link #STATE}: were it volatile, each change would pay for a fence in the constructor. */
+  private Object state;
 
   /** Whether somebody asked for the state since {@link #endsUse}; who misses a change of this asks for a state that is packed too early. */
   private boolean used;
@@ -75,6 +79,14 @@ public final class Published {
     this.quietAtMs = quietAtMs;
   }
 
+  private static VarHandle stateHandle() {
+    try {
+      return MethodHandles.lookup().findVarHandle(Published.class, "state", Object.class);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Published has no field 'state'", e);
+    }
+  }
+
   /** Nothing heard of. */
   public static Published empty(CrdtType type, boolean restored) {
     return new Published(type.empty(), restored, 0, 0, null, 0);
@@ -106,7 +118,7 @@ public final class Published {
     if (!used) {
       used = true;
     }
-    Object now = state;
+    Object now = STATE.getAcquire(this);
     return now instanceof byte[] packed ? unpack(packed) : (Crdt<?>) now;
   }
 
@@ -133,7 +145,7 @@ public final class Published {
   private Crdt<?> unpack(byte[] packed) {
     try {
       Crdt<?> unpacked = StateCodec.decode(CrdtState.parseFrom(packed));
-      state = unpacked;
+      STATE.setRelease(this, unpacked);
       return unpacked;
     } catch (InvalidProtocolBufferException | MalformedStateException e) {
       throw new AssertionError("what was packed here has another form", e);
@@ -149,16 +161,16 @@ public final class Published {
 
   /** Whether the state is kept as bytes, so that asking for it takes time. */
   public boolean isPacked() {
-    return state instanceof byte[];
+    return STATE.getAcquire(this) instanceof byte[];
   }
 
   /** Keeps the state as bytes until somebody asks for it. */
   public void pack() {
-    if (state instanceof Crdt<?> unpacked) {
+    if (STATE.getAcquire(this) instanceof Crdt<?> unpacked) {
       if (expiring != null) {
         expiring.shown = null;
       }
-      state = StateCodec.encode(unpacked).toByteArray();
+      STATE.setRelease(this, StateCodec.encode(unpacked).toByteArray());
     }
   }
 

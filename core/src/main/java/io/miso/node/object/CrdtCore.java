@@ -250,7 +250,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
   }
 
   private void operate(Operation operation) {
-    if (operation.deadlineMs() <= scope.copies().clock().steadyMillis()) {
+    if (operation.deadline().isPast(scope.copies().clock())) {
       // Its caller has been told that it is not done in time, or tells itself so.
       operation.answer(
           new Refused(Reason.LATE, "", "the deadline of the call had passed; nothing was applied"));

@@ -37,7 +37,9 @@ public final class Unsaved {
       gathered.accumulateAndGet(new Gathered(delta, versions, latest), Unsaved::and);
     }
     // Last: whoever finds nothing decided finds all of it published and gathered.
-    decided = null;
+    if (decided != null) {
+      decided = null;
+    }
     return note();
   }
 
