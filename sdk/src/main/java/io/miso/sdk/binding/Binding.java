@@ -5,6 +5,8 @@ import io.miso.sdk.SyncResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One function's way to a node. Thread-safe; nothing blocks. Stages complete exceptionally with a {@link io.miso.sdk.MisoException};
@@ -19,6 +21,12 @@ public interface Binding {
 
   /** Does one operation. What one caller does on one CRDT, one after the other, is applied in that order. */
   CompletionStage<OpResult> perform(CrdtRef crdt, Op op);
+
+  /** As above, with what the caller makes of the result: a binding may save a stage by it. */
+  default <T extends @Nullable Object> CompletionStage<T> perform(
+      CrdtRef crdt, Op op, Function<OpResult, T> answer) {
+    return perform(crdt, op).thenApply(answer);
+  }
 
   /**
    * As {@link #perform}, of a change, which leaves for other nodes at once.

@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Each operation as a call of the node in this process. */
 final class NodeBinding implements Binding {
@@ -74,29 +76,38 @@ final class NodeBinding implements Binding {
 
   @Override
   public CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
+    return perform(crdt, op, Function.identity());
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletionStage<T> perform(
+      CrdtRef crdt, Op op, Function<OpResult, T> answer) {
     CrdtKey key = key(crdt);
     if (op instanceof Op.Read read) {
       Question question = NodeUpdates.question(read);
       return NodeCall.READ.told(
           open().read(key),
-          outcome -> Outcomes.answer(Reading.of(Outcomes.state(outcome), question)));
+          outcome -> answer.apply(Outcomes.answer(Reading.of(Outcomes.state(outcome), question))));
     }
     if (op instanceof Op.ReadRights) {
-      return batch(crdt.objectId(), List.of(new Part(crdt, op))).thenApply(all -> all.get(0));
+      return batch(crdt.objectId(), List.of(new Part(crdt, op)))
+          .thenApply(all -> answer.apply(all.get(0)));
     }
     Update update = NodeUpdates.update(op);
     return tellsWhatWas(update)
         ? NodeCall.READ
             .told(open().read(key))
-            .thenCompose(before -> change(key, update, Outcomes.state(before)))
-        : change(key, update, key.type().empty());
+            .thenCompose(before -> change(key, update, Outcomes.state(before), answer))
+        : change(key, update, key.type().empty(), answer);
   }
 
   /** A deletion or an end alone is answered by what there was before it, and that by what was there a moment before. */
-  private CompletionStage<OpResult> change(CrdtKey key, Update update, Crdt<?> before) {
+  private <T extends @Nullable Object> CompletionStage<T> change(
+      CrdtKey key, Update update, Crdt<?> before, Function<OpResult, T> answer) {
     return NodeCall.CHANGE.told(
         open().update(key, update),
-        outcome -> Outcomes.answer(Reading.after(update, before, Outcomes.state(outcome))));
+        outcome ->
+            answer.apply(Outcomes.answer(Reading.after(update, before, Outcomes.state(outcome)))));
   }
 
   @Override

@@ -24,7 +24,8 @@ enum NodeCall {
   }
 
   /** The answer is made in the same stage, since operations in process are made of little else. */
-  <T, A> CompletionStage<A> told(CompletionStage<T> stage, Function<T, A> answer) {
+  <T, A extends @Nullable Object> CompletionStage<A> told(
+      CompletionStage<T> stage, Function<T, A> answer) {
     BiFunction<T, @Nullable Throwable, A> either = (value, failure) -> {
       if (failure != null) {
         throw told(failure);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A batch: its proxies gather operations, which are applied together. */
@@ -46,12 +47,13 @@ final class BoundBatch extends BoundCrdts.OfObject<BoundBatch.Gathering> impleme
     }
 
     @Override
-    synchronized CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
+    synchronized <T extends @Nullable Object> CompletionStage<T> perform(
+        CrdtRef crdt, Op op, Function<OpResult, T> answer) {
       requireOpen();
       OpResult.Stage<OpResult> result = new OpResult.Stage<>(this);
       parts.add(new Binding.Part(crdt, op));
       results.add(result);
-      return result;
+      return result.thenApply(answer);
     }
 
     @Override

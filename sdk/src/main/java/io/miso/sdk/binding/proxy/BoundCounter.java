@@ -62,7 +62,7 @@ record BoundCounter(Place place) implements Placed, GCounter, PNCounter, Bounded
 
   @Override
   public CompletionStage<Long> getRightsAsync() {
-    return place.change(new Op.ReadRights()).thenApply(OpResult::count);
+    return place.change(new Op.ReadRights(), OpResult::count);
   }
 
   @Override
@@ -72,7 +72,7 @@ record BoundCounter(Place place) implements Placed, GCounter, PNCounter, Bounded
 
   @Override
   public CompletionStage<Long> getValueAsync() {
-    return place.ask(Place.WHOLE).thenApply(OpResult::count);
+    return place.ask(Place.WHOLE, OpResult::count);
   }
 
   @Override

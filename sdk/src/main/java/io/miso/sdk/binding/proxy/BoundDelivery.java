@@ -12,6 +12,7 @@ import io.miso.sdk.binding.proxy.Place.Way;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,13 +52,14 @@ final class BoundDelivery extends BoundCrdts.OfObject<BoundDelivery.Delivering>
     }
 
     @Override
-    CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
+    <T extends @Nullable Object> CompletionStage<T> perform(
+        CrdtRef crdt, Op op, Function<OpResult, T> answer) {
       if (!op.changes()) {
-        return super.perform(crdt, op);
+        return super.perform(crdt, op, answer);
       }
       Binding.Delivered delivered = binding.deliver(crdt, op, nodes, timeout);
       add(delivered.holders().thenApply(this::reportOf));
-      return delivered.answer();
+      return delivered.answer().thenApply(answer);
     }
 
     synchronized CompletionStage<DeliveryReport> report() {

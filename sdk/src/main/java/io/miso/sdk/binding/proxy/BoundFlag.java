@@ -29,7 +29,7 @@ record BoundFlag(Place place) implements Placed, EWFlag, DWFlag {
 
   @Override
   public CompletionStage<Boolean> getValueAsync() {
-    return place.ask(Place.WHOLE).thenApply(OpResult::flag);
+    return place.ask(Place.WHOLE, OpResult::flag);
   }
 
   @Override

@@ -5,6 +5,8 @@ import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.proxy.Place.Way;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The CRDTs of an object, each of which lasts for a time after each change. */
 final class BoundLasting extends BoundCrdts.OfObject<BoundLasting.Renewing> {
@@ -23,8 +25,9 @@ final class BoundLasting extends BoundCrdts.OfObject<BoundLasting.Renewing> {
     }
 
     @Override
-    CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
-      return super.perform(crdt, Place.renewed(op, end));
+    <T extends @Nullable Object> CompletionStage<T> perform(
+        CrdtRef crdt, Op op, Function<OpResult, T> answer) {
+      return super.perform(crdt, Place.renewed(op, end), answer);
     }
   }
 }

@@ -93,7 +93,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed, ORMap<K> {
 
   @Override
   public CompletionStage<MapValue<K>> getValueAsync() {
-    return place.ask(Place.WHOLE).thenApply(this::read);
+    return place.ask(Place.WHOLE, this::read);
   }
 
   @Override

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -211,7 +212,8 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
       @Nullable CrdtKind kind = EXPIRING.get(crdt.type());
       if (kind != null) {
         all = all.thenCombine(
-            way.perform(new CrdtRef(objectId, crdt.name(), kind), op), (answers, answer) -> {
+            way.perform(new CrdtRef(objectId, crdt.name(), kind), op, Function.identity()),
+            (answers, answer) -> {
               answers.add(answer);
               return answers;
             });

@@ -34,7 +34,7 @@ record BoundRegister<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<Optional<E>> getValueAsync() {
-    return place.ask(Place.WHOLE).thenApply(result -> place.first(result, type));
+    return place.ask(Place.WHOLE, result -> place.first(result, type));
   }
 
   @Override
@@ -62,7 +62,7 @@ record BoundRegister<E>(Place place, ElementType<E> type)
 
     @Override
     public CompletionStage<Set<E>> getValueAsync() {
-      return place.ask(Place.WHOLE).thenApply(result -> place.all(result, type));
+      return place.ask(Place.WHOLE, result -> place.all(result, type));
     }
 
     @Override

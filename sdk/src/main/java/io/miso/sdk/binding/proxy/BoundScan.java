@@ -51,7 +51,7 @@ record BoundScan<E>(Place place, ElementType<E> type, Op.What.Range range) imple
     @Override
     public boolean hasNext() {
       while (!part.hasNext() && rest != null) {
-        OpResult.Range told = place.blocking().read(place.ask(rest).thenApply(this::range));
+        OpResult.Range told = place.blocking().read(place.ask(rest, this::range));
         part = told.values().iterator();
         rest = told.next() == null
             ? null

@@ -69,7 +69,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<Set<E>> getValueAsync() {
-    return place.ask(Place.WHOLE).thenApply(result -> place.all(result, type));
+    return place.ask(Place.WHOLE, result -> place.all(result, type));
   }
 
   @Override

@@ -68,7 +68,7 @@ record Place(
     return new Place(way, root, List.copyOf(longer), renewal);
   }
 
-  CompletionStage<OpResult> change(Op op) {
+  <T extends @Nullable Object> CompletionStage<T> change(Op op, Function<OpResult, T> answer) {
     Op outer = op;
     for (int level = path.size() - 1; level >= 0; level--) {
       if (renewal != null && renewal.level() == level) {
@@ -76,7 +76,7 @@ record Place(
       }
       outer = new Op.UpdateField(path.get(level), outer);
     }
-    return way.perform(root, outer);
+    return way.perform(root, outer, answer);
   }
 
   /** With the end, where it is a change of content. */
@@ -91,16 +91,16 @@ record Place(
 
   /** A change that is answered by nothing but that it is done. */
   CompletionStage<@Nullable Void> apply(Op op) {
-    return change(op).thenApply(answer -> null);
+    return change(op, answer -> null);
   }
 
   /** A change of a counter, answered by its value. */
   CompletionStage<Long> count(long amount) {
-    return change(new Op.Add(amount)).thenApply(OpResult::count);
+    return change(new Op.Add(amount), OpResult::count);
   }
 
-  CompletionStage<OpResult> ask(Op.What what) {
-    return way.perform(root, new Op.Read(path, what));
+  <T> CompletionStage<T> ask(Op.What what, Function<OpResult, T> answer) {
+    return way.perform(root, new Op.Read(path, what), answer);
   }
 
   /**
@@ -118,11 +118,11 @@ record Place(
   }
 
   CompletionStage<Boolean> contains(Element element) {
-    return ask(new Op.What.Contains(element)).thenApply(OpResult::flag);
+    return ask(new Op.What.Contains(element), OpResult::flag);
   }
 
   CompletionStage<Integer> size() {
-    return ask(COUNT).thenApply(answer -> Math.toIntExact(answer.count()));
+    return ask(COUNT, answer -> Math.toIntExact(answer.count()));
   }
 
   /** For the blocking form of a call; see {@link Way#blocking}. */
@@ -197,8 +197,9 @@ record Place(
     }
 
     /** See {@link Binding#perform}. */
-    CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
-      return binding.perform(crdt, op);
+    <T extends @Nullable Object> CompletionStage<T> perform(
+        CrdtRef crdt, Op op, Function<OpResult, T> answer) {
+      return binding.perform(crdt, op, answer);
     }
 
     /** Begins a watch. */

@@ -52,14 +52,14 @@ interface Placed extends Expiring {
 
   @Override
   default CompletionStage<Optional<Instant>> expiresAtAsync() {
-    return place().ask(new Op.What.End()).thenApply(answer -> {
+    return place().ask(new Op.What.End(), answer -> {
       long atMs = answer.count();
       return atMs == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(atMs));
     });
   }
 
   private CompletionStage<Boolean> set(Op.Expire end) {
-    return place().change(end).thenApply(OpResult::flag);
+    return place().change(end, OpResult::flag);
   }
 
   /**
