@@ -34,6 +34,7 @@ import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * A million integers in a thousand chunks, each sent to a function over HTTP; then the function on every machine reads the sum. Five machines have a function and a
@@ -250,7 +251,8 @@ public final class AllReduceBenchmark {
   }
 
   private Turns<Store, Job> turns(int nodes) {
-    return turns(nodes, List.of(Store.DAEMON, Store.EMBEDDED, Store.HASH, Store.INCRBY));
+    return turns(
+        nodes, List.of(Store.DAEMON, Store.EMBEDDED, Store.HASH, Store.INCRBY, Store.NONE));
   }
 
   private Turns<Store, Job> turns(int nodes, List<Store> contenders) {
@@ -270,10 +272,11 @@ public final class AllReduceBenchmark {
     if (isMiso(store)) {
       all(nodes, machine -> call(store, nodes, machine, "share/" + job, new byte[0]));
     }
-    all(
-        nodes,
-        machine -> Report.require(
-            store.toString(), call(store, nodes, machine, "read/" + job, new byte[0]), sum));
+    long[] read = new long[nodes];
+    all(nodes, machine -> read[machine] = call(store, nodes, machine, "read/" + job, new byte[0]));
+    LongStream sums =
+        store == Store.NONE ? LongStream.of(LongStream.of(read).sum()) : LongStream.of(read);
+    sums.forEach(each -> Report.require(store.toString(), each, sum));
     return new Job(writingMs, Wait.millisSince(began) - writingMs);
   }
 

@@ -39,7 +39,8 @@ public final class SummingFunction {
     EMBEDDED("MISO, embedded"),
     HASH("Redis, hash"),
     INCRBY("Redis, INCRBY"),
-    S3("MinIO, one disk");
+    S3("MinIO, one disk"),
+    NONE("none");
 
     private final String label;
 
@@ -139,6 +140,7 @@ public final class SummingFunction {
       case HASH -> new RedisHashSums(redis);
       case INCRBY -> new RedisCounterSums(redis);
       case S3 -> new S3Sums(s3, Executors.newFixedThreadPool(S3_READERS));
+      case NONE -> new OwnSums();
     };
   }
 }

@@ -21,9 +21,6 @@ import java.util.function.ToLongFunction;
 final class Deployment {
   private static final int UNDER_WAY = 100;
 
-  /** Where replication takes nearly all of the processors, the requests of a turn would take minutes. */
-  private static final Duration LONGEST = Duration.ofSeconds(3);
-
   /**
    * What a load came to.
    *
@@ -36,10 +33,17 @@ final class Deployment {
   private final List<MisoNode> nodes;
   private final List<CounterClient> clients;
   private final List<StatefulObject> objects;
+  private final Duration longest;
   private long added;
 
-  /** @param clients one for each node */
-  Deployment(List<MisoNode> nodes, List<CounterClient> clients) throws Exception {
+  /**
+   * Registers it on the nodes.
+   *
+   * @param clients one for each node
+   * @param longest of a load: where replication takes nearly all of the processors, its requests would take minutes
+   */
+  Deployment(List<MisoNode> nodes, List<CounterClient> clients, Duration longest) throws Exception {
+    this.longest = longest;
     this.name = "on-" + nodes.size();
     this.nodes = nodes;
     this.clients = clients;
@@ -54,14 +58,14 @@ final class Deployment {
     }
   }
 
-  /** Sends requests to the first so many nodes in turn, as many as may be or for {@link #LONGEST}, and waits until all nodes have the sum. */
+  /** Sends requests to the first so many nodes in turn, at most so many, and waits until all nodes have the sum. */
   Load load(int called, int intervalMs, int most) throws Exception {
     setInterval(intervalMs);
     List<PeerStatus> before = peers();
     AtomicInteger next = new AtomicInteger();
     Outstanding calls =
         new Outstanding(() -> clients.get(next.getAndIncrement() % called).addAsync(name), most);
-    CompletableFuture.delayedExecutor(LONGEST.toMillis(), TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(longest.toMillis(), TimeUnit.MILLISECONDS)
         .execute(calls::stop);
     double seconds = calls.run(UNDER_WAY);
     int requests = next.get();

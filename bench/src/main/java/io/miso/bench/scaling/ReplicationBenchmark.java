@@ -11,6 +11,7 @@ import io.miso.bench.report.Turns;
 import io.miso.bench.scaling.Deployment.Load;
 import io.miso.bench.unary.CounterClient;
 import io.miso.node.MisoNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ public final class ReplicationBenchmark {
   private final Report report;
   private final int rounds;
   private final int requests;
+  private final int seconds;
   private final Map<Integer, Deployment> functions = new HashMap<>();
 
   private ReplicationBenchmark(Report report, Arguments arguments) {
@@ -46,11 +48,12 @@ public final class ReplicationBenchmark {
     this.rounds = report.setting("rounds", arguments.number("--rounds", 1, 7));
     this.requests =
         report.setting("requests of a turn", arguments.number("--requests", 1_000, 100_000));
+    this.seconds = report.setting("seconds of a turn at most", arguments.number("--seconds", 1, 3));
   }
 
   public static void main(String[] args) {
     Report.of(report -> new ReplicationBenchmark(
-            report, new Arguments(Set.of("--rounds", "--requests"), args))
+            report, new Arguments(Set.of("--rounds", "--requests", "--seconds"), args))
         .run());
   }
 
@@ -64,7 +67,9 @@ public final class ReplicationBenchmark {
         LocalNodes.join(nodes);
         clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
       }
-      functions.put(size, new Deployment(List.copyOf(nodes), List.copyOf(clients)));
+      functions.put(
+          size,
+          new Deployment(List.copyOf(nodes), List.copyOf(clients), Duration.ofSeconds(seconds)));
     }
     overTime();
     onOneNode();
@@ -94,15 +99,15 @@ public final class ReplicationBenchmark {
   private void overTime() throws Exception {
     report.progress("spread load over time");
     List<Load> loads = new ArrayList<>();
-    double[] seconds = new double[STEPS_IN_TIME];
+    double[] times = new double[STEPS_IN_TIME];
     double[] heaps = new double[STEPS_IN_TIME];
     long began = System.nanoTime();
     for (int i = 0; i < STEPS_IN_TIME; i++) {
       loads.add(on(5).load(5, 5, requests));
-      seconds[i] = Wait.millisSince(began) / 1e3;
+      times[i] = Wait.millisSince(began) / 1e3;
       heaps[i] = heapOfANode();
     }
-    report.samples("over time; seconds", Series.of(seconds));
+    report.samples("over time; seconds", Series.of(times));
     Map<String, Series> all = new LinkedHashMap<>();
     columns().forEach((name, figure) -> all.put(name, Series.of(loads, figure)));
     all.put("heap", Series.of(heaps));
@@ -112,7 +117,7 @@ public final class ReplicationBenchmark {
     all.forEach((name, series) -> {
       double[] figures = report.samples("over time; " + name, series).figures();
       IntStream.range(0, figures.length)
-          .forEach(i -> plot.add(name, seconds[i], figures[i] / series.most()));
+          .forEach(i -> plot.add(name, times[i], figures[i] / series.most()));
     });
   }
 
