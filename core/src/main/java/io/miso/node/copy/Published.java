@@ -30,6 +30,7 @@ public final class Published {
   private final @Nullable Expiring expiring;
 
   /** The state, or its bytes. Reached by {@link #STATE}: were it volatile, each change would pay for a fence in the constructor. */
+  @SuppressWarnings("UnusedVariable")
   private Object state;
 
   /** Whether somebody asked for the state since {@link #endsUse}; who misses a change of this asks for a state that is packed too early. */
