@@ -68,10 +68,11 @@ public final class DriverCommand implements Tool, Callable<Integer> {
 
   private static int embed(PrintStream answers) throws IOException {
     Map<String, String> environment = System.getenv();
-    // The daemons of the runner have it as well: changes go out by a sync alone.
+    // As the daemons of the runner have them.
     NodeSettings settings = NodeSettings.from(NodeEnvironment.of(environment)
         .overrides()
-        .withFallback(ConfigFactory.parseMap(Map.of("miso.replication.repair-interval", "1 h")))
+        .withFallback(ConfigFactory.parseMap(
+            Map.of("miso.replication.repair-interval", "1 h", "miso.restore.timeout", "4 s")))
         .withFallback(ConfigFactory.load()));
     try (MisoNode node = MisoNode.start(settings);
         Miso miso = EmbeddedMiso.of(node, Variables.text(environment, "MISO_FUNCTION_NAME"))) {
