@@ -178,7 +178,7 @@ public final class Objects {
     List<CompletableFuture<Void>> flushes = new ArrayList<>();
     for (CrdtHandle handle : table.here(function)) {
       CompletableFuture<Void> flushed = new CompletableFuture<>();
-      if (handle.tell(new CrdtCommand.Flush(() -> flushed.complete(null)))) {
+      if (handle.flush(() -> flushed.complete(null))) {
         flushes.add(flushed);
       }
     }

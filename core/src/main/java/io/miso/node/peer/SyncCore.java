@@ -1,6 +1,5 @@
 package io.miso.node.peer;
 
-import io.miso.node.copy.CrdtCommand;
 import io.miso.node.core.Core;
 import io.miso.node.core.Mailbox;
 import io.miso.node.core.Runner;
@@ -73,8 +72,7 @@ final class SyncCore implements Core<Runnable> {
     });
     unflushed = 1;
     for (CrdtHandle handle : handles()) {
-      Runnable flushed = () -> runner.tell(this::flushed);
-      unflushed += handle.tell(new CrdtCommand.Flush(flushed)) ? 1 : 0;
+      unflushed += handle.flush(() -> runner.tell(this::flushed)) ? 1 : 0;
     }
     runner.tell(this::flushed);
   }

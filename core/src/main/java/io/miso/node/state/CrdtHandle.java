@@ -146,6 +146,23 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   }
 
   /**
+   * Runs an action, which must only send a message, once other nodes can be told of all that this copy has now.
+   *
+   * @return false where that is so already: the action does not run then
+   */
+  public boolean flush(Runnable flushed) {
+    if (tell(new CrdtCommand.Flush(flushed))) {
+      return true;
+    }
+    // Its object may have joined something to it.
+    if (isSaved()) {
+      return false;
+    }
+    durability.whenSaved(flushed);
+    return true;
+  }
+
+  /**
    * Another node may get something of this copy. To be called before its state is read for that: so whoever drops a copy because nobody else has any of it
    * either sees this, or has deleted what is read.
    */

@@ -5,7 +5,6 @@ import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.copy.CrdtCommand;
 import io.miso.node.core.AgreedClock;
 import io.miso.node.core.Mailbox;
 import io.miso.node.core.SimulatedRunner;
@@ -254,6 +253,11 @@ final class NodeLife {
     return clock.millis();
   }
 
+  /** What is over by then it may have taken for over already: a clock that is ahead counts until others overrule it. */
+  long latestTimeMs() {
+    return Math.max(timeMs(), place.furthestMs());
+  }
+
   /** All that the node has of a CRDT, or had when it dropped its copy last. */
   Crdt<?> hasHad(CrdtKey key) {
     Crdt<?> has = Workload.state(this, key);
@@ -350,7 +354,7 @@ final class NodeLife {
       }
     };
     for (CrdtHandle copy : table().ofObject(object)) {
-      open[0] += copy.tell(new CrdtCommand.Flush(flushed)) ? 1 : 0;
+      open[0] += copy.flush(flushed) ? 1 : 0;
     }
     flushed.run();
   }

@@ -38,6 +38,7 @@ final class Place {
   private boolean wasStarted;
   private long skewMs;
   private long jumpedMs;
+  private long furthestJumpMs;
   private long begunMs;
 
   Place(int index, World world) {
@@ -114,6 +115,12 @@ final class Place {
 
   void jumpClock(long byMs) {
     jumpedMs += byMs;
+    furthestJumpMs = Math.max(furthestJumpMs, jumpedMs);
+  }
+
+  /** The time of day that its clock would tell had it stayed as far ahead as it ever was. */
+  long furthestMs() {
+    return unjumpedMs() + furthestJumpMs;
   }
 
   /** Whether a node ran on it before the one that starts. */

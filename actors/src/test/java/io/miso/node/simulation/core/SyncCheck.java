@@ -52,9 +52,10 @@ final class SyncCheck {
         return; // may have been dropped since
       }
       Crdt<?> theirs = peer.hasHad(key);
+      long timeMs = peer.latestTimeMs();
       // What only tells of deletions it may have dropped, as everybody knew of them.
       Violation.unless(
-          shown(Crdt.join(theirs, state).at(peer.timeMs())).equals(shown(theirs.at(peer.timeMs()))),
+          shown(Crdt.join(theirs, state).at(timeMs)).equals(shown(theirs.at(timeMs))),
           "{}: sync says that {} has {}, which it has not",
           life,
           node,
