@@ -1,5 +1,8 @@
 package io.miso.bench.memory;
 
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.LocalNodes;
@@ -25,6 +28,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -76,7 +80,35 @@ public final class MemoryBenchmark {
       plot.add("heap", "idle", idle);
       report.atMost(
           "heap for one more idle counter on a node with a peer, bytes", Series.of(idle), 100);
+      report.table("heap for a bare child actor with a timer, bytes").row(bareActorBytes(counters));
     });
+  }
+
+  /** Of Akka alone: a child that has no state, and whose timer runs. */
+  private static double bareActorBytes(int actors) throws InterruptedException {
+    CountDownLatch started = new CountDownLatch(actors);
+    Behavior<String> child = Behaviors.setup(context -> {
+      context.scheduleOnce(Duration.ofHours(1), context.getSelf(), "over");
+      started.countDown();
+      return Behaviors.receiveMessage(message -> Behaviors.same());
+    });
+    ActorSystem<String> parent = ActorSystem.create(
+        Behaviors.receive((context, name) -> {
+          context.spawn(child, name);
+          return Behaviors.same();
+        }),
+        "bare");
+    try {
+      long before = LocalNodes.heapBytes();
+      for (int i = 0; i < actors; i++) {
+        parent.tell("counter-" + i);
+      }
+      started.await();
+      return (double) (LocalNodes.heapBytes() - before) / actors;
+    } finally {
+      parent.terminate();
+      parent.getWhenTerminated().toCompletableFuture().join();
+    }
   }
 
   /** What the second half of the counters adds, so that what a node takes for any number of them is left out. */
