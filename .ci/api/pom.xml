@@ -71,6 +71,7 @@
               <exclude>io.miso.crdt.Crdt#nextMs(long)</exclude>
               <exclude>io.miso.crdt.Crdt#replicas()</exclude>
               <exclude>io.miso.crdt.Crdt#writers()</exclude>
+              <exclude>io.miso.crdt.Crdt#writesAndRemovals(io.miso.crdt.CausalContext)</exclude>
               <!-- Nodes alone implement these interfaces, so that a new method breaks nobody. -->
               <exclude>io.miso.node.operation.NodeOperations#confirmed(io.miso.node.operation.ObjectKey,java.lang.String,io.miso.node.operation.SessionRequest)</exclude>
               <exclude>io.miso.node.operation.NodeOperations#delete(io.miso.node.operation.ObjectKey,java.lang.String,io.miso.node.operation.SessionRequest)</exclude>

@@ -241,6 +241,19 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return new Chunks<>(this, weight);
   }
 
+  @Override
+  public final List<S> writesAndRemovals(CausalContext known) {
+    List<DotRange> runs = new ArrayList<>();
+    context().intersect(known).ranges().forEach(run -> addRemoved(run, runs));
+    CausalContext removed = CausalContext.ofRanges(runs);
+    return List.of(
+        with(new Causal<>(store(), context().minus(removed), causal.expiries())),
+        with(
+            removed.isEmpty()
+                ? new Causal<>(emptyStore(), removed)
+                : new Causal<>(emptyStore(), removed, causal.expiries())));
+  }
+
   @SuppressWarnings("unchecked") // the type has one kind of store
   final T emptyStore() {
     return (T) type().emptyStore();

@@ -1,6 +1,7 @@
 package io.miso.crdt;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -120,6 +121,14 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
    * @param weight at least 1
    */
   Iterator<S> chunks(long weight);
+
+  /**
+   * Two deltas whose join is this one: all else, and the removal of dots that a peer knows. Either may be empty. What is written again has a new dot and removes the
+   * old one, so a peer that joins {@link #chunks} of the second before all of the first lacks for a while what nobody removed.
+   *
+   * @param known the context of the peer
+   */
+  List<S> writesAndRemovals(CausalContext known);
 
   /**
    * Joins two states whose type is known at run time only.

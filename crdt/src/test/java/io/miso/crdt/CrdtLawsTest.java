@@ -247,6 +247,19 @@ class CrdtLawsTest {
     });
   }
 
+  @ParameterizedTest
+  @MethodSource("all")
+  <S extends Crdt<S>> void writesAndRemovals_makeTheState(Subject<S> subject) {
+    Cases.forAll(getClass(), "writesAndRemovals_makeTheState", random -> {
+      List<S> values = someValues(subject, random);
+      S state = pick(values, random);
+      S peer = pick(values, random);
+      List<S> both = state.writesAndRemovals(peer.summary(1).context());
+      same(both.get(0).join(both.get(1)), state, "both");
+      assertThat(both.get(1).isLive()).isFalse();
+    });
+  }
+
   private static <S> S pick(List<S> values, Random random) {
     return values.get(random.nextInt(values.size()));
   }

@@ -193,7 +193,8 @@ public final class Outbox {
     if (lacks.isEmpty()) {
       transferred(key, new Transfers.Began(snapshot.version(), askedAtMs));
     } else {
-      transfers.start(key, snapshot.version(), lacks.chunks(bounds.batchBytes()), nowMs);
+      transfers.start(
+          key, snapshot.version(), lacks, summary.context(), bounds.batchBytes(), nowMs);
     }
   }
 

@@ -190,7 +190,9 @@ public final class Packing {
     }
     waits.transferring(key);
     undelivered.transferring(key);
-    transfers.start(key, 0, item.state().chunks(bounds.batchBytes()), nowMs);
+    Crdt<?> delta = item.state();
+    transfers.start(
+        key, 0, delta, delta.summary(Integer.MAX_VALUE).context(), bounds.batchBytes(), nowMs);
     return true;
   }
 

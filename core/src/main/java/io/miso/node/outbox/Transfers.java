@@ -1,5 +1,6 @@
 package io.miso.node.outbox;
 
+import io.miso.crdt.CausalContext;
 import io.miso.crdt.Crdt;
 import io.miso.node.debounce.Debounce.Delta.Versions;
 import io.miso.node.operation.CrdtKey;
@@ -7,6 +8,7 @@ import io.miso.node.outbox.Packing.Outgoing.Item;
 import io.miso.node.outbox.Packing.Outgoing.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -36,6 +38,10 @@ public final class Transfers {
     private final long beganAtMs;
     private long question;
     private @Nullable Iterator<? extends Crdt<?>> parts;
+
+    /** They wait until the peer has all other parts: else what was written again would be missing there, and for good where this node is lost. */
+    private Iterator<? extends Crdt<?>> removals = Collections.emptyIterator();
+
     private @Nullable Crdt<?> first;
     private final Set<Long> unacknowledged = new HashSet<>();
 
@@ -50,8 +56,11 @@ public final class Transfers {
 
     /** The first of the parts that are left. */
     private @Nullable Crdt<?> first() {
-      if (first == null && parts != null && parts.hasNext()) {
-        first = parts.next();
+      if (first == null && parts != null) {
+        if (!parts.hasNext() && unacknowledged.isEmpty()) {
+          parts = removals;
+        }
+        first = parts.hasNext() ? parts.next() : null;
       }
       return first;
     }
@@ -84,12 +93,26 @@ public final class Transfers {
         : Optional.of(new Began(transfer.version, transfer.beganAtMs));
   }
 
-  /** The parts of what the peer lacks, or of a delta where the version is 0. */
-  void start(CrdtKey key, long version, Iterator<? extends Crdt<?>> parts, long nowMs) {
+  /**
+   * Cuts what the peer lacks, or a delta where the version is 0, into parts of a weight.
+   *
+   * @param known the dots that the peer may have
+   */
+  void start(
+      CrdtKey key, long version, Crdt<?> lacks, CausalContext known, long weight, long nowMs) {
     Transfer transfer = active.computeIfAbsent(key, k -> new Transfer(version, nowMs));
     transfer.version = version;
+    Iterator<? extends Crdt<?>> parts = lacks.chunks(weight);
     transfer.parts = parts;
-    transfer.first = null;
+    transfer.first = parts.next();
+    if (parts.hasNext()) {
+      List<? extends Crdt<?>> both = lacks.writesAndRemovals(known);
+      if (!both.get(1).isEmpty()) {
+        transfer.parts = both.get(0).chunks(weight);
+        transfer.first = null;
+        transfer.removals = both.get(1).chunks(weight);
+      }
+    }
   }
 
   /**

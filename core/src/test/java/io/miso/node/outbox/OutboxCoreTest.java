@@ -21,7 +21,9 @@ import io.miso.node.outbox.Packing.Outgoing.Question;
 import io.miso.node.outbox.Packing.Outgoing.Shipment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +96,47 @@ final class OutboxCoreTest {
     }
 
     assertThat(arrived).isEqualTo(elements(1000));
+  }
+
+  @Test
+  void elementsThatAreAddedAgain_areNeverMissingAtThePeer_whicheverPartsItHas() {
+    GSet before = elements(300);
+    GSet after = before;
+    for (Value element : before.elements()) {
+      after = after.add(REPLICA, element).state();
+    }
+    Outbox ofDelta = outbox(99, 1000, ROOMY);
+    ofDelta.add(SET, Deltas.of(after));
+    assertThat(takeEachPartAlone(ofDelta, before)).isEqualTo(after);
+
+    Outbox ofState = outbox(99, 1000, ROOMY);
+    Outbox.Snapshot held = new Outbox.Snapshot(after, 2);
+    ofState.addFull(SET);
+    Question question = (Question) ofState.next(key -> held, 0).orElseThrow();
+    ofState.answered(SET, question.number(), before.summary(64), key -> held, 0);
+    assertThat(takeEachPartAlone(ofState, before)).isEqualTo(after);
+    assertThat(ofState.known().has(SET, 2)).isTrue();
+  }
+
+  /** Of the batches under way a peer may take any, and refuse the others. */
+  private static GSet takeEachPartAlone(Outbox outbox, GSet before) {
+    GSet peer = before;
+    while (outbox.unacknowledged() > 0) {
+      List<Shipment> underWay = new ArrayList<>();
+      Stream.generate(() -> outbox.next(OutboxCoreTest::nothingHeld, 0))
+          .takeWhile(Optional::isPresent)
+          .forEach(next -> underWay.add((Shipment) next.orElseThrow()));
+      assertThat(underWay).isNotEmpty();
+      GSet acknowledged = peer;
+      for (Shipment shipment : underWay) {
+        for (Item item : shipment.items()) {
+          assertThat(acknowledged.join((GSet) item.state()).size()).isEqualTo(before.size());
+          peer = peer.join((GSet) item.state());
+        }
+        outbox.acknowledge(shipment.sequence());
+      }
+    }
+    return peer;
   }
 
   @Test

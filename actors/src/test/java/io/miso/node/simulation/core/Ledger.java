@@ -163,8 +163,8 @@ final class Ledger {
     if (key.type() == CrdtType.GSET) {
       Set<Value> added = new HashSet<>();
       surviving(key, state).forEach(entry -> added.add(((Update.SetAdd) entry.update()).element()));
-      Violation.unless(
-          added.equals(new HashSet<>(((GSet) state).elements())), "{} has not what was added", key);
+      Set<Value> has = new HashSet<>(((GSet) state).elements());
+      Violation.unless(added.equals(has), "{} has {}, not {}", key, has, added);
       return true;
     }
     if (key.type() == CrdtType.OR_SET && nothingLost(key)) {
