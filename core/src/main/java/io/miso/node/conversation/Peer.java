@@ -151,7 +151,7 @@ public final class Peer {
       before.end(Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, ""));
     }
     if (who.incarnation() != identity.incarnation()) {
-      outbox.known().forgetIf(key -> true);
+      outbox.peerRestarted();
     }
     identity = who;
     shipping.attached(who);

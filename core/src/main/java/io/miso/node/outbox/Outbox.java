@@ -88,6 +88,9 @@ public final class Outbox {
   /** The fewest CRDTs that waited since {@link #shed} went through them. */
   private int fewest;
 
+  /** Whether the peer acknowledged something that it could not write to its disk. */
+  private boolean mayLose;
+
   public Outbox(Bounds bounds) {
     this.bounds = bounds;
     this.pending = new Pending(bounds.pendingBytes());
@@ -227,6 +230,7 @@ public final class Outbox {
    * @param refused what it did not take goes out no more: whoever waits for it waits in vain, and it is no longer taken for known
    */
   public List<Item> acknowledge(long sequence, boolean isSaved, Predicate<CrdtKey> refused) {
+    mayLose |= !isSaved;
     InFlight.Flight flight = inFlight.remove(sequence);
     Set<CrdtKey> untaken = new HashSet<>();
     for (Item item : flight.items()) {
@@ -292,6 +296,15 @@ public final class Outbox {
   public void streamReplaced() {
     inFlight.all().forEach(this::requeue);
     List.copyOf(transfers.active()).forEach(key -> requeueTransfer(key, false));
+  }
+
+  /** The peer was started again. Where it may have lost what it acknowledged, whoever waits for the rest waits in vain. */
+  public void peerRestarted() {
+    known.forgetIf(key -> true);
+    if (mayLose) {
+      mayLose = false;
+      waits.lost();
+    }
   }
 
   private void requeue(long sequence) {

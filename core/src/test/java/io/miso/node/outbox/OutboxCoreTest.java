@@ -140,6 +140,20 @@ final class OutboxCoreTest {
   }
 
   @Test
+  void whoWaitsAcrossARestartOfThePeer_waitsInVain_whereItCouldNotKeepWhatItAcknowledged() {
+    List<Boolean> told = new ArrayList<>();
+    for (boolean isSaved : List.of(false, true)) {
+      outbox.acknowledge(ship(A, 1), isSaved);
+      long last = ship(B, 1);
+      outbox.whenAcknowledged(key -> true, told::add);
+      outbox.peerRestarted();
+      outbox.acknowledge(last);
+    }
+
+    assertThat(told).containsExactly(false, true);
+  }
+
+  @Test
   void manySmallItemsWithLongNames_stayWithinTheBatch() {
     Outbox small = outbox(9, 10_000, ROOMY);
     for (int i = 0; i < 200; i++) {
