@@ -141,9 +141,9 @@ public interface CrdtCommand {
         "",
         "this is applied, but the node cannot write to its disk, and a crash may take it back: do not repeat it");
 
-    /** From then on it is refused. */
-    default Deadline deadline() {
-      return Deadline.NONE;
+    /** By the steady clock; from then on it is refused. */
+    default long deadlineMs() {
+      return Long.MAX_VALUE;
     }
 
     CompletableFuture<?> reply();
@@ -174,6 +174,11 @@ public interface CrdtCommand {
       }
 
       @Override
+      public long deadlineMs() {
+        return deadline.steadyMs();
+      }
+
+      @Override
       public void answer(Outcome outcome) {
         reply.complete(outcome);
       }
@@ -187,6 +192,11 @@ public interface CrdtCommand {
 
     /** Reads the state; waits for a restore where one is due. */
     record Read(Deadline deadline, CompletableFuture<Outcome> reply) implements Operation {
+
+      @Override
+      public long deadlineMs() {
+        return deadline.steadyMs();
+      }
 
       @Override
       public void answer(Outcome outcome) {

@@ -57,8 +57,7 @@ public final class NameSlot {
 
   /** Takes a name that nobody owns, atomically, before a first write; true where the type owns it now. */
   boolean claim(CrdtType type) {
-    // A compare-and-set costs as much where it fails, which it would with every write but the
-    // first.
+    // A compare-and-set that fails costs as much, and would with every write but the first.
     return live.get() == bit(type) || live.compareAndSet(0, bit(type)) || answersFor(type);
   }
 

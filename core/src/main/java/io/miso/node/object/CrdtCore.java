@@ -250,7 +250,8 @@ public final class CrdtCore implements Core<CrdtCommand> {
   }
 
   private void operate(Operation operation) {
-    if (operation.deadline().isPast(scope.copies().clock())) {
+    long deadlineMs = operation.deadlineMs();
+    if (deadlineMs != Long.MAX_VALUE && deadlineMs <= scope.copies().clock().steadyMillis()) {
       // Its caller has been told that it is not done in time, or tells itself so.
       operation.answer(
           new Refused(Reason.LATE, "", "the deadline of the call had passed; nothing was applied"));

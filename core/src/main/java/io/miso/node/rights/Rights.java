@@ -59,8 +59,7 @@ public final class Rights {
 
   /** Whether an operation has to wait: for rights, or behind others that do. */
   public boolean holds(Operation operation) {
-    return !(operation instanceof GiveRights)
-        && holds(updates(operation), operation.deadline().steadyMs());
+    return !(operation instanceof GiveRights) && holds(updates(operation), operation.deadlineMs());
   }
 
   /**

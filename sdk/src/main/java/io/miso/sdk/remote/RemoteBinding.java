@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Everything over one session: each call of a binding as the protocol has it. Stages complete on the thread of the session. */
 final class RemoteBinding implements Binding {
@@ -64,6 +65,12 @@ final class RemoteBinding implements Binding {
         : new OperationCall(thread, codec, crdt, OperationCodec.encode(op), null);
     session.hand(call);
     return call;
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletionStage<T> perform(
+      CrdtRef crdt, Op op, Function<OpResult, T> answer) {
+    return perform(crdt, op).thenApply(answer);
   }
 
   @Override
