@@ -191,8 +191,7 @@ public final class Packing {
     waits.transferring(key);
     undelivered.transferring(key);
     Crdt<?> delta = item.state();
-    transfers.start(
-        key, 0, delta, delta.summary(Integer.MAX_VALUE).context(), bounds.batchBytes(), nowMs);
+    transfers.start(key, 0, delta, delta.context(), bounds.batchBytes(), nowMs);
     return true;
   }
 
