@@ -258,12 +258,12 @@ final class FullPeerCoreTest {
 
   private Batch last() {
     List<PeerFrame> batches = wire.frames(FrameCase.BATCH);
-    return batches.get(batches.size() - 1).getBatch();
+    return Frames.spelledOut(batches.get(batches.size() - 1).getBatch());
   }
 
   private List<CrdtKey> sent() {
     return wire.frames(FrameCase.BATCH).stream()
-        .flatMap(frame -> frame.getBatch().getUpdatesList().stream())
+        .flatMap(frame -> Frames.spelledOut(frame.getBatch()).getUpdatesList().stream())
         .map(Frames::key)
         .toList();
   }

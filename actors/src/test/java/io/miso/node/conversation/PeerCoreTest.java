@@ -374,7 +374,7 @@ final class PeerCoreTest {
     peer.tick(15_000);
 
     assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
-    assertThat(wire.frames(FrameCase.BATCH).get(0).getBatch().getUpdatesList())
+    assertThat(Frames.spelledOut(wire.frames(FrameCase.BATCH).get(0).getBatch()).getUpdatesList())
         .extracting(Frames::key)
         .containsExactly(COUNTER);
     peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 15_000);

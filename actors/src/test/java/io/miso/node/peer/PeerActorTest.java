@@ -379,7 +379,7 @@ final class PeerActorTest {
     List<PeerFrame> batches = stream.wire.frames(FrameCase.BATCH);
     assertThat(batches).hasSize(1);
     assertThat(batches.get(0).getBatch().getUpdatesCount()).isEqualTo(1);
-    return batches.get(0).getBatch().getUpdates(0);
+    return Frames.spelledOut(batches.get(0).getBatch()).getUpdates(0);
   }
 
   private static Crdt<?> counted(long amount) {

@@ -3,6 +3,7 @@ package io.miso.node.conversation;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchAcknowledgement;
 import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
@@ -16,6 +17,7 @@ import io.miso.node.exchange.SummaryExchange;
 import io.miso.node.exchange.Withheld;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.outbox.Outbox;
 import io.miso.node.outbox.Packing.Outgoing;
 import io.miso.node.outbox.Packing.Outgoing.Item;
@@ -48,6 +50,7 @@ final class Shipping {
 
   private PeerIdentity to;
   private long mostBytes;
+  private boolean isShort;
   private final Outbox outbox;
   private final Copies copies;
   private final PeerTraffic traffic;
@@ -76,6 +79,7 @@ final class Shipping {
   final void attached(PeerIdentity who) {
     to = who;
     mostBytes = who.maxFrameBytes() - FRAME_OVERHEAD;
+    isShort = who.readsShortAddresses();
   }
 
   private Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
@@ -204,10 +208,15 @@ final class Shipping {
     traffic.batchSent(batch.getSerializedSize(), anyAgain);
   }
 
-  private static Batch pack(Shipment shipment) {
+  private Batch pack(Shipment shipment) {
     Batch.Builder batch = Batch.newBuilder().setSequence(shipment.sequence());
+    @Nullable ObjectKey before = null;
     for (Item item : shipment.items()) {
-      batch.addUpdates(Frames.update(item.key(), item.state(), item.kind().isOfFull()));
+      CrdtKey key = item.key();
+      CrdtAddress address =
+          isShort ? Frames.shortAddress(key, before) : Frames.address(key.object(), key.name());
+      batch.addUpdates(Frames.update(address, item.state(), item.kind().isOfFull()));
+      before = key.object();
     }
     return batch.build();
   }

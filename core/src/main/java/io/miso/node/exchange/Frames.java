@@ -24,6 +24,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.outbox.Packing.Outgoing;
 import io.miso.node.replication.PeerIdentity;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Frames from what they say. */
 public final class Frames {
@@ -124,8 +125,12 @@ public final class Frames {
   }
 
   public static CrdtUpdate update(CrdtKey key, Crdt<?> state, boolean full) {
+    return update(address(key.object(), key.name()), state, full);
+  }
+
+  public static CrdtUpdate update(CrdtAddress address, Crdt<?> state, boolean full) {
     return CrdtUpdate.newBuilder()
-        .setAddress(address(key.object(), key.name()))
+        .setAddress(address)
         .setState(StateCodec.encode(state))
         .setFull(full)
         .build();
@@ -143,6 +148,36 @@ public final class Frames {
 
   static ObjectKey object(CrdtAddress address) {
     return new ObjectKey(address.getFunction(), address.getObjectId());
+  }
+
+  /**
+   * An address in a batch, without what goes without saying: the id of a default object alone is longer than the delta of a counter.
+   *
+   * @param before the object of the update before; null for the first
+   */
+  public static CrdtAddress shortAddress(CrdtKey key, @Nullable ObjectKey before) {
+    CrdtAddress.Builder address = CrdtAddress.newBuilder().setName(key.name());
+    ObjectKey object = key.object();
+    if (!object.equals(before)) {
+      address
+          .setFunction(object.function())
+          .setObjectId(object.isDefault() ? "" : object.objectId());
+    }
+    return address.build();
+  }
+
+  /** The same batch with whole addresses in the place of {@link #shortAddress short} ones. */
+  public static Batch spelledOut(Batch batch) {
+    Batch.Builder whole = Batch.newBuilder().setSequence(batch.getSequence());
+    @Nullable ObjectKey object = null;
+    for (CrdtUpdate update : batch.getUpdatesList()) {
+      CrdtAddress told = update.getAddress();
+      if (object == null || !told.getFunction().isEmpty()) {
+        object = ObjectKey.of(told.getFunction(), told.getObjectId());
+      }
+      whole.addUpdates(update.toBuilder().setAddress(address(object, told.getName())));
+    }
+    return whole.build();
   }
 
   public static CrdtAddress address(ObjectKey object, String name) {

@@ -68,7 +68,8 @@ public final class Handshake {
             .setDurable(settings.storage().mode() != NodeSettings.Storage.Mode.NONE)
             .setGivesRights(true)
             .setKnowsExpiry(true)
-            .setKnowsFieldEnds(true))
+            .setKnowsFieldEnds(true)
+            .setReadsShortAddresses(true))
         .build();
   }
 
@@ -166,7 +167,8 @@ public final class Handshake {
             hello.getDurable(),
             hello.getGivesRights(),
             hello.getKnowsExpiry(),
-            hello.getKnowsFieldEnds()),
+            hello.getKnowsFieldEnds(),
+            hello.getReadsShortAddresses()),
         hello.getStream(),
         hello.getProcess());
   }

@@ -300,10 +300,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     switch (frame.getFrameCase()) {
       case FUNCTION_ROW, FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);
       case BATCH -> {
-        Batch batch = frame.getBatch();
-        traffic.batchReceived(batch.getSerializedSize());
-        Intake.Taken taken =
-            intake.take(batch, decode(batch.getUpdatesList()), peer::isAlwaysTaken);
+        Batch told = frame.getBatch();
+        traffic.batchReceived(told.getSerializedSize());
+        Batch batch = Frames.spelledOut(told);
+        Intake.Taken taken = intake.take(
+            batch, decode(batch.getUpdatesList(), told.getUpdatesList()), peer::isAlwaysTaken);
         BatchRefusal untaken = taken.untaken();
         traffic.refused(Intake.count(untaken));
         Runnable next =
@@ -311,7 +312,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
         scope
             .objects()
             .join(
-                taken.states(), () -> runner.tell(core -> core.count(link, frame, untaken, next)));
+                taken.states(),
+                () -> runner.tell(core -> core.count(link, Frames.batch(batch), untaken, next)));
       }
       case RESTORE_ANSWER ->
         scope.objects().join(decode(frame.getRestoreAnswer().getUpdatesList()), counted);
@@ -341,14 +343,22 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   private List<Incoming> decode(List<CrdtUpdate> updates) throws MalformedStateException {
+    return decode(updates, updates);
+  }
+
+  /** @param told the same as they came, for their sizes */
+  private List<Incoming> decode(List<CrdtUpdate> updates, List<CrdtUpdate> told)
+      throws MalformedStateException {
     List<Incoming> incoming = new ArrayList<>(updates.size());
     for (CrdtUpdate update : updates) {
       Crdt<?> state = StateCodec.decode(update.getState());
       incoming.add(new Incoming(Frames.key(update.getAddress(), state.type()), state));
     }
-    for (CrdtUpdate update : updates) {
+    for (int i = 0; i < updates.size(); i++) {
       traffic.stateReceived(
-          update.getAddress().getFunction(), update.getFull(), update.getSerializedSize());
+          incoming.get(i).key().object().function(),
+          told.get(i).getFull(),
+          told.get(i).getSerializedSize());
     }
     return incoming;
   }

@@ -15,6 +15,7 @@ import io.miso.node.settings.NodeSettings.Seed;
  * @param givesRights whether it tells the beginnings of a bounded counter apart, and answers who asks it for rights
  * @param knowsExpiry whether it leaves out what is over
  * @param knowsFieldEnds whether it does so in maps
+ * @param readsShortAddresses whether a batch need not spell out the object of each update
  */
 public record PeerIdentity(
     NodeId id,
@@ -25,7 +26,8 @@ public record PeerIdentity(
     boolean durable,
     boolean givesRights,
     boolean knowsExpiry,
-    boolean knowsFieldEnds) {
+    boolean knowsFieldEnds,
+    boolean readsShortAddresses) {
 
   /** A node of this release. */
   public PeerIdentity(
@@ -49,6 +51,7 @@ public record PeerIdentity(
         address,
         maxFrameBytes,
         durable,
+        givesRights,
         givesRights,
         givesRights,
         givesRights);

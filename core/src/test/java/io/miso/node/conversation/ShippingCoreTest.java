@@ -57,8 +57,46 @@ final class ShippingCoreTest {
 
     Batch batch = shipping.next(0).orElseThrow().getBatch();
 
-    assertThat(batch.getUpdates(0)).isEqualTo(Frames.update(SMALL, counted(2), true));
+    assertThat(Frames.spelledOut(batch).getUpdates(0))
+        .isEqualTo(Frames.update(SMALL, counted(2), true));
     assertThat(shipping.next(0)).isEmpty();
+  }
+
+  @Test
+  void batch_namesAnObjectOnceInSuccession_andADefaultOneByItsFunction() {
+    List<CrdtKey> keys = addOfSeveralObjects();
+
+    Batch batch = shipping.next(0).orElseThrow().getBatch();
+
+    assertThat(batch.getUpdatesList())
+        .extracting(CrdtUpdate::getAddress)
+        .extracting(each -> each.getFunction() + "/" + each.getObjectId() + "/" + each.getName())
+        .containsExactly("f//a", "//b", "f/cart/c", "//d", "f//e", "g//f");
+    assertThat(Frames.spelledOut(batch).getUpdatesList().stream().map(Frames::key))
+        .isEqualTo(keys);
+  }
+
+  @Test
+  void nodeOfAnEarlierRelease_getsWholeAddresses_andItsOwnAreReadAsTheyAre() {
+    shipping.attached(new PeerIdentity(
+        NARROW.id(), 1, "earlier", NARROW.address(), 64 * 1024, false, true, true, true, false));
+    List<CrdtKey> keys = addOfSeveralObjects();
+
+    Batch batch = shipping.next(0).orElseThrow().getBatch();
+
+    assertThat(batch.getUpdatesList().stream().map(Frames::key)).isEqualTo(keys);
+    assertThat(Frames.spelledOut(batch)).isEqualTo(batch);
+  }
+
+  private List<CrdtKey> addOfSeveralObjects() {
+    ObjectKey cart = new ObjectKey("f", "cart");
+    List<CrdtKey> keys = new ArrayList<>();
+    for (ObjectKey object : List.of(OBJECT, OBJECT, cart, cart, OBJECT, ObjectKey.defaultOf("g"))) {
+      CrdtKey key = new CrdtKey(object, Character.toString('a' + keys.size()), CrdtType.PNCOUNTER);
+      outbox.add(key, Deltas.of(counted(1)));
+      keys.add(key);
+    }
+    return keys;
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
 import io.miso.node.debounce.Debounce.Delta;
 import io.miso.node.dropping.Holders;
+import io.miso.node.exchange.Frames;
 import io.miso.node.heap.HeapRoom;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
@@ -262,7 +263,7 @@ final class BrokenCores {
         @Override
         public CompletionStage<?> onFrame(PeerFrame frame) {
           CompletionStage<?> handled = sound.onFrame(frame);
-          for (CrdtUpdate part : frame.getBatch().getUpdatesList()) {
+          for (CrdtUpdate part : Frames.spelledOut(frame.getBatch()).getUpdatesList()) {
             Long request = requests.remove(part.getAddress());
             if (request != null && Workload.isLong(part.getAddress().getName())) {
               handled = handled.thenCompose(joined -> sound.onFrame(complete(request)));

@@ -12,6 +12,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
 import io.miso.node.copy.Published;
+import io.miso.node.exchange.Frames;
 import io.miso.node.identity.NodeId;
 import io.miso.node.object.ObjectScope;
 import io.miso.node.operation.CrdtKey;
@@ -214,7 +215,8 @@ final class Checks {
 
   /** A node is sent state of what it wanted at some time or has on its disk, and of nothing else. */
   void joins(NodeLife life, PeerFrame frame) {
-    List<CrdtUpdate> updates = new ArrayList<>(frame.getBatch().getUpdatesList());
+    List<CrdtUpdate> updates =
+        new ArrayList<>(Frames.spelledOut(frame.getBatch()).getUpdatesList());
     updates.addAll(frame.getRestoreAnswer().getUpdatesList());
     updates.addAll(frame.getRightsAnswer().getUpdatesList());
     for (CrdtUpdate update : updates) {
@@ -256,7 +258,7 @@ final class Checks {
     if (!frame.hasBatch()) {
       return;
     }
-    List<CrdtUpdate> updates = frame.getBatch().getUpdatesList();
+    List<CrdtUpdate> updates = Frames.spelledOut(frame.getBatch()).getUpdatesList();
     long most = LARGEST_PER_WEIGHT * world.settings().replication().batchBytes();
     Violation.unless(
         updates.size() == 1 || bytes <= most, "{} packs {} bytes into a batch", from, bytes);

@@ -3,6 +3,7 @@ package io.miso.node.simulation.core;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.exchange.Frames;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -13,7 +14,8 @@ final class Text {
   static String of(PeerFrame frame) {
     return switch (frame.getFrameCase()) {
       case BATCH ->
-        "batch " + frame.getBatch().getSequence() + updates(frame.getBatch().getUpdatesList());
+        "batch " + frame.getBatch().getSequence()
+            + updates(Frames.spelledOut(frame.getBatch()).getUpdatesList());
       case BATCH_ACKNOWLEDGEMENT -> "has " + frame.getBatchAcknowledgement().getSequence();
       case BATCH_REFUSAL -> "does not take all of " + frame.getBatchRefusal().getSequence();
       case RESTORE_REQUEST ->
