@@ -60,7 +60,7 @@ public final class DigestIndex {
 
   private FunctionDigests latest = FunctionDigests.empty();
 
-  /** Before, there may be copies on disk that nobody noted. */
+  /** Before, nothing is noted. */
   private volatile boolean looked;
 
   /** @param copies those of the function; others change it, at any time, and note each key after that */
@@ -75,8 +75,11 @@ public final class DigestIndex {
 
   /** The copy of a key came, went or changed. */
   public void note(CrdtKey key) {
-    noted.incrementAndGet();
-    changed.add(key);
+    // The first look reads all copies anyway, and a node without peers is spared the digests.
+    if (looked) {
+      noted.incrementAndGet();
+      changed.add(key);
+    }
   }
 
   /** The copies as they are now: at least all changes that were over when this was called. Who looks at the same time waits for one work. */
@@ -97,19 +100,10 @@ public final class DigestIndex {
     return looked;
   }
 
-  /** Where nobody looks, keys of copies that are long gone must not add up. */
+  /** Where nobody looks any more, keys of copies that are long gone must not add up. */
   public void trim() {
     if (noted.get() > 1_000 + 2 * copies.size()) {
-      forgetNoted();
-    }
-  }
-
-  /** The first look reads all copies anyway, and a node without peers is spared the digests. */
-  private synchronized void forgetNoted() {
-    if (looked) {
       look();
-    } else {
-      skip(noted.get());
     }
   }
 

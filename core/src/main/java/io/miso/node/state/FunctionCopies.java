@@ -38,8 +38,10 @@ final class FunctionCopies {
   }
 
   void put(CrdtHandle handle) {
-    handles.put(handle.key(), handle);
-    index.note(handle.key());
+    // One that only gets an actor again tells of its changes itself.
+    if (handles.put(handle.key(), handle) != handle) {
+      index.note(handle.key());
+    }
     expires(handle.published().nextMs());
   }
 

@@ -126,6 +126,22 @@ final class DigestIndexCoreTest {
     return new WeakReference<>(key);
   }
 
+  /** As that of a counter does which is changed every few seconds, on a node whose peers have left. */
+  @Test
+  void copyThatGetsAnActorAgainAndAgain_isNotNotedEachTime() {
+    CrdtTable table = new CrdtTable();
+    CrdtHandle handle = handle(1);
+    handle.publish(counter(1), null);
+    table.put(handle);
+    FunctionDigests before = table.digests("f");
+
+    for (int i = 0; i < 10; i++) {
+      table.put(handle);
+    }
+
+    assertThat(table.digests("f")).isSameAs(before);
+  }
+
   @Test
   void keysOfCopiesThatAreGone_doNotAddUp_whereNobodyLooksAnyMore() {
     CountedCopies copies = new CountedCopies();
