@@ -1,6 +1,7 @@
 package io.miso.node.actor;
 
 import akka.actor.Cancellable;
+import akka.actor.LightArrayRevolverScheduler;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -19,7 +20,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,13 +30,26 @@ import org.jspecify.annotations.Nullable;
  * one runs out: for the actor of a CRDT, which often lives for some seconds, that is more than all else it does.
  */
 public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<M> {
+  /** How many messages the actor was told; below zero once it is over. It outlives a core that fails. */
+  @SuppressWarnings("serial") // never leaves the process
+  private static final class Told extends AtomicLong {
+    private long toEarlierCores;
+  }
+
   /** What is told after the end is dropped: a line in the log for each would tell nobody anything. */
-  private record ActorMailbox<M>(ActorRef<M> actor, AtomicBoolean over) implements Mailbox<M> {
+  private record ActorMailbox<M>(ActorRef<M> actor, Told told) implements Mailbox<M> {
     @Override
     public void tell(M message) {
-      if (!over.get()) {
-        actor.tell(message);
+      offer(message);
+    }
+
+    @Override
+    public boolean offer(M message) {
+      if (told.getAndIncrement() < 0) {
+        return false;
       }
+      actor.tell(message);
+      return true;
     }
   }
 
@@ -52,32 +67,36 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     }
   }
 
+  private static final long OVER = Long.MIN_VALUE;
+
+  /** The last message of an actor whose {@link #ending} was asked for. */
+  private static final Object END = new Object();
+
   private final ActorContext<M> context;
-  private final Mailbox<M> self;
+  private final ActorMailbox<M> self;
 
   /** By their names; null where there is none, as with most. */
   private @Nullable Map<Object, Timer<M>> timers;
 
   private final Core<M> core;
   private int started;
-  private final AtomicBoolean over;
+  private long heard;
   private boolean stopping;
 
-  private CoreActor(
-      ActorContext<M> context, Function<Runner<M>, Core<M>> start, AtomicBoolean over) {
+  private CoreActor(ActorContext<M> context, Function<Runner<M>, Core<M>> start, Told told) {
     this.context = context;
-    this.over = over;
-    this.self = new ActorMailbox<>(context.getSelf(), over);
+    this.heard = told.toEarlierCores;
+    this.self = new ActorMailbox<>(context.getSelf(), told);
     this.core = start.apply(this);
   }
 
   /** An actor that stops where its core fails. */
   public static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start) {
-    return create(start, new AtomicBoolean());
+    return create(start, new Told());
   }
 
-  private static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start, AtomicBoolean over) {
-    return Behaviors.setup(context -> new CoreActor<>(context, start, over));
+  private static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start, Told told) {
+    return Behaviors.setup(context -> new CoreActor<>(context, start, told));
   }
 
   /** An actor that makes its core anew where that fails. */
@@ -92,10 +111,10 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   /** Starts the actor of a core, without which the one that starts it cannot go on. */
   public static <M> Mailbox<M> startVital(
       ActorContext<?> parent, String name, Function<Runner<M>, Core<M>> start) {
-    AtomicBoolean ended = new AtomicBoolean();
-    ActorRef<M> actor = parent.spawn(create(start, ended), name, DispatcherSelector.sameAsParent());
+    Told told = new Told();
+    ActorRef<M> actor = parent.spawn(create(start, told), name, DispatcherSelector.sameAsParent());
     parent.watch(actor);
-    return new ActorMailbox<>(actor, ended);
+    return new ActorMailbox<>(actor, told);
   }
 
   /** Stops an actor that the parent started, and can go on without from now on. */
@@ -107,14 +126,17 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   /** That of an actor. */
   public static <M> Mailbox<M> mailbox(ActorRef<M> actor) {
-    return new ActorMailbox<>(actor, new AtomicBoolean());
+    return new ActorMailbox<>(actor, new Told());
   }
 
   @Override
   public Behavior<M> receive(TypedActorContext<M> same, M message) {
     if ((Object) message instanceof Timer<?> timer) {
       ranOut(timer);
+    } else if (message == END) {
+      stopping = true;
     } else {
+      heard++;
       core.handle(message);
     }
     return stopping ? Behaviors.stopped() : this;
@@ -122,9 +144,10 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   private void ranOut(Timer<?> timer) {
     @Nullable Timer<M> own = timers == null ? null : timers.get(timer.name);
-    if (own != timer) {
+    if (own != timer || self.told().getAndIncrement() < 0) {
       return;
     }
+    heard++;
     if (own.interval == null) {
       forget(own.name);
     } else {
@@ -137,12 +160,13 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   public Behavior<M> receiveSignal(TypedActorContext<M> same, Signal signal) {
     if (signal instanceof PreRestart) {
       cancelAll();
+      self.told().toEarlierCores = heard;
       core.failed();
       return this;
     }
     if (signal instanceof PostStop) {
       cancelAll();
-      over.set(true);
+      self.told().set(OVER);
       core.stopped();
       return this;
     }
@@ -173,10 +197,17 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     schedule(timer, delay);
   }
 
-  /** Akka does not look at what type a message has. */
-  @SuppressWarnings("unchecked")
   private void schedule(Timer<M> timer, Duration delay) {
-    timer.next = context.scheduleOnce(delay, (ActorRef<Object>) context.getSelf(), timer);
+    timer.next = context.scheduleOnce(delay, self.actor().unsafeUpcast(), timer);
+  }
+
+  /** Akka's scheduler takes a timer just after a tick, and counts its delay from the next one. */
+  @Override
+  public int lagMs() {
+    return context.getSystem().classicSystem().scheduler()
+            instanceof LightArrayRevolverScheduler wheel
+        ? (int) wheel.TickDuration().toMillis()
+        : 0;
   }
 
   @Override
@@ -206,8 +237,8 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   @Override
   public <N> Mailbox<N> start(String name, Function<Runner<N>, Core<N>> other) {
-    AtomicBoolean ended = new AtomicBoolean();
-    return new ActorMailbox<>(spawn(name, create(other, ended)), ended);
+    Told told = new Told();
+    return new ActorMailbox<>(spawn(name, create(other, told)), told);
   }
 
   @Override
@@ -217,8 +248,8 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   @Override
   public <N> Mailbox<N> startLasting(String name, Function<Runner<N>, Core<N>> other) {
-    AtomicBoolean ended = new AtomicBoolean();
-    return new ActorMailbox<>(spawn(name, lasting(create(other, ended))), ended);
+    Told told = new Told();
+    return new ActorMailbox<>(spawn(name, lasting(create(other, told))), told);
   }
 
   @Override
@@ -237,5 +268,17 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   @Override
   public void stop() {
     stopping = true;
+  }
+
+  @Override
+  public BooleanSupplier ending() {
+    long all = heard;
+    return () -> {
+      boolean ends = self.told().compareAndSet(all, OVER);
+      if (ends) {
+        self.actor().unsafeUpcast().tell(END);
+      }
+      return ends;
+    };
   }
 }

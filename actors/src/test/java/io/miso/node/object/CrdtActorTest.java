@@ -46,10 +46,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -66,9 +67,8 @@ final class CrdtActorTest {
   private final Births births = new Births(TestNodes.id(1));
   private final AtomicLong now = new AtomicLong();
   private final AtomicInteger asks = new AtomicInteger();
-  private final AtomicInteger dropped = new AtomicInteger();
+  private final AtomicBoolean dropped = new AtomicBoolean();
   private final AtomicInteger rested = new AtomicInteger();
-  private final List<CrdtCommand> forwarded = new CopyOnWriteArrayList<>();
 
   @Test
   void changesThatKeepComing_areSentOncePerInterval() throws Exception {
@@ -445,8 +445,9 @@ final class CrdtActorTest {
   }
 
   @Test
-  void whatADeletionLeft_needsNoActor_andWhatComesLaterIsHandedOver() throws Exception {
+  void whatADeletionLeft_needsNoActor_andOneThatIsNotEndedGoesOn() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
+    counter.add(1);
     counter.add(1);
     counter.flush();
     counter.actor.tell(new CrdtCommand.Collect());
@@ -462,12 +463,10 @@ final class CrdtActorTest {
     });
     // Its object may be busy for long, and others find the actor until that has heard of it.
     KIT.passes(Duration.ofMinutes(1));
-    CompletableFuture<Outcome> late = counter.tell(new Update.CounterAdd(1));
-    counter.flush();
+    counter.add(1);
 
-    assertThat(dropped).hasValue(0);
-    assertThat(forwarded).hasSize(1);
-    assertThat(late).isNotDone();
+    assertThat(dropped).isFalse();
+    assertThat(counter.value()).isEqualTo(1);
   }
 
   @Test
@@ -481,17 +480,17 @@ final class CrdtActorTest {
     now.set(10_000);
     counter.actor.tell(answer);
     counter.settled();
-    assertThat(dropped).as("before it is to go").hasValue(0);
+    assertThat(dropped).as("before it is to go").isFalse();
     now.set(20_000);
 
     counter.actor.tell(new CrdtCommand.Collect());
     counter.settled();
-    assertThat(dropped).as("the peer may have ended since").hasValue(0);
+    assertThat(dropped).as("the peer may have ended since").isFalse();
     assertThat(replication.confirming).containsExactly(PEER);
     counter.actor.tell(new CrdtCommand.Acknowledged(PEER, answer.version(), 20_000));
     counter.flush();
 
-    assertThat(dropped).hasValue(1);
+    assertThat(dropped).isTrue();
   }
 
   private Running start(CrdtType type, boolean restored, String changedSettings) {
@@ -517,7 +516,7 @@ final class CrdtActorTest {
 
   private final class Owner implements CrdtCore.Owner {
     @Override
-    public void rests() {
+    public void rest(BooleanSupplier ending) {
       rested.incrementAndGet();
     }
 
@@ -532,13 +531,8 @@ final class CrdtActorTest {
     }
 
     @Override
-    public void dropped() {
-      dropped.incrementAndGet();
-    }
-
-    @Override
-    public void deliver(CrdtCommand command) {
-      forwarded.add(command);
+    public void drop(BooleanSupplier ending) {
+      dropped.set(true);
     }
   }
 

@@ -103,12 +103,6 @@ public interface CrdtCommand {
   /** What an operation changed is on disk, so that it can be answered. */
   record Answer(Runnable answer) implements CrdtCommand {}
 
-  /** Nobody finds the actor of a dropped copy any more; who found it before may still send something. */
-  record LetGo() implements CrdtCommand {}
-
-  /** Nobody sends anything to a dropped copy any more. */
-  record Quiet() implements CrdtCommand {}
-
   /** Runs an action once a number of states are joined. Thread-safe; the action runs on the thread of the last join and must only send a message. */
   public static final class JoinReceipt {
     /** For joins nobody waits for. */

@@ -9,19 +9,22 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
  * Which types under one name of an object carry content here. Two can, when both sides of a cut created one: then the name answers for
  * the type with the lowest number, the same on every node. Locally a second type is not created while a first one lives. Thread-safe.
  */
 public final class NameSlot {
+  private static final AtomicIntegerFieldUpdater<NameSlot> LIVE =
+      AtomicIntegerFieldUpdater.newUpdater(NameSlot.class, "live");
+
   /** Bit n is set while the type with number n carries content. */
-  private final AtomicInteger live = new AtomicInteger();
+  private volatile int live;
 
   /** The type the name answers for; empty where none carries content. */
   public Optional<CrdtType> owner() {
-    int types = live.get();
+    int types = live;
     return types == 0
         ? Optional.empty()
         : Optional.of(CrdtType.ofNumber(Integer.numberOfTrailingZeros(types)));
@@ -29,7 +32,7 @@ public final class NameSlot {
 
   /** The types that carry content, the one that the name answers for first. */
   List<CrdtType> types() {
-    int types = live.get();
+    int types = live;
     return Arrays.stream(CrdtType.values())
         .filter(type -> (types & bit(type)) != 0)
         .sorted(Comparator.comparingInt(CrdtType::number))
@@ -38,7 +41,7 @@ public final class NameSlot {
 
   /** Whether operations of the type are answered: it owns the name, or nobody does. */
   public boolean answersFor(CrdtType type) {
-    int types = live.get();
+    int types = live;
     return types == 0 || Integer.numberOfTrailingZeros(types) == type.number();
   }
 
@@ -58,7 +61,7 @@ public final class NameSlot {
   /** Takes a name that nobody owns, atomically, before a first write; true where the type owns it now. */
   boolean claim(CrdtType type) {
     // A compare-and-set that fails costs as much, and would with every write but the first.
-    return live.get() == bit(type) || live.compareAndSet(0, bit(type)) || answersFor(type);
+    return live == bit(type) || LIVE.compareAndSet(this, 0, bit(type)) || answersFor(type);
   }
 
   /**
@@ -68,13 +71,13 @@ public final class NameSlot {
    */
   public boolean note(CrdtType type, boolean carriesContent) {
     int bit = bit(type);
-    int before = live.get();
+    int before = live;
     if (((before & bit) != 0) == carriesContent) {
       return false;
     }
     int after = carriesContent
-        ? live.accumulateAndGet(bit, (types, b) -> types | b)
-        : live.accumulateAndGet(bit, (types, b) -> types & ~b);
+        ? LIVE.accumulateAndGet(this, bit, (types, b) -> types | b)
+        : LIVE.accumulateAndGet(this, bit, (types, b) -> types & ~b);
     return carriesContent && Integer.bitCount(after) > 1;
   }
 

@@ -8,4 +8,10 @@ package io.miso.node.core;
 @FunctionalInterface
 public interface Mailbox<M> {
   void tell(M message);
+
+  /** Tells it, unless the core is known to have {@link Runner#ending ended}; false then. */
+  default boolean offer(M message) {
+    tell(message);
+    return true;
+  }
 }

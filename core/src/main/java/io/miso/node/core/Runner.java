@@ -1,6 +1,7 @@
 package io.miso.node.core;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -19,6 +20,11 @@ public interface Runner<M> extends Mailbox<M> {
   /** Tells it the same again and again, each time so long after the time before. */
   void tellEvery(Object timer, Duration interval, M message);
 
+  /** By how much timers are late at least, as a rule. */
+  default int lagMs() {
+    return 0;
+  }
+
   /** From now on nothing comes of the timer. */
   void cancel(Object timer);
 
@@ -36,4 +42,10 @@ public interface Runner<M> extends Mailbox<M> {
 
   /** The core has nothing more to do after this message. */
   void stop();
+
+  /**
+   * What ends the core, for any thread to ask. It says no, and ends nothing, where the core was told anything after the message that it handles now. So each
+   * message is either handled, or its {@link Mailbox#offer} is turned down.
+   */
+  BooleanSupplier ending();
 }

@@ -30,6 +30,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,17 +54,14 @@ public final class CrdtCore implements Core<CrdtCommand> {
      */
     void leaveTogether(Runnable left);
 
-    /** This copy is no more; what came for it since is handed over. */
-    void dropped();
+    /** This copy is to be no more, if its core can be ended: see {@link Runner#ending}. */
+    void drop(BooleanSupplier ending);
 
-    /** A deletion left all there is of this copy, or nobody changes it: it goes on without an actor. What came for it since is handed over. */
-    default void rests() {}
+    /** A deletion left all there is of this copy, or nobody changes it: it is to go on without a core, if that can be ended. */
+    void rest(BooleanSupplier ending);
 
     /** From now on that is so, or there is more again; called from the thread of the copy. */
     default void leftover(boolean isLeftover) {}
-
-    /** Hands a command to whatever copy there is now. */
-    void deliver(CrdtCommand command);
   }
 
   /** What the part of a batch comes to, which nobody sees before all have voted. */
@@ -90,14 +88,8 @@ public final class CrdtCore implements Core<CrdtCommand> {
     }
   }
 
-  /**
-   * Longer than anybody holds on to a reference between looking it up and sending to it. Where names come and go by the thousand each second, there is an
-   * actor for each of so long.
-   */
-  private static final Duration FORWARDING = Duration.ofSeconds(3);
-
-  /** Where memory is tight. */
-  private static final Duration SHORT_FORWARDING = Duration.ofSeconds(1);
+  /** After so many operations and joins more are expected. */
+  private static final int IN_USE = 2;
 
   /** Asks for nothing but what the core was made with. */
   static final CrdtCommand BEGIN = new CrdtCommand.Answer(() -> {});
@@ -119,16 +111,24 @@ public final class CrdtCore implements Core<CrdtCommand> {
 
   private final Deque<Unanswered> unanswered = new ArrayDeque<>(0);
   private @Nullable Voting voting;
+  private final int timerLagMs;
+  private int uses;
+
+  /** Whether a {@link CrdtCommand.Rest} is on its way. */
   private boolean resting;
 
-  /** Whether this copy is no more, or goes on without an actor: who looked it up before may still send something. */
-  private boolean gone;
+  /** What the owner is to be asked for. Where another message follows, that has come to nothing, and is thought over. */
+  private boolean toRest;
+
+  private boolean toDrop;
 
   private CrdtCore(CrdtHandle handle, ObjectScope scope, Owner owner, Runner<CrdtCommand> runner) {
     this.handle = handle;
     this.scope = scope;
     this.owner = owner;
     this.runner = runner;
+    this.timerLagMs = runner.lagMs();
+    this.uses = scope.restedTooSoon(handle) ? IN_USE : 0;
     Effects effects = new Effects();
     this.copy = copy(handle, scope, effects);
     this.rights =
@@ -164,6 +164,23 @@ public final class CrdtCore implements Core<CrdtCommand> {
       held.add(command);
     }
     goOn();
+    if ((toDrop || toRest) && voting == null && unanswered.isEmpty()) {
+      leave(command);
+    }
+  }
+
+  /** Last, when nothing else is left to do about a message. */
+  private void leave(CrdtCommand last) {
+    if (toDrop && mayDrop()) {
+      owner.drop(runner.ending());
+    } else if (toRest && last instanceof CrdtCommand.Rest && mayRest()) {
+      toDrop = false;
+      owner.rest(runner.ending());
+    } else {
+      toDrop = false;
+      toRest = false;
+      restSoon();
+    }
   }
 
   /** What was held back is next, before anything that comes later. */
@@ -188,13 +205,13 @@ public final class CrdtCore implements Core<CrdtCommand> {
   }
 
   private void take(CrdtCommand command) {
-    if (gone) {
-      hasGone(command);
-    } else if (command instanceof Operation operation) {
+    if (command instanceof Operation operation) {
+      used();
       operate(operation);
     } else if (command instanceof CrdtCommand.Answer answer) {
       answer.answer().run();
     } else if (command instanceof CrdtCommand.Join join) {
+      used();
       copy.join(join.state());
       join.receipt().joined();
       restSoon();
@@ -205,10 +222,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
       copy.confirmed(confirmed.session(), confirmed.number());
     } else if (command instanceof CrdtCommand.Acknowledged acknowledged) {
       copy.acknowledged(acknowledged.peer(), acknowledged.version(), acknowledged.asOfMs());
-      if (copy.isLeaving()) {
-        collect();
-      }
+      toDrop |= copy.isLeaving();
     } else if (command instanceof CrdtCommand.Vote vote) {
+      used();
       vote(vote);
     } else if (command instanceof CrdtCommand.HandOver handOver) {
       copy.joinIn(handOver.bundle());
@@ -239,13 +255,16 @@ public final class CrdtCore implements Core<CrdtCommand> {
     } else if (command instanceof CrdtCommand.IntervalChanged) {
       copy.intervalChanged();
     } else if (command instanceof CrdtCommand.Collect) {
-      collect();
+      toDrop = true;
     } else if (command instanceof CrdtCommand.Rest) {
       resting = false;
-      if (mayRest()) {
-        gone = true;
-        owner.rests();
-      }
+      toRest = true;
+    }
+  }
+
+  private void used() {
+    if (uses < IN_USE) {
+      uses++;
     }
   }
 
@@ -376,46 +395,18 @@ public final class CrdtCore implements Core<CrdtCommand> {
   }
 
   private boolean mayRest() {
-    return (copy.mayRest() || (scope.mayRest(handle) && copy.isQuiet()))
+    boolean isUsedOnce = uses < IN_USE && rights == null && handle.hasContent();
+    return (copy.mayRest() || ((isUsedOnce || scope.mayRest(handle)) && copy.isQuiet()))
         && (rights == null || !rights.isBusy());
   }
 
-  private void collect() {
-    restSoon();
+  private boolean mayDrop() {
     Holders now = holders();
-    if ((rights == null || !rights.keep(now)) && copy.collect(now)) {
-      gone = true;
-      owner.dropped();
-    }
+    return (rights == null || !rights.keep(now)) && copy.collect(now);
   }
 
   private Holders holders() {
     return scope.replication().holders(handle.key().object().function());
-  }
-
-  private void hasGone(CrdtCommand command) {
-    if (command instanceof Operation
-        || command instanceof CrdtCommand.Join
-        || command instanceof CrdtCommand.OfSession) {
-      owner.deliver(command);
-    } else if (command instanceof CrdtCommand.Answer answer) {
-      answer.answer().run();
-    } else if (command instanceof Rights.Leave leave) {
-      leave.handedOver().complete(null);
-    } else if (command instanceof CrdtCommand.Flush flush) {
-      flush.flushed().run();
-    } else if (command instanceof CrdtCommand.HandOver handOver) {
-      handOver.bundle().handOverNothing();
-    } else if (command instanceof CrdtCommand.Vote vote) {
-      vote.ballot().cannotVote();
-    } else if (command instanceof CrdtCommand.LetGo) {
-      runner.tellAfter(
-          CrdtCommand.Quiet.class,
-          scope.heap().isTight() ? SHORT_FORWARDING : FORWARDING,
-          new CrdtCommand.Quiet());
-    } else if (command instanceof CrdtCommand.Quiet) {
-      runner.stop();
-    }
   }
 
   /** The mailbox outlives this core; what waits here does not, and is answered. */
@@ -583,7 +574,10 @@ public final class CrdtCore implements Core<CrdtCommand> {
       if (interval.isZero()) {
         runner.tell(elapsed);
       } else {
-        runner.tellAfter(CrdtCommand.DebounceElapsed.class, interval, elapsed);
+        runner.tellAfter(
+            CrdtCommand.DebounceElapsed.class,
+            interval.toMillis() < 2L * timerLagMs ? interval : interval.minusMillis(timerLagMs),
+            elapsed);
       }
     }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -362,7 +363,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     }
   }
 
-  /** A copy needs its core no more. What came for that before is here already. */
+  /** The core of a copy has ended. */
   private void rests(CrdtHandle copy) {
     letGo(copy);
     idle += copy.hasContent() ? 1 : 0;
@@ -376,7 +377,6 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
   private void letGo(CrdtHandle copy) {
     started--;
     deleted.addAndGet(copy.isLeftover() ? -1 : 0);
-    copy.tell(new CrdtCommand.LetGo());
     copy.rests();
   }
 
@@ -534,23 +534,26 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     }
 
     @Override
-    public void dropped() {
-      runner.tell(object -> object.drop(handle));
+    public void drop(BooleanSupplier ending) {
+      runner.tell(object -> {
+        if (ending.getAsBoolean()) {
+          object.drop(handle);
+        }
+      });
     }
 
     @Override
-    public void rests() {
-      runner.tell(object -> object.rests(handle));
+    public void rest(BooleanSupplier ending) {
+      runner.tell(object -> {
+        if (ending.getAsBoolean()) {
+          object.rests(handle);
+        }
+      });
     }
 
     @Override
     public void leftover(boolean isLeftover) {
       deleted.addAndGet(isLeftover ? 1 : -1);
-    }
-
-    @Override
-    public void deliver(CrdtCommand command) {
-      runner.tell(object -> object.deliver(handle.key(), command));
     }
   }
 }

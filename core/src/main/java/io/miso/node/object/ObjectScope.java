@@ -94,6 +94,11 @@ public record ObjectScope(
             Math.min(ACTOR_KEPT_MS, settings.functions().idleAfter().toMillis()), copy);
   }
 
+  /** Whether a copy needs an actor again so soon after its last change that it would better have kept the one it had. */
+  boolean restedTooSoon(CrdtHandle copy) {
+    return copy.hadActor() && copies.clock().steadyMillis() < copy.quietAtMs() + ACTOR_KEPT_MS;
+  }
+
   /** Whether nobody has changed a copy for so long that its state may leave memory: at once where memory is tight. */
   boolean isIdle(CrdtHandle copy) {
     return isUnchangedFor(settings.functions().idleAfter().toMillis(), copy);

@@ -24,7 +24,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +38,10 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
     private static final Having NOBODY = new Having(0, Set.of());
   }
 
+  @SuppressWarnings("rawtypes") // as the class of the field is
+  private static final AtomicReferenceFieldUpdater<CrdtHandle, Consumer> WATCHER =
+      AtomicReferenceFieldUpdater.newUpdater(CrdtHandle.class, Consumer.class, "watcher");
+
   private final CrdtKey key;
   private final NameSlot slot;
   private final FunctionUse use;
@@ -48,6 +52,7 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   private volatile Published published;
   private volatile Published durable;
   private volatile @Nullable Mailbox<CrdtCommand> actor;
+  private volatile boolean hadActor;
 
   /** Whether another node may have something of it that was written here. */
   private volatile boolean shared;
@@ -59,7 +64,7 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   private volatile Having having = Having.NOBODY;
 
   /** Told of the next change; null where none is to be told, or is told already. */
-  private final AtomicReference<@Nullable Consumer<CrdtKey>> watcher = new AtomicReference<>();
+  private volatile @Nullable Consumer<CrdtKey> watcher;
 
   /** Null where nobody has watched it. */
   private volatile @Nullable Marks marks;
@@ -90,6 +95,12 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   /** From now on it needs no actor; {@link #startedAs} may follow. */
   public void rests() {
     actor = null;
+    hadActor = true;
+  }
+
+  /** Whether it {@link #rests} since it came into memory. */
+  public boolean hadActor() {
+    return hadActor;
   }
 
   @Override
@@ -138,11 +149,7 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   /** Tells the actor something; false where there is none. */
   public boolean tell(CrdtCommand command) {
     Mailbox<CrdtCommand> now = actor;
-    if (now == null) {
-      return false;
-    }
-    now.tell(command);
-    return true;
+    return now != null && now.offer(command);
   }
 
   /**
@@ -376,8 +383,8 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
 
   /** Looks for those to be told only after the state can be seen: see {@link io.miso.node.digest.DigestIndex}. */
   private void tellOthers() {
-    Consumer<CrdtKey> told = watcher.get();
-    if (told != null && watcher.compareAndSet(told, null)) {
+    Consumer<CrdtKey> told = watcher;
+    if (told != null && WATCHER.compareAndSet(this, told, null)) {
       told.accept(key);
     }
   }
@@ -385,7 +392,7 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   /** What other nodes are told of. */
   @Override
   public @Nullable CopyDigest digest(Consumer<CrdtKey> whenChanged) {
-    watcher.set(whenChanged);
+    watcher = whenChanged;
     return CopyDigest.of(key, keyHash, durable);
   }
 

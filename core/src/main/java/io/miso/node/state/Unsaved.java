@@ -4,8 +4,8 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.copy.Published;
 import io.miso.node.debounce.Debounce.Delta.Versions;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +25,17 @@ public final class Unsaved {
 
   private record Decided(Crdt<?> state, @Nullable ReplicaId replica) {}
 
-  private final AtomicBoolean noted = new AtomicBoolean();
-  private final AtomicReference<@Nullable Gathered> gathered = new AtomicReference<>();
+  // There is one of these for each copy, so the atomic fields are no objects of their own.
+  private static final AtomicIntegerFieldUpdater<Unsaved> NOTED =
+      AtomicIntegerFieldUpdater.newUpdater(Unsaved.class, "noted");
+  private static final AtomicReferenceFieldUpdater<Unsaved, Gathered> GATHERED =
+      AtomicReferenceFieldUpdater.newUpdater(Unsaved.class, Gathered.class, "gathered");
+
+  private volatile int noted;
+
+  @SuppressWarnings("UnusedVariable") // read by its updater
+  private volatile @Nullable Gathered gathered;
+
   private volatile boolean gathers;
   private volatile @Nullable Decided decided;
 
@@ -34,7 +43,7 @@ public final class Unsaved {
   boolean add(@Nullable Crdt<?> delta, long from, Published latest) {
     if (gathers && delta != null) {
       Versions versions = new Versions(from, latest.version());
-      gathered.accumulateAndGet(new Gathered(delta, versions, latest), Unsaved::and);
+      GATHERED.accumulateAndGet(this, new Gathered(delta, versions, latest), Unsaved::and);
     }
     // Last: whoever finds nothing decided finds all of it published and gathered.
     if (decided != null) {
@@ -52,7 +61,7 @@ public final class Unsaved {
   /** What was taken could not be written: the whole state is to be taken next. */
   void lost() {
     gathers = false;
-    gathered.set(null);
+    gathered = null;
   }
 
   /**
@@ -61,14 +70,14 @@ public final class Unsaved {
    * @param saved the version that is on disk
    */
   ToSave take(long saved, Supplier<Published> copy) {
-    noted.set(false);
+    noted = 0;
     // Before what is decided, which has all of it.
     Published before = copy.get();
     Decided ahead = decided;
     if (ahead != null) {
       return new ToSave(ahead.state(), true, ahead.replica(), before, before.version() + 1);
     }
-    Gathered changes = gathered.getAndSet(null);
+    Gathered changes = GATHERED.getAndSet(this, null);
     Published latest = copy.get();
     boolean wasGathering = gathers;
     gathers = latest.state().weight() > LARGE;
@@ -87,7 +96,7 @@ public final class Unsaved {
   }
 
   private boolean note() {
-    return !noted.get() && noted.compareAndSet(false, true);
+    return noted == 0 && NOTED.compareAndSet(this, 0, 1);
   }
 
   private static Gathered and(@Nullable Gathered before, Gathered next) {

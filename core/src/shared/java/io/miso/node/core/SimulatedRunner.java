@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,9 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private final List<Runnable> over = new ArrayList<>();
   private final Map<Object, Long> timers = new HashMap<>();
   private long timersStarted;
+  private long told;
+  private long heard;
+  private boolean ended;
   private boolean stopped;
   private @Nullable Core<M> core;
 
@@ -84,6 +88,10 @@ public final class SimulatedRunner<M> implements Runner<M> {
 
   @Override
   public void tell(M message) {
+    if (ended) {
+      return;
+    }
+    told++;
     long delayMs = wayMs.getAsLong();
     if (delayMs > 0) {
       loop.later.after(delayMs, () -> hear(message));
@@ -95,6 +103,7 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private void hear(M message) {
     loop.add(() -> {
       if (core != null && !stopped) {
+        heard++;
         core.handle(message);
       }
     });
@@ -162,5 +171,18 @@ public final class SimulatedRunner<M> implements Runner<M> {
         over.forEach(Runnable::run);
       }
     });
+  }
+
+  @Override
+  public BooleanSupplier ending() {
+    long all = heard;
+    return () -> {
+      if (ended || told != all) {
+        return false;
+      }
+      ended = true;
+      stop();
+      return true;
+    };
   }
 }

@@ -48,7 +48,8 @@ final class IdleCoreTest {
 
   @Test
   void copyThatNobodyChanges_losesItsCore_andGoesOnFromItsState() {
-    update(COUNTER, new Update.CounterAdd(5));
+    update(COUNTER, new Update.CounterAdd(4));
+    update(COUNTER, new Update.CounterAdd(1));
     time.passes(5_000);
     assertThat(copy(COUNTER).isStarted()).as("it was changed just now").isTrue();
 
@@ -59,6 +60,26 @@ final class IdleCoreTest {
 
     assertThat(((PNCounter) copy(COUNTER).published().state()).value()).isEqualTo(7);
     assertThat(copy(COUNTER).isStarted()).isTrue();
+  }
+
+  @Test
+  void copyThatIsChangedOnce_losesItsCoreWhenTheChangeHasLeft_andKeepsOneThatItNeedsSoonAfter() {
+    update(COUNTER, new Update.CounterAdd(1));
+    time.passes(199);
+    assertThat(copy(COUNTER).isStarted()).isTrue();
+    time.passes(1);
+    assertThat(replication.published).hasSize(1);
+    assertThat(copy(COUNTER).isStarted()).isFalse();
+
+    time.passes(1_000);
+    update(COUNTER, new Update.CounterAdd(1));
+    time.passes(1_000);
+    assertThat(copy(COUNTER).isStarted()).as("more is expected").isTrue();
+
+    time.passes(60_000);
+    update(COUNTER, new Update.CounterAdd(1));
+    time.passes(200);
+    assertThat(copy(COUNTER).isStarted()).isFalse();
   }
 
   @Test

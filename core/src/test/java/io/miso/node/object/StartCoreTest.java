@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -90,5 +91,10 @@ final class StartCoreTest {
 
     @Override
     public void stop() {}
+
+    @Override
+    public BooleanSupplier ending() {
+      return () -> false;
+    }
   }
 }
