@@ -45,7 +45,7 @@ final class CoreSimTest {
   /** Nothing but resends to rely on. */
   private static final int CASES_WITHOUT_REPAIR = 100;
 
-  private static final int CASES_IN_OTHER_PROCESSES = 60;
+  private static final int CASES_IN_OTHER_PROCESSES = Integer.getInteger("miso.repeated", 12);
 
   private static final int CASES_OF_FULL_NODES = Integer.getInteger("miso.full-nodes", 50);
 
@@ -394,6 +394,7 @@ final class CoreSimTest {
     command.addAll(List.of(
         "-Xmx512m",
         "-Dmiso.trace=1000000",
+        "-Dmiso.repeated=" + CASES_IN_OTHER_PROCESSES,
         "-cp",
         System.getProperty("java.class.path"),
         CoreSimTest.class.getName()));

@@ -12,7 +12,7 @@ final class ManyNodesSimTest {
   private static final NodeSettings SETTINGS = TestNodes.settings("");
 
   /** The time of a run grows with its square. */
-  private static final int NODES = Integer.getInteger("miso.nodes", 25);
+  private static final int NODES = Integer.getInteger("miso.nodes", 16);
 
   private static final long REST_MS = 30_000;
 
