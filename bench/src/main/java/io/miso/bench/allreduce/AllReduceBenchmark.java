@@ -47,7 +47,13 @@ public final class AllReduceBenchmark {
   private static final int SLOW_MS = 5;
   private static final Pattern PING = Pattern.compile("time=([0-9.]+) ms");
 
-  private record Job(double writingMs, double readingMs) {
+  /**
+   * One sum.
+   *
+   * @param functionsMs the processor time of all functions meanwhile
+   * @param serversMs that of the daemons, Redis and MinIO
+   */
+  private record Job(double writingMs, double readingMs, double functionsMs, double serversMs) {
     double totalMs() {
       return writingMs + readingMs;
     }
@@ -61,6 +67,8 @@ public final class AllReduceBenchmark {
   private final ExecutorService callers;
   private final List<byte[]> chunks = new ArrayList<>();
   private final List<Machine> machines = new ArrayList<>();
+  private final List<MeasuredProcess> functions = new ArrayList<>();
+  private final List<MeasuredProcess> servers = new ArrayList<>();
   private final Machine stores = Machine.create(MACHINES + 1);
   private long sum;
   private int jobs;
@@ -129,7 +137,7 @@ public final class AllReduceBenchmark {
   private void startStores() throws Exception {
     report.setting(
         "Redis", MeasuredProcess.output(List.of("redis-server", "--version")).strip());
-    MeasuredProcess.start(
+    servers.add(MeasuredProcess.start(
             "Redis",
             stores.run(List.of(
                 "redis-server",
@@ -140,7 +148,7 @@ public final class AllReduceBenchmark {
                 "--save",
                 "")),
             Pattern.compile("Ready to accept"))
-        .telling(line -> {});
+        .telling(line -> {}));
     if (s3Rounds > 0) {
       report.setting(
           "MinIO",
@@ -169,7 +177,8 @@ public final class AllReduceBenchmark {
               "off",
               "HOME",
               Daemon.directory().toString()));
-      MeasuredProcess.start("MinIO", minio, Pattern.compile("API: ")).telling(line -> {});
+      servers.add(
+          MeasuredProcess.start("MinIO", minio, Pattern.compile("API: ")).telling(line -> {}));
       SummingFunction.s3(stores.nearAddress())
           .path("sums")
           .method(HttpMethod.PUT)
@@ -181,18 +190,19 @@ public final class AllReduceBenchmark {
     Machine machine = Machine.create(machines.size() + 1);
     machines.add(machine);
     report.progress("starting machine " + machine.number());
-    Daemon.start(
+    servers.add(Daemon.start(
         machine.run(Daemon.command()),
         Daemon.directory(),
-        machine.node(machines.get(0), Machine.PORT));
+        machine.node(machines.get(0), Machine.PORT)));
     List<String> function = MeasuredProcess.java(
         ManagementFactory.getRuntimeMXBean().getInputArguments(),
         SummingFunction.class,
         machine.address(),
         machines.get(0).address(),
         stores.address());
-    MeasuredProcess.start("function", machine.run(function), Pattern.compile(SummingFunction.READY))
-        .telling(System.err::println);
+    functions.add(MeasuredProcess.start(
+            "function", machine.run(function), Pattern.compile(SummingFunction.READY))
+        .telling(System.err::println));
   }
 
   /** Answers the round trips between two machines meanwhile. */
@@ -204,7 +214,9 @@ public final class AllReduceBenchmark {
         "in total, ms",
         "writing",
         "reading",
-        "in total / `INCRBY`");
+        "in total / `INCRBY`",
+        "processor time of functions, ms",
+        "of servers");
     Plot plot = report.plot(
         addedMs + "ms", new Plot("AllReduce in total with " + addedMs + " ms added, ms", "nodes"));
     try (MeasuredProcess ping = MeasuredProcess.start(
@@ -247,7 +259,9 @@ public final class AllReduceBenchmark {
         turns.of(store, Job::totalMs),
         report.samples(name + "; writing", turns.of(store, Job::writingMs)).median(),
         report.samples(name + "; reading", turns.of(store, Job::readingMs)).median(),
-        ratio);
+        ratio,
+        report.samples(name + "; functions", turns.of(store, Job::functionsMs)).median(),
+        report.samples(name + "; servers", turns.of(store, Job::serversMs)).median());
   }
 
   private Turns<Store, Job> turns(int nodes) {
@@ -263,6 +277,8 @@ public final class AllReduceBenchmark {
 
   private Job job(Store store, int nodes) {
     String job = "job-" + jobs++;
+    double functionsMs = processorMs(functions);
+    double serversMs = processorMs(servers);
     long began = System.nanoTime();
     all(
         CHUNKS,
@@ -277,7 +293,15 @@ public final class AllReduceBenchmark {
     LongStream sums =
         store == Store.NONE ? LongStream.of(LongStream.of(read).sum()) : LongStream.of(read);
     sums.forEach(each -> Report.require(store.toString(), each, sum));
-    return new Job(writingMs, Wait.millisSince(began) - writingMs);
+    return new Job(
+        writingMs,
+        Wait.millisSince(began) - writingMs,
+        processorMs(functions) - functionsMs,
+        processorMs(servers) - serversMs);
+  }
+
+  private static double processorMs(List<MeasuredProcess> processes) {
+    return processes.stream().mapToLong(process -> process.cpu().toMillis()).sum();
   }
 
   private static boolean isMiso(Store store) {

@@ -38,6 +38,12 @@ public final class MemoryBenchmark {
   private static final int COUNTERS = 100_000;
   private static final int UNDER_WAY = 100;
 
+  /** So few that the first still has its actor when the last was changed. */
+  private static final int BUSY = 5_000;
+
+  /** Until a change has left, and is on disk. */
+  private static final long SENT_MS = 400;
+
   /** Until nothing of any is under way; none is idle yet. */
   private static final long ACTIVE_SECONDS = 15;
 
@@ -54,6 +60,7 @@ public final class MemoryBenchmark {
       int counters = report.setting(
           "counters", args.length == 0 ? COUNTERS : Arguments.number("COUNTERS", 1, args[0]));
       Plot plot = report.plot("heap", new Plot("Heap for a small counter, bytes", ""));
+      double withActor;
       try (MisoNode node = LocalNodes.start(Map.of(
           "miso.limits.crdts-per-object",
           counters,
@@ -66,21 +73,31 @@ public final class MemoryBenchmark {
           report.progress("measured: " + when);
           return Series.of(bytes);
         };
-        report
-            .table("additions refused", "heap for a counter that is being changed, bytes")
-            .row(add(node.operations(), counters), each.apply("being changed"));
-        TimeUnit.SECONDS.sleep(ACTIVE_SECONDS);
+        Report.require("refusals", add(node.operations(), counters, 1), 0);
         report.atMost(
-            "heap for a counter that was changed 15 s ago, bytes",
-            each.apply("changed 15 s ago"),
+            "heap for a counter just after all were changed, bytes",
+            each.apply("just changed"),
             1_000);
+        TimeUnit.SECONDS.sleep(ACTIVE_SECONDS);
+        Series resting = each.apply("changed 15 s ago");
+        report.atMost("the same 15 s later", resting, 1_000);
+        int busy = Math.min(counters, BUSY);
+        long quiet = LocalNodes.heapBytes();
+        Report.require("refusals", add(node.operations(), busy, 2), 0);
+        TimeUnit.MILLISECONDS.sleep(SENT_MS);
+        withActor = resting.median() + (double) (LocalNodes.heapBytes() - quiet) / busy;
       }
       report.progress("two nodes with idle counters");
       double idle = idleBytes(counters);
       plot.add("heap", "idle", idle);
       report.atMost(
           "heap for one more idle counter on a node with a peer, bytes", Series.of(idle), 100);
-      report.table("heap for a bare child actor with a timer, bytes").row(bareActorBytes(counters));
+      plot.add("heap", "with its actor", withActor);
+      report
+          .table(
+              "heap for a counter that keeps its actor, bytes",
+              "for a bare child actor with a timer")
+          .row(withActor, bareActorBytes(counters));
     });
   }
 
@@ -147,16 +164,16 @@ public final class MemoryBenchmark {
         Daemon.directory().toString()));
   }
 
-  /** Answers how many were refused. */
-  private static long add(NodeOperations operations, int counters) {
+  /** So many times in succession to each; answers how many were refused. */
+  private static long add(NodeOperations operations, int counters, int times) {
     Deque<CompletableFuture<Outcome>> underWay = new ArrayDeque<>();
     long refused = 0;
-    for (int i = 0; i < counters; i++) {
+    for (int i = 0; i < counters * times; i++) {
       if (underWay.size() == UNDER_WAY) {
         refused += underWay.remove().join() instanceof Outcome.Refused ? 1 : 0;
       }
       underWay.add(operations
-          .update(counter(i), new Update.CounterAdd(1), Deadline.NONE)
+          .update(counter(i / times), new Update.CounterAdd(1), Deadline.NONE)
           .toCompletableFuture());
     }
     for (CompletableFuture<Outcome> last : underWay) {

@@ -4,6 +4,7 @@ import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.Latencies;
 import io.miso.bench.comparison.LocalNodes;
+import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
@@ -31,7 +32,11 @@ import java.util.stream.IntStream;
  * in this process, which is warm, so that a start shows what grows and not the JVM.
  */
 public final class GrowthBenchmark implements AutoCloseable {
-  private static final int CALLS = 3_000;
+  private static final int CALLS = 300;
+  private static final int TURNS = 11;
+
+  /** Until the compiler has done most of its work on an addition. */
+  private static final int PRACTICE = 60_000;
 
   private enum Growing {
     NODES(1),
@@ -52,9 +57,18 @@ public final class GrowthBenchmark implements AutoCloseable {
     }
   }
 
-  /** @param joinMs from the start of another node until it has all of the function */
+  /**
+   * What a size came to.
+   *
+   * @param addition its time, relative to that on a node that has next to nothing
+   * @param joinMs from the start of another node until it has all of the function
+   */
   private record Costs(
-      double additionMicros, double heapMegabytes, double joinMs, double restartMs) {}
+      Series additionMicros,
+      Series addition,
+      double heapMegabytes,
+      double joinMs,
+      double restartMs) {}
 
   private final Map<String, Object> settings = Map.of(
       "miso.storage.directory",
@@ -71,53 +85,67 @@ public final class GrowthBenchmark implements AutoCloseable {
     Report.of(report -> {
       int mostNodes = report.setting(
           "most nodes", new Arguments(Set.of("--nodes"), args).number("--nodes", 11, 100));
+      GrowthBenchmark small = new GrowthBenchmark(); // ends with the process
       for (Growing warming :
           List.of(Growing.CRDTS, Growing.ELEMENTS, Growing.CRDTS, Growing.ELEMENTS)) {
-        var unused = costs(warming, 20_000);
+        var unused = costs(warming, 20_000, small);
+        var alsoUnused = Latencies.of(PRACTICE / 4, small.addition(warming));
       }
       Table table = report.table(
           "what",
           "how many",
           "an addition, p50, us",
+          "/ on a small node",
           "heap, MB",
           "another node starts and has all, ms",
           "restart, ms");
-      Plot plot = report.plot("additions", new Plot("An addition over a session, p50, us", ""));
+      Plot plot =
+          report.plot("additions", new Plot("An addition over a session / on a small node", ""));
       for (Growing what : Growing.values()) {
         for (int times : List.of(1, 10, 100)) {
           int size = what == Growing.NODES && times == 100 ? mostNodes : times * what.usual;
           report.progress(size + " " + what.label());
-          Costs costs = costs(what, size);
+          Costs costs = costs(what, size, small);
           table.row(
               what.label(),
               size,
               costs.additionMicros(),
+              costs.addition(),
               costs.heapMegabytes(),
               costs.joinMs(),
               costs.restartMs());
           plot.add(
               times == 1 ? "usual" : times == 10 ? "ten times" : "largest",
               what.label(),
-              costs.additionMicros());
+              costs.addition().median());
         }
       }
     });
   }
 
-  private static Costs costs(Growing what, int size) throws Exception {
+  private static Costs costs(Growing what, int size, GrowthBenchmark small) throws Exception {
     try (GrowthBenchmark run = new GrowthBenchmark()) {
       long before = LocalNodes.heapBytes();
       run.grow(what, size);
       double heap = (LocalNodes.heapBytes() - before) / 1e6;
-      Latencies.Call addition = what == Growing.ELEMENTS
-          ? () -> run.object.getORSet("set").add("0")
-          : () -> sum(run.object).add(1);
-      double micros = Latencies.of(CALLS, addition).median();
+      double[] micros = new double[TURNS];
+      double[] ratios = new double[TURNS];
+      for (int i = 0; i < TURNS; i++) {
+        micros[i] = Latencies.of(CALLS, run.addition(what)).median();
+        ratios[i] = micros[i] / Latencies.of(CALLS, small.addition(what)).median();
+      }
       long began = System.nanoTime();
       run.join();
       run.share();
-      return new Costs(micros, heap, Wait.millisSince(began), run.restartMs());
+      return new Costs(
+          Series.of(micros), Series.of(ratios), heap, Wait.millisSince(began), run.restartMs());
     }
+  }
+
+  private Latencies.Call addition(Growing what) {
+    return what == Growing.ELEMENTS
+        ? () -> object.getORSet("set").add("0")
+        : () -> sum(object).add(1);
   }
 
   private void grow(Growing what, int size) throws Exception {

@@ -79,6 +79,7 @@ public final class ReplicationBenchmark {
         0.1);
     report.atLeast(
         "20 nodes / 5, spread load, 200 ms", spread(200).ratio(20, 5, Load::perSecond), 0.9);
+    withoutReplication();
     report.progress("convergence");
     double[] millis = new double[CONVERGENCES];
     for (int i = 0; i < millis.length; i++) {
@@ -139,6 +140,17 @@ public final class ReplicationBenchmark {
         .run(report, 0, rounds)
         .show(report, "spread-" + interval, "spread load at " + interval + " ms: nodes", columns());
     return turns;
+  }
+
+  /** What more nodes in one process cost by themselves: the changes leave after the load. */
+  private void withoutReplication() throws Exception {
+    Turns<Integer, Load> turns = new Turns<>();
+    List.of(5, 20).forEach(size -> turns.add(size, () -> on(size).load(size, 5_000, requests)));
+    report
+        .table("20 nodes / 5, spread load, 5,000 ms")
+        .row(report.samples(
+            "20 nodes / 5 at 5,000 ms",
+            turns.run(report, 0, rounds).ratio(20, 5, Load::perSecond)));
   }
 
   private static Map<String, ToDoubleFunction<Load>> columns() {
