@@ -89,8 +89,8 @@ public interface CrdtCommand {
   /** Some of the CRDT is over, or is to be kept no more. */
   record Expired() implements CrdtCommand {}
 
-  /** What a deletion left is on disk, so that no actor is needed for it. */
-  record Rest() implements CrdtCommand {}
+  /** A version of the copy is on disk, and has been handed to replication: if it is still the latest, no actor is needed. */
+  record Rest(long version) implements CrdtCommand {}
 
   /** Peers were asked about the name. */
   record Restored() implements CrdtCommand {}

@@ -109,7 +109,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
   /** What it was made with, or came since a vote, in order: as much as would wait in the mailbox. */
   private final Deque<CrdtCommand> held = new ArrayDeque<>(0);
 
-  private final Deque<Unanswered> unanswered = new ArrayDeque<>(0);
+  /** Also those of the cores before this one, which failed. */
+  private final Deque<Unanswered> unanswered;
+
   private @Nullable Voting voting;
   private final int timerLagMs;
   private int uses;
@@ -122,7 +124,13 @@ public final class CrdtCore implements Core<CrdtCommand> {
 
   private boolean toDrop;
 
-  private CrdtCore(CrdtHandle handle, ObjectScope scope, Owner owner, Runner<CrdtCommand> runner) {
+  private CrdtCore(
+      CrdtHandle handle,
+      ObjectScope scope,
+      Owner owner,
+      Runner<CrdtCommand> runner,
+      Deque<Unanswered> unanswered) {
+    this.unanswered = unanswered;
     this.handle = handle;
     this.scope = scope;
     this.owner = owner;
@@ -145,8 +153,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
   static Function<Runner<CrdtCommand>, Core<CrdtCommand>> of(
       CrdtHandle handle, ObjectScope scope, Owner owner, List<CrdtCommand> first) {
     AtomicBoolean began = new AtomicBoolean();
+    Deque<Unanswered> unanswered = new ArrayDeque<>(0);
     return runner -> {
-      CrdtCore core = new CrdtCore(handle, scope, owner, runner);
+      CrdtCore core = new CrdtCore(handle, scope, owner, runner, unanswered);
       if (began.getAndSet(true)) {
         core.copy.resume();
       }
@@ -173,7 +182,10 @@ public final class CrdtCore implements Core<CrdtCommand> {
   private void leave(CrdtCommand last) {
     if (toDrop && mayDrop()) {
       owner.drop(runner.ending());
-    } else if (toRest && last instanceof CrdtCommand.Rest && mayRest()) {
+    } else if (toRest
+        && last instanceof CrdtCommand.Rest rest
+        && rest.version() == handle.published().version()
+        && mayRest()) {
       toDrop = false;
       owner.rest(runner.ending());
     } else {
@@ -390,7 +402,8 @@ public final class CrdtCore implements Core<CrdtCommand> {
   private void restSoon() {
     if (!resting && mayRest()) {
       resting = true;
-      scope.durability().whenSaved(() -> runner.tell(new CrdtCommand.Rest()));
+      CrdtCommand rest = new CrdtCommand.Rest(handle.published().version());
+      scope.durability().whenSaved(() -> runner.tell(rest));
     }
   }
 

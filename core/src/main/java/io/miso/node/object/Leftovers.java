@@ -119,7 +119,11 @@ final class Leftovers {
 
   /** A session is over: what is recorded of it goes. */
   void over(CrdtCommand.SessionOver session) {
-    names.resting().forEach(copy -> session.to(copy.sessions()));
+    // One that had no core when those were told may have one now.
+    names
+        .copies()
+        .filter(copy -> copy.hasSessions() && !copy.tell(session))
+        .forEach(copy -> session.to(copy.sessions()));
     records.values().removeIf(ofCopy -> {
       session.to(ofCopy);
       return !ofCopy.areAwaited();

@@ -535,19 +535,21 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
 
     @Override
     public void drop(BooleanSupplier ending) {
-      runner.tell(object -> {
-        if (ending.getAsBoolean()) {
-          object.drop(handle);
-        }
-      });
+      end(ending, object -> object.drop(handle));
     }
 
     @Override
     public void rest(BooleanSupplier ending) {
+      end(ending, object -> object.rests(handle));
+    }
+
+    private void end(BooleanSupplier ending, Consumer<ObjectCore> ended) {
+      handle.ending(true);
       runner.tell(object -> {
         if (ending.getAsBoolean()) {
-          object.rests(handle);
+          ended.accept(object);
         }
+        handle.ending(false);
       });
     }
 

@@ -168,11 +168,6 @@ final class ObjectNames {
     return names.values().stream().flatMap(name -> name.handles.all().stream());
   }
 
-  /** Copies without a core. */
-  List<CrdtHandle> resting() {
-    return copies().filter(handle -> !handle.isStarted()).toList();
-  }
-
   /** About how many peers are being asked. */
   int asked() {
     return asked;

@@ -199,7 +199,7 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
       }
       for (CrdtHandle handle : scope.table().here(function)) {
         if (handle.isStarted()) {
-          if (due || !handle.hasContent() || scope.mayRest(handle)) {
+          if (!handle.isEnding() && (due || !handle.hasContent() || scope.mayRest(handle))) {
             handle.tell(new CrdtCommand.Collect());
           }
           woken++;

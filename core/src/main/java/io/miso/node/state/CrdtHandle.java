@@ -53,6 +53,7 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   private volatile Published durable;
   private volatile @Nullable Mailbox<CrdtCommand> actor;
   private volatile boolean hadActor;
+  private volatile boolean ending;
 
   /** Whether another node may have something of it that was written here. */
   private volatile boolean shared;
@@ -96,6 +97,16 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
   public void rests() {
     actor = null;
     hadActor = true;
+  }
+
+  /** Its actor has asked its object to end it, or the object has decided. */
+  public void ending(boolean isAsked) {
+    ending = isAsked;
+  }
+
+  /** Whether a message would keep its actor from {@link #ending}. */
+  public boolean isEnding() {
+    return ending;
   }
 
   /** Whether it {@link #rests} since it came into memory. */

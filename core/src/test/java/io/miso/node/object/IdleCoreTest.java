@@ -26,9 +26,13 @@ import io.miso.node.rights.GiveRights;
 import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.Durability;
 import io.miso.node.state.RecordedReplication;
+import io.miso.node.storage.Disk;
+import io.miso.node.storage.ForwardingDisk;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -150,6 +154,32 @@ final class IdleCoreTest {
 
     assertThat(replication.published).hasSize(1);
     assertThat(copy(COUNTER).isStarted()).isFalse();
+  }
+
+  /** Without a core a copy that is on disk counts as handed over, and `sync` would not wait for it. */
+  @Test
+  void changeThatWaitsForTheNextCommit_keepsTheCore_thoughTheOneBeforeHasLeft() throws Exception {
+    Disk slow = new ForwardingDisk(new MemoryDisk().mount()) {
+      @Override
+      public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
+        time.passes(10_000);
+        super.commit(written, removed);
+      }
+    };
+    Storage storage = new Storage(slow, false, TestNodes.id(1), 0);
+    objects = time.start("", storage.node().durability());
+    update(COUNTER, new Update.CounterAdd(1));
+    time.passes(200);
+    update(COUNTER, new Update.CounterAdd(1));
+    storage.commit();
+    assertThat(replication.published).hasSize(1);
+
+    CompletableFuture<Void> flushed = objects.way().flush("f");
+
+    assertThat(flushed).isNotDone();
+    storage.commit();
+    assertThat(flushed).isDone();
+    assertThat(replication.published).hasSize(2);
   }
 
   @Test
