@@ -78,7 +78,6 @@ final class NodeLife {
   private final SimulatedPeers peers;
   private final List<Dialler> diallers = new ArrayList<>();
 
-  private final Map<CrdtKey, Crdt<?>> dropped = new HashMap<>();
   private final Map<Place, Map<CrdtAddress, Long>> requests = new HashMap<>();
   private final Acquaintances acquaintances = new Acquaintances();
   private final FirstRoundGate firstRound;
@@ -234,12 +233,12 @@ final class NodeLife {
 
   /** A copy is no more. */
   void dropped(CrdtKey key, Crdt<?> last) {
-    dropped.put(key, last);
+    identity.dropped().put(key, last);
   }
 
   /** See {@link Checks#forgetHistory}. */
   void forgetHistory() {
-    dropped.clear();
+    identity.dropped().clear();
     requests.values().forEach(Map::clear);
   }
 
@@ -261,7 +260,7 @@ final class NodeLife {
   /** All that the node has of a CRDT, or had when it dropped its copy last. */
   Crdt<?> hasHad(CrdtKey key) {
     Crdt<?> has = Workload.state(this, key);
-    Crdt<?> had = dropped.get(key);
+    Crdt<?> had = identity.dropped().get(key);
     return had == null ? has : Crdt.join(has, had);
   }
 
