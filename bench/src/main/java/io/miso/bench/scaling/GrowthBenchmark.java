@@ -89,7 +89,7 @@ public final class GrowthBenchmark implements AutoCloseable {
       for (Growing warming :
           List.of(Growing.CRDTS, Growing.ELEMENTS, Growing.CRDTS, Growing.ELEMENTS)) {
         var unused = costs(warming, 20_000, small);
-        var alsoUnused = Latencies.of(PRACTICE / 4, small.addition(warming));
+        var unusedToo = Latencies.of(PRACTICE / 4, small.addition(warming));
       }
       Table table = report.table(
           "what",
