@@ -37,6 +37,7 @@ public final class MillionBenchmark {
 
   private static final int UNDER_WAY = 100;
   private static final int LOOKS = 5_000;
+  private static final int RESTARTS = 5;
 
   /** Counters that tell whether the nodes agree yet. */
   private static final int PROBES = 500;
@@ -103,14 +104,10 @@ public final class MillionBenchmark {
         return;
       }
     }
-    stepBegan = System.nanoTime();
+    restarts(data);
     try (MeasuredProcess daemon = start(first, data);
         Miso miso = connect(first)) {
-      report.atMost(
-          "from the start of the launcher to a session with the ready daemon, s",
-          Series.of(Wait.millisSince(stepBegan) / 1e3),
-          5);
-      done("restart", daemon);
+      stepBegan = System.nanoTime();
       Table reads = report.table(
           "reads of " + Table.text(LOOKS) + " counters, ms",
           "first read, p50",
@@ -126,6 +123,30 @@ public final class MillionBenchmark {
           5);
       report.atMost(
           "resident memory, MB", Series.of(Math.max(resident, done("first reads", daemon))), 400);
+    }
+  }
+
+  /** In turns with a daemon that has nothing, which tells how much of it is owed to the JVM. */
+  private void restarts(Path data) throws IOException {
+    double[] full = new double[RESTARTS];
+    double[] empty = new double[RESTARTS];
+    for (int i = 0; i < RESTARTS; i++) {
+      full[i] = secondsToStart(data);
+      empty[i] = secondsToStart(Daemon.directory());
+    }
+    report.atMost(
+        "from the start of the launcher to a session with the ready daemon, s", Series.of(full), 5);
+    report
+        .table("the first restart after filling, s", "a start with an empty directory")
+        .row(full[0], report.samples("empty start, s", Series.of(empty)));
+  }
+
+  @SuppressWarnings("try") // both only have to be there
+  private double secondsToStart(Path data) throws IOException {
+    long began = System.nanoTime();
+    try (MeasuredProcess daemon = start(first, data);
+        Miso miso = connect(first)) {
+      return Wait.millisSince(began) / 1e3;
     }
   }
 
