@@ -19,6 +19,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   /** Where functions do not wait for it, so many commits are enough in the time that they may take. */
   private static final int COMMITS_IN_AN_INTERVAL = 5;
 
+  /** Of a stop. A start takes several times as long to read the same copies. */
+  private static final long INDEXING_MS = 1_000;
+
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(Committing.class);
 
@@ -149,11 +152,21 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     timer.cancel(false);
     try {
       storage.commit();
+      index();
     } catch (IOException e) {
       LOG.error(
           "the last changes of this node are not on disk ({}): they are lost here", e.getMessage());
     } finally {
       storage.close();
+    }
+  }
+
+  private void index() {
+    long endMs = clock.steadyMillis() + INDEXING_MS;
+    try {
+      storage.index(() -> clock.steadyMillis() < endMs);
+    } catch (IOException e) {
+      LOG.warn("the index is not complete ({}): the next start takes longer", e.getMessage());
     }
   }
 }

@@ -14,7 +14,9 @@ import io.miso.node.storage.Records.Commit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,9 @@ final class KeptLife implements Durability {
 
   private static final int PART_OF_ENTRIES = 32;
 
+  /** When the node stops, nobody waits for a commit. */
+  private static final int LAST_ENTRIES = 10_000;
+
   private final Storage storage;
   private final NodeId node;
   private final long number;
@@ -58,6 +63,7 @@ final class KeptLife implements Durability {
   /** The number of the last of them that was taken. */
   private long reached;
 
+  private int fewestEntries = FEW_ENTRIES;
   private boolean anyAside;
   private boolean ending;
 
@@ -155,14 +161,46 @@ final class KeptLife implements Durability {
         aside.put(place, where.numbers());
       }
       if (!where.areIndexed()) {
-        Crdt<?> state = handle.durable().state();
-        for (long part : where.numbers()) {
-          entries.put(
-              part, IndexEntry.of(handle.key(), state, number, part != place).bytes());
-        }
+        index(handle, where);
         storage.commitSoon();
       }
       return place;
+    }
+  }
+
+  private void index(CrdtHandle handle, CopyRecords where) {
+    Crdt<?> state = handle.durable().state();
+    long first = where.numbers().get(0);
+    for (long part : where.numbers()) {
+      entries.put(
+          part, IndexEntry.of(handle.key(), state, number, part != first).bytes());
+    }
+  }
+
+  /** The copies in memory that have no entries, in the order of the index. */
+  Iterator<CrdtHandle> unindexed() {
+    synchronized (records) {
+      return records.entrySet().stream()
+          .filter(copy -> !copy.getValue().areIndexed())
+          .sorted(Comparator.comparing(copy -> copy.getValue().numbers().get(0)))
+          .map(Map.Entry::getKey)
+          .toList()
+          .iterator();
+    }
+  }
+
+  /** The node stops, so the next of these copies get entries as though they left memory; answers whether a commit has any to write. */
+  boolean indexSome(Iterator<CrdtHandle> copies) {
+    synchronized (records) {
+      fewestEntries = LAST_ENTRIES;
+      while (entries.size() < LAST_ENTRIES && copies.hasNext() && storage.hasRecords()) {
+        CrdtHandle handle = copies.next();
+        CopyRecords where = records.get(handle);
+        if (where != null && handle.mayLeave()) {
+          index(handle, where);
+        }
+      }
+      return !entries.isEmpty();
     }
   }
 
@@ -260,7 +298,7 @@ final class KeptLife implements Durability {
   private void takeEntries() {
     takenEntries = new HashMap<>();
     synchronized (records) {
-      int most = Math.max(FEW_ENTRIES, entries.size() / PART_OF_ENTRIES);
+      int most = Math.max(fewestEntries, entries.size() / PART_OF_ENTRIES);
       while (takenEntries.size() < most && !entries.isEmpty()) {
         reached = Objects.requireNonNullElse(entries.higherKey(reached), entries.firstKey());
         takenEntries.put(reached, entries.remove(reached));

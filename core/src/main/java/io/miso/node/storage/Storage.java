@@ -13,6 +13,7 @@ import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.session.SessionsOnDisk;
+import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.SavedCopies;
 import io.miso.node.state.SavedCrdt;
 import io.miso.node.storage.KeptLife.CopyRecords;
@@ -22,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -366,6 +369,15 @@ public final class Storage implements AutoCloseable {
    */
   public void commit() throws IOException {
     var unused = write();
+  }
+
+  /** After the last commit: what is in memory gets entries in the index, as long as there is time, so that the next start need not read it. */
+  void index(BooleanSupplier hasTime) throws IOException {
+    KeptLife life = present();
+    Iterator<CrdtHandle> copies = life.unindexed();
+    while (!closed && hasTime.getAsBoolean() && life.indexSome(copies)) {
+      commit();
+    }
   }
 
   /** Answers whether there was anything to write. */

@@ -86,6 +86,39 @@ final class IndexCoreTest {
   }
 
   @Test
+  void copyInMemory_isNotRead_afterAStopThatHadTime() throws IOException {
+    update(COUNTER, new Update.CounterAdd(5));
+    rest();
+    storage.index(() -> false);
+    assertStarts(COUNTER, 1);
+
+    update(COUNTER, new Update.CounterAdd(2));
+    rest();
+    storage.index(() -> true);
+    assertStarts(COUNTER, 0);
+  }
+
+  @Test
+  void stop_hidesNoResultThatIsAwaited() throws IOException {
+    Steps steps =
+        new Steps(new SessionId(1, 1), 1, 0, List.of(new Step.Change(new Update.CounterAdd(5))));
+    objects.way().submit(COUNTER, new Operation.Perform(steps, new CompletableFuture<>()));
+    rest();
+
+    storage.index(() -> true);
+
+    assertStarts(COUNTER, 1);
+    assertThat(requireNonNull(objects.table().here(COUNTER)).hasSessions()).isTrue();
+  }
+
+  /** Until the counter is in memory without an actor. */
+  private void rest() throws IOException {
+    while (requireNonNull(objects.table().here(COUNTER)).isStarted()) {
+      step();
+    }
+  }
+
+  @Test
   void boundedCounter_isReadEachTime() throws IOException {
     update(STOCK, new Update.CounterAdd(5));
     idle();
