@@ -37,7 +37,7 @@ public final class MillionBenchmark {
 
   private static final int UNDER_WAY = 100;
   private static final int LOOKS = 5_000;
-  private static final int RESTARTS = 5;
+  private static final int RESTARTS = 4;
 
   /** Counters that tell whether the nodes agree yet. */
   private static final int PROBES = 500;
@@ -126,7 +126,7 @@ public final class MillionBenchmark {
     }
   }
 
-  /** In turns with a daemon that has nothing, which tells how much of it is owed to the JVM. */
+  /** The first one counts, as it finds what a daemon at work left. One that has nothing tells how much is owed to the JVM. */
   private void restarts(Path data) throws IOException {
     double[] full = new double[RESTARTS];
     double[] empty = new double[RESTARTS];
@@ -135,10 +135,14 @@ public final class MillionBenchmark {
       empty[i] = secondsToStart(Daemon.directory());
     }
     report.atMost(
-        "from the start of the launcher to a session with the ready daemon, s", Series.of(full), 5);
+        "from the start of the launcher to a session with the ready daemon, s",
+        Series.of(full[0]),
+        5);
     report
-        .table("the first restart after filling, s", "a start with an empty directory")
-        .row(full[0], report.samples("empty start, s", Series.of(empty)));
+        .table("the restarts that follow, s", "a start with an empty directory")
+        .row(
+            report.samples("later restarts, s", Series.of(Arrays.copyOfRange(full, 1, RESTARTS))),
+            report.samples("empty start, s", Series.of(empty)));
   }
 
   @SuppressWarnings("try") // both only have to be there

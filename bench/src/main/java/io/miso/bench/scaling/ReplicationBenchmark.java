@@ -11,6 +11,8 @@ import io.miso.bench.report.Turns;
 import io.miso.bench.scaling.Deployment.Load;
 import io.miso.bench.unary.CounterClient;
 import io.miso.node.MisoNode;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,15 +82,7 @@ public final class ReplicationBenchmark {
     report.atLeast(
         "20 nodes / 5, spread load, 200 ms", spread(200).ratio(20, 5, Load::perSecond), 0.9);
     withoutReplication();
-    report.progress("convergence");
-    double[] millis = new double[CONVERGENCES];
-    for (int i = 0; i < millis.length; i++) {
-      millis[i] = on(5).convergenceMs(200);
-    }
-    report.atMost(
-        "convergence after the last write, 5 nodes, 200 ms, p99, ms",
-        Series.of(report.samples("convergence, ms", Series.of(millis)).quantile(0.99)),
-        230);
+    convergence();
     report
         .table(
             "heap of a node after a collection, MiB",
@@ -140,6 +134,37 @@ public final class ReplicationBenchmark {
         .run(report, 0, rounds)
         .show(report, "spread-" + interval, "spread load at " + interval + " ms: nodes", columns());
     return turns;
+  }
+
+  /** A collection stops all 30 nodes, so the times without one are told as well. */
+  private void convergence() throws Exception {
+    report.progress("convergence");
+    double[] millis = new double[CONVERGENCES];
+    List<Double> undisturbed = new ArrayList<>();
+    for (int i = 0; i < millis.length; i++) {
+      long before = collections();
+      millis[i] = on(5).convergenceMs(200);
+      if (collections() == before) {
+        undisturbed.add(millis[i]);
+      }
+    }
+    Series all = report.samples("convergence, ms", Series.of(millis));
+    report.atMost(
+        "convergence after the last write, 5 nodes, 200 ms, p99, ms",
+        Series.of(all.quantile(0.99)),
+        230);
+    report
+        .table("convergence, ms", "of 100, with a collection of garbage", "the longest without, ms")
+        .row(
+            all,
+            CONVERGENCES - undisturbed.size(),
+            Series.of(undisturbed, Double::doubleValue).most());
+  }
+
+  private static long collections() {
+    return ManagementFactory.getGarbageCollectorMXBeans().stream()
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
   }
 
   /** What more nodes in one process cost by themselves: the changes leave after the load. */
