@@ -72,6 +72,13 @@ public final class LocalOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<StepResult> add(CrdtKey key, long amount) {
+    CompletableFuture<StepResult> reply = reply(told -> told.addition(key));
+    submit(key, new Operation.Add(new Update.CounterAdd(amount), reply));
+    return reply;
+  }
+
+  @Override
   public CompletionStage<Outcome> read(CrdtKey key, Deadline deadline) {
     Optional<Outcome> now = readNow(key);
     if (now.isPresent()) {

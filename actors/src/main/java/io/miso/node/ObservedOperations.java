@@ -45,6 +45,17 @@ final class ObservedOperations {
             1));
   }
 
+  CompletableFuture<StepResult> addition(CrdtKey key) {
+    return reply(
+        key.type(),
+        true,
+        (told, answer) -> told.ended(
+            key.type(),
+            true,
+            answer instanceof StepResult.Refused refused ? result(refused.refused()) : DONE,
+            1));
+  }
+
   /** For the answers to several. */
   CompletableFuture<List<StepResult>> steps(CrdtKey key, List<Step> steps) {
     return reply(key.type(), !Step.areLooks(steps), (told, results) -> {

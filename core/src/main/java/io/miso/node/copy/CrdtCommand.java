@@ -142,6 +142,11 @@ public interface CrdtCommand {
 
     CompletableFuture<?> reply();
 
+    /** Null where it is not one update. */
+    default @Nullable Update update() {
+      return null;
+    }
+
     /** Answers the whole operation with one outcome: it was refused, or read what nobody has written. */
     void answer(Outcome outcome);
 
@@ -184,6 +189,41 @@ public interface CrdtCommand {
       }
     }
 
+    /** Adds to a counter. As it is answered by a value and not by a state, several can be applied as their sum. */
+    record Add(Update update, CompletableFuture<StepResult> reply) implements Operation {
+
+      @Override
+      public void answer(Outcome outcome) {
+        reply.complete(
+            outcome instanceof Refused refused ? StepResult.of(refused) : new StepResult.Count(0));
+      }
+
+      @Override
+      public Consumer<Boolean> performOn(CrdtCopy copy) {
+        return performAll(List.of(this), copy);
+      }
+
+      /** As {@link #performOn} with one after the other, but they are published once. */
+      public static Consumer<Boolean> performAll(List<Add> all, CrdtCopy copy) {
+        List<Step> steps = new ArrayList<>(all.size());
+        for (Add each : all) {
+          steps.add(new Step.Change(each.update));
+        }
+        List<StepResult> results = copy.perform(steps);
+        return isSafe -> {
+          for (int i = 0; i < results.size(); i++) {
+            all.get(i).reply.complete(isSafe ? results.get(i) : unsaved(results.get(i)));
+          }
+        };
+      }
+    }
+
+    private static StepResult unsaved(StepResult ofChange) {
+      return ofChange instanceof StepResult.Refused
+          ? ofChange
+          : new StepResult.Refused(UNSAVED, true);
+    }
+
     /** Reads the state; waits for a restore where one is due. */
     record Read(Deadline deadline, CompletableFuture<Outcome> reply) implements Operation {
 
@@ -223,9 +263,8 @@ public interface CrdtCommand {
       private List<StepResult> unsaved(List<StepResult> results) {
         List<StepResult> told = new ArrayList<>(results);
         for (int i = 0; i < told.size(); i++) {
-          if (!(steps.steps().get(i) instanceof Step.Look)
-              && !(told.get(i) instanceof StepResult.Refused)) {
-            told.set(i, new StepResult.Refused(UNSAVED, true));
+          if (!(steps.steps().get(i) instanceof Step.Look)) {
+            told.set(i, Operation.unsaved(told.get(i)));
           }
         }
         return told;

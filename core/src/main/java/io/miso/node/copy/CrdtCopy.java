@@ -21,6 +21,7 @@ import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
@@ -121,6 +122,14 @@ public final class CrdtCopy {
     sessions.note(performed, versionWith(changes));
     publish(changes);
     return performed.results();
+  }
+
+  /** Answers steps that nobody asks for again, on a copy that is {@link #ready}. */
+  List<StepResult> perform(List<Step> steps) {
+    Changes changes = changes();
+    List<StepResult> results = changes.perform(steps);
+    publish(changes);
+    return results;
   }
 
   /** A session has the results up to a number. */

@@ -1,5 +1,7 @@
 package io.miso.node.object;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
@@ -91,7 +93,10 @@ public final class CrdtCore implements Core<CrdtCommand> {
   /** After so many operations and joins more are expected. */
   private static final int IN_USE = 2;
 
-  /** Asks for nothing but what the core was made with. */
+  /** Of additions that are applied together: the first of them waits for no more. */
+  private static final int MOST_GATHERED = 256;
+
+  /** Asks for nothing but what the core was made with, or has gathered. */
   static final CrdtCommand BEGIN = new CrdtCommand.Answer(() -> {});
 
   private static final Logger LOG = LoggerFactory.getLogger(CrdtCore.class);
@@ -111,6 +116,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
 
   /** Also those of the cores before this one, which failed. */
   private final Deque<Unanswered> unanswered;
+
+  /** Additions that came in a row. They are applied before any other message, and one is on its way; null where there is none. */
+  private @Nullable List<Operation.Add> gathered;
 
   private @Nullable Voting voting;
   private final int timerLagMs;
@@ -173,7 +181,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
       held.add(command);
     }
     goOn();
-    if ((toDrop || toRest) && voting == null && unanswered.isEmpty()) {
+    if ((toDrop || toRest) && voting == null && gathered == null && unanswered.isEmpty()) {
       leave(command);
     }
   }
@@ -217,6 +225,14 @@ public final class CrdtCore implements Core<CrdtCommand> {
   }
 
   private void take(CrdtCommand command) {
+    if (command instanceof Operation.Add add && rights == null && copy.ready()) {
+      used();
+      gather(add);
+      return;
+    }
+    if (gathered != null) {
+      applyBefore(command);
+    }
     if (command instanceof Operation operation) {
       used();
       operate(operation);
@@ -271,6 +287,35 @@ public final class CrdtCore implements Core<CrdtCommand> {
     } else if (command instanceof CrdtCommand.Rest) {
       resting = false;
       toRest = true;
+    }
+  }
+
+  private void gather(Operation.Add add) {
+    if (gathered == null) {
+      gathered = new ArrayList<>();
+      runner.tell(BEGIN);
+    }
+    gathered.add(add);
+    if (gathered.size() == MOST_GATHERED) {
+      applyGathered();
+    }
+  }
+
+  /** Where the additions fail, the message that follows them is for the next core. */
+  private void applyBefore(CrdtCommand next) {
+    held.addFirst(next);
+    applyGathered();
+    held.remove();
+  }
+
+  private void applyGathered() {
+    List<Operation.Add> all = requireNonNull(gathered);
+    gathered = null;
+    try {
+      answer(Operation.Add.performAll(all, copy));
+    } catch (RuntimeException e) {
+      all.forEach(add -> add.reply().completeExceptionally(e));
+      throw e;
     }
   }
 
@@ -440,6 +485,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
   }
 
   private void refuseAll() {
+    if (gathered != null) {
+      gathered.forEach(CrdtCore::refuse);
+    }
     held.forEach(CrdtCore::refuse);
     waiting.forEach(CrdtCore::refuse);
     if (rights != null) {

@@ -36,22 +36,24 @@ final class Unwritten {
     if (operation instanceof Operation.Perform perform) {
       return perform.steps().areLooks();
     }
-    return !(operation instanceof Operation.Apply apply)
-        || !UpdateRules.writes(type, apply.update());
+    @Nullable Update update = operation.update();
+    return update == null || !UpdateRules.writes(type, update);
   }
 
   /** The one step of an operation; null where it may have several, of which some can be done. */
   static @Nullable Step only(Operation operation) {
-    return operation instanceof Operation.Apply apply ? new Step.Change(apply.update()) : null;
+    @Nullable Update update = operation.update();
+    return update == null ? null : new Step.Change(update);
   }
 
   /** What such an operation is answered. */
   static Outcome answer(CrdtHandle handle, Operation operation) {
-    if (operation instanceof Operation.Apply apply) {
-      if (!UpdateRules.accepts(handle.published().state(), apply.update())) {
-        return UpdateRules.notOf(handle.key().type(), apply.update());
+    @Nullable Update update = operation.update();
+    if (update != null) {
+      if (!UpdateRules.accepts(handle.published().state(), update)) {
+        return UpdateRules.notOf(handle.key().type(), update);
       }
-      if (apply.update() instanceof Update.Delete) {
+      if (update instanceof Update.Delete) {
         return new Done(handle.published().shown());
       }
     }

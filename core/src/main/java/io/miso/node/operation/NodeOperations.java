@@ -23,6 +23,13 @@ public interface NodeOperations {
   /** As {@link #update(CrdtKey, Update)}, unless it is not begun by the deadline. */
   CompletionStage<Outcome> update(CrdtKey key, Update update, Deadline deadline);
 
+  /** Adds to a counter, and answers its value. That is quicker than {@link #update}, which needs a state for each of the additions that wait. */
+  default CompletionStage<StepResult> add(CrdtKey key, long amount) {
+    Update update = new Update.CounterAdd(amount);
+    return update(key, update)
+        .thenApply(outcome -> StepResult.of(update, key.type().empty(), outcome));
+  }
+
   /** Reads the latest state that was acknowledged here; sees every write acknowledged to the caller before. */
   default CompletionStage<Outcome> read(CrdtKey key) {
     return read(key, Deadline.NONE);

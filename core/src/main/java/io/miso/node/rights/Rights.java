@@ -153,8 +153,9 @@ public final class Rights {
   }
 
   private static List<Update> updates(Operation operation) {
-    if (operation instanceof Operation.Apply apply) {
-      return List.of(apply.update());
+    @Nullable Update update = operation.update();
+    if (update != null) {
+      return List.of(update);
     }
     return operation instanceof Operation.Perform perform
         ? updates(perform.steps().steps())

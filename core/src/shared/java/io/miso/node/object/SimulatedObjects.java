@@ -133,6 +133,10 @@ public final class SimulatedObjects {
     objects.submit(key, new Operation.Apply(update, Deadline.NONE, whenSaved(reply)));
   }
 
+  public void add(CrdtKey key, long amount, Consumer<StepResult> reply) {
+    objects.submit(key, new Operation.Add(new Update.CounterAdd(amount), whenSaved(reply)));
+  }
+
   public void read(CrdtKey key, Consumer<Outcome> reply) {
     objects.submit(key, new Operation.Read(Deadline.NONE, new Reply<>(reply)));
   }

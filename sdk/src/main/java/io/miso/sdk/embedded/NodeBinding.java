@@ -83,6 +83,11 @@ final class NodeBinding implements Binding {
   public <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
     CrdtKey key = key(crdt);
+    if (op instanceof Op.Add add && add.amount() > 0) {
+      return NodeCall.CHANGE.told(
+          open().add(key, add.amount()),
+          result -> answer.apply(Outcomes.answer(op, result).told()));
+    }
     if (op instanceof Op.Read read) {
       Question question = NodeUpdates.question(read);
       return NodeCall.READ.told(

@@ -58,7 +58,7 @@ final class Outcomes {
     return answers;
   }
 
-  private static OpResult answer(Op op, StepResult result) {
+  static OpResult answer(Op op, StepResult result) {
     if (result instanceof StepResult.State looked && op instanceof Op.Read read) {
       return value(Reading.of(looked.state(), NodeUpdates.question(read)));
     }
