@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -224,7 +225,9 @@ final class Tallies extends Store<Tallies> {
     }
 
     List<CounterEntry> entries() {
-      return IntStream.range(0, replicas.length).mapToObj(this::entry).toList();
+      CounterEntry[] entries = new CounterEntry[replicas.length];
+      Arrays.setAll(entries, this::entry);
+      return Collections.unmodifiableList(Arrays.asList(entries));
     }
 
     private CounterEntry entry(int index) {

@@ -14,6 +14,11 @@ public interface NodeClock {
     return millis();
   }
 
+  /** The same in microseconds, as far as this clock tells them. */
+  default long steadyMicros() {
+    return steadyMillis() * 1_000;
+  }
+
   /** Another node has this time now, in milliseconds since the epoch. */
   default void hasTime(NodeId node, long millis) {}
 
@@ -28,6 +33,11 @@ public interface NodeClock {
         action, CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run));
   }
 
+  /** As above, for less than a millisecond as well, where this clock tells that. */
+  default CompletableFuture<Void> afterMicros(long delay, Runnable action) {
+    return after((delay + 999) / 1_000, action);
+  }
+
   /** The system's clocks. */
   static NodeClock system() {
     return new NodeClock() {
@@ -39,6 +49,17 @@ public interface NodeClock {
       @Override
       public long steadyMillis() {
         return System.nanoTime() / 1_000_000;
+      }
+
+      @Override
+      public long steadyMicros() {
+        return System.nanoTime() / 1_000;
+      }
+
+      @Override
+      public CompletableFuture<Void> afterMicros(long delay, Runnable action) {
+        return CompletableFuture.runAsync(
+            action, CompletableFuture.delayedExecutor(delay, TimeUnit.MICROSECONDS, Runnable::run));
       }
     };
   }

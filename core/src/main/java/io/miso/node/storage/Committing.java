@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when a {@link Storage} commits: all that came while one commit was under way is in the next. Between commits it has the disk compacted. It
  * blocks while it writes, and has the disk until it stops.
+ *
+ * <p>Callers that wait for the disk tend to come again as soon as they are answered. If the first of them began the next commit, all others would miss it, and each
+ * call would take two commits. So the next one waits until as many are back, but no longer than the last one took.
  */
 public final class Committing implements Core<Consumer<Committing>>, Storage.Committer {
   /** Where functions do not wait for it, so many commits are enough in the time that they may take. */
@@ -21,6 +24,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   /** Of a stop. A start takes several times as long to read the same copies. */
   private static final long INDEXING_MS = 1_000;
+
+  /** After waiting for callers in vain, so many commits do not: where they do not come back at once, it costs them little. */
+  private static final int IMPATIENT_COMMITS = 32;
 
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Logger LOG = LoggerFactory.getLogger(Committing.class);
@@ -31,6 +37,11 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private final Runner<Consumer<Committing>> runner;
   private final long gapMs;
   private long begunMs;
+
+  /** Until when the next commit waits for those whom the last one answered. */
+  private long patientUntilMicros = Long.MIN_VALUE;
+
+  private int impatientCommits;
   private boolean failing;
   private boolean compacting;
 
@@ -92,7 +103,29 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     }
     if (waitMs > 0) {
       commitAfter(waitMs);
-    } else {
+    } else if (!waitsForMore()) {
+      commit();
+    }
+  }
+
+  private boolean waitsForMore() {
+    if (!storage.isStrict() || impatientCommits > 0 || !storage.expectsMore()) {
+      return false;
+    }
+    long nowMicros = clock.steadyMicros();
+    if (nowMicros >= patientUntilMicros) {
+      return false;
+    }
+    long until = patientUntilMicros;
+    timer.cancel(false);
+    timer = clock.afterMicros(until - nowMicros, () -> runner.tell(own -> own.waitedUntil(until)));
+    return true;
+  }
+
+  /** Means nothing where a commit came first. */
+  private void waitedUntil(long micros) {
+    if (micros == patientUntilMicros) {
+      impatientCommits = IMPATIENT_COMMITS;
       commit();
     }
   }
@@ -112,8 +145,12 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private void write() {
     timer.cancel(false);
     begunMs = clock.steadyMillis();
+    long begunMicros = clock.steadyMicros();
+    patientUntilMicros = Long.MIN_VALUE;
+    impatientCommits = Math.max(0, impatientCommits - 1);
     try {
       storage.commit(clock::steadyMillis);
+      patientUntilMicros = 2 * clock.steadyMicros() - begunMicros;
     } catch (IOException e) {
       if (!failing) {
         LOG.error(

@@ -289,11 +289,20 @@ public final class Storage implements AutoCloseable {
 
   void whenSafe(Consumer<Boolean> action) {
     if (fault == null) {
-      waiters.whenOver(action);
-      commitNow();
+      if (waiters.whenOver(action)) {
+        asked.set(NOW);
+        committer.now();
+      } else {
+        commitNow();
+      }
     } else {
       action.accept(false);
     }
+  }
+
+  /** Whether fewer wait for the next commit than waited when the last one ended. {@link Committer#now} is called once more when that changes. */
+  boolean expectsMore() {
+    return waiters.expectsMore();
   }
 
   void atOnce(Runnable decision) {
@@ -463,18 +472,27 @@ public final class Storage implements AutoCloseable {
 
     private List<Consumer<Boolean>> dueInAnyCase = List.of();
 
+    /** How many of those that the last commit answered have not come again, as far as that can be told by counting; below zero where more came. */
+    private final AtomicInteger expected = new AtomicInteger();
+
     /** Runs the action after the first commit that succeeds. */
     void whenSaved(Runnable action) {
       saved.add(action);
     }
 
-    /** Runs the action after the next commit, and tells it whether that succeeded. */
-    void whenOver(Consumer<Boolean> action) {
+    /** Runs the action after the next commit, and tells it whether that succeeded. Answers whether it is the last one that was expected. */
+    boolean whenOver(Consumer<Boolean> action) {
       over.add(action);
+      return expected.decrementAndGet() == 0;
+    }
+
+    boolean expectsMore() {
+      return expected.get() > 0;
     }
 
     /** A commit begins. */
     void take() {
+      expected.set(0);
       for (Runnable action = saved.poll(); action != null; action = saved.poll()) {
         due.add(action);
       }
@@ -486,6 +504,7 @@ public final class Storage implements AutoCloseable {
 
     /** The commit is over. */
     void run(boolean succeeded) {
+      expected.set(dueInAnyCase.size());
       dueInAnyCase.forEach(action -> action.accept(succeeded));
       dueInAnyCase = List.of();
       while (succeeded && !due.isEmpty()) {

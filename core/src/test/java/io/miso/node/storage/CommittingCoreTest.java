@@ -82,6 +82,104 @@ final class CommittingCoreTest {
     assertThat(done).containsExactly("step", "step", "saved", "step", "nothing to gain");
   }
 
+  @Test
+  void inModeSync_aCommitWaitsForThoseWhomTheLastOneAnswered() throws IOException {
+    Callers callers = new Callers();
+    callers.come(3);
+    callers.run();
+    assertThat(callers.groups).containsExactly(3);
+
+    callers.come(2);
+    callers.run();
+    assertThat(callers.groups).containsExactly(3);
+    assertThat(delays).as("as long as the commit took").containsExactly(5L);
+
+    callers.come(1);
+    callers.run();
+    assertThat(callers.groups).containsExactly(3, 3);
+
+    due.run(); // too late to mean anything
+    callers.come(1);
+    callers.run();
+    assertThat(callers.groups).containsExactly(3, 3);
+  }
+
+  @Test
+  void inModeSync_oneCallerNeverWaits_norDoThoseWhoComeLate() throws IOException {
+    Callers callers = new Callers();
+    for (int count : List.of(1, 1, 3)) {
+      callers.come(count);
+      callers.run();
+    }
+    nowMs += 5;
+    callers.come(1);
+    callers.run();
+
+    assertThat(callers.groups).containsExactly(1, 1, 3, 1);
+    assertThat(delays).isEmpty();
+  }
+
+  @Test
+  void inModeSync_whereCallersDoNotComeBack_fewCommitsWait() throws IOException {
+    Callers callers = new Callers();
+    for (int i = 0; i < 100; i++) {
+      callers.come(i % 2 == 0 ? 2 : 1);
+      callers.run();
+      if (callers.groups.size() == i) {
+        nowMs += 5;
+        due.run();
+        callers.run();
+      }
+    }
+
+    assertThat(callers.groups).hasSize(100);
+    assertThat(delays).hasSize(4);
+  }
+
+  /** Of a disk whose commits take 5 ms. */
+  private final class Callers {
+    private final List<Runnable> told = new ArrayList<>();
+    private final Storage storage;
+
+    /** How many were answered by each commit. */
+    private final List<Integer> groups = new ArrayList<>();
+
+    private int answered;
+
+    Callers() throws IOException {
+      Disk slow = new ForwardingDisk(new MemoryDisk().mount()) {
+        @Override
+        public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
+          nowMs += 5;
+          super.commit(written, removed);
+        }
+      };
+      storage = new Storage(slow, true, TestNodes.id(7), nowMs);
+      var unused = SimulatedRunner.start(
+          (delayMs, action) -> told.add(action),
+          () -> 1,
+          Committing.of(storage, Duration.ofMillis(50), clock));
+      run();
+    }
+
+    void come(int count) {
+      for (int i = 0; i < count; i++) {
+        var unused = storage.node().births().next(); // something to write
+        storage.whenSafe(isSafe -> answered++);
+      }
+    }
+
+    void run() {
+      while (!told.isEmpty()) {
+        told.remove(0).run();
+        if (answered > 0) {
+          groups.add(answered);
+          answered = 0;
+        }
+      }
+    }
+  }
+
   /** Has three steps to gain something by. */
   private static final class SparseDisk implements Disk {
     private final Disk disk;
