@@ -1,5 +1,8 @@
 package io.miso.bench.comparison;
 
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
@@ -12,14 +15,31 @@ import java.util.Objects;
 
 /** Nodes in this process, with real connections over loopback. */
 public final class LocalNodes {
+  /** Made when it is first needed; ends with the process. */
+  private static final class Shared {
+    private static final ActorSystem<Object> SYSTEM =
+        ActorSystem.create(Behaviors.empty(), "miso", ofSystem());
+  }
+
   private LocalNodes() {}
 
   /** One on a free port that finds no others but its seeds, unless these settings say otherwise. */
   public static MisoNode start(Map<String, ?> settings) {
-    return MisoNode.start(NodeSettings.from(ConfigFactory.parseMap(settings)
+    return MisoNode.start(settings(settings));
+  }
+
+  private static NodeSettings settings(Map<String, ?> settings) {
+    return NodeSettings.from(ConfigFactory.parseMap(settings)
         .withFallback(
             ConfigFactory.parseString("miso { grpc.port = 0, discovery.methods = [config] }"))
-        .withFallback(ConfigFactory.load())));
+        .withFallback(ofSystem()));
+  }
+
+  /** What a node gives an actor system of its own. */
+  public static Config ofSystem() {
+    return ConfigFactory.defaultOverrides()
+        .withFallback(ConfigFactory.parseResources("miso-system.conf"))
+        .withFallback(ConfigFactory.load());
   }
 
   /** What this process has on its heap after a collection. */
@@ -34,8 +54,17 @@ public final class LocalNodes {
 
   /** Adds one to a cluster, which may be empty. */
   public static void join(List<MisoNode> cluster) {
-    cluster.add(start(Map.of(
+    cluster.add(start(seeds(cluster)));
+  }
+
+  /** As above, in an actor system that all these share: then they have as many threads as one, and do not take the cores from each other. */
+  public static void joinInOneSystem(List<MisoNode> cluster) {
+    cluster.add(MisoNode.start(settings(seeds(cluster)), Shared.SYSTEM));
+  }
+
+  private static Map<String, ?> seeds(List<MisoNode> cluster) {
+    return Map.of(
         "miso.discovery.seeds",
-        cluster.stream().limit(1).map(seed -> seed.host() + ":" + seed.port()).toList())));
+        cluster.stream().limit(1).map(seed -> seed.host() + ":" + seed.port()).toList());
   }
 }

@@ -13,6 +13,7 @@ import akka.cluster.ddata.Replicator;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.pattern.Patterns;
 import com.typesafe.config.ConfigFactory;
+import io.miso.bench.comparison.LocalNodes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,7 @@ final class DistributedCounter implements AutoCloseable {
       akka.actor.typed.library-extensions = []
       akka.remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
       akka.cluster.distributed-data.use-dispatcher = akka.actor.default-dispatcher
-      """).withFallback(EmptyActor.settings()));
+      """).withFallback(LocalNodes.ofSystem()));
   private final ActorRef replicator = DistributedData.get(system).replicator();
   private final SelfUniqueAddress self = DistributedData.get(system).selfUniqueAddress();
   private final ActorRef answers = system.actorOf(Props.create(Answers.class, Answers::new));

@@ -2,8 +2,7 @@ package io.miso.bench.embedded;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
+import io.miso.bench.comparison.LocalNodes;
 import java.util.concurrent.CompletableFuture;
 
 /** A typed actor that answers and does nothing else, in a system with the settings of a node's. */
@@ -17,13 +16,7 @@ final class EmptyActor implements AutoCloseable {
         return Behaviors.same();
       }),
       "empty",
-      settings());
-
-  static Config settings() {
-    return ConfigFactory.defaultOverrides()
-        .withFallback(ConfigFactory.parseResources("miso-system.conf"))
-        .withFallback(ConfigFactory.load());
-  }
+      LocalNodes.ofSystem());
 
   /** Sends a message. */
   CompletableFuture<Long> exchange() {

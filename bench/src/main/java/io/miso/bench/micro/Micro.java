@@ -1,9 +1,13 @@
 package io.miso.bench.micro;
 
 import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +29,7 @@ public final class Micro {
     }
     Report.of(report -> {
       Table table = report.table("benchmark", "score", "unit");
+      Map<String, Series> all = new HashMap<>();
       for (RunResult run : new Runner(new CommandLineOptions(args)).run()) {
         BenchmarkParams params = run.getParams();
         String name =
@@ -36,7 +41,33 @@ public final class Micro {
             run.getAggregatedResult().getIterationResults(),
             iteration -> iteration.getPrimaryResult().getScore());
         table.row(name, report.samples(name, scores), run.getPrimaryResult().getScoreUnit());
+        all.put(name, scores);
       }
+      targets(report, all);
     });
+  }
+
+  /** Those whose benchmarks were chosen. */
+  private static void targets(Report report, Map<String, Series> all) {
+    Plot plot = new Plot("A change of an ORSet, ns", "");
+    for (String change : List.of("add", "joinAdd", "joinRemove")) {
+      Series small = all.get("SetBenchmark." + change + ", elements 100");
+      Series large = all.get("SetBenchmark." + change + ", elements 100000");
+      if (small != null && large != null) {
+        report.atMost("ORSet `" + change + "`, 100,000 elements / 100", large.over(small), 3);
+        report.plot("sets", plot).add("100 elements", change, small.median());
+        plot.add("100,000 elements", change, large.median());
+      }
+    }
+    Series join = all.get("LargeSetBenchmark.join");
+    Series pass = all.get("LargeSetBenchmark.baselineOnePassOverBoth");
+    if (join != null && pass != null) {
+      report.atMost(
+          "join of two large sets that differ in 10 / one pass over both", join.over(pass), 3);
+    }
+    Series add = all.get("CounterBenchmark.add");
+    if (add != null) {
+      report.atMost("PNCounter `add` with five replicas, ns", add, 200);
+    }
   }
 }

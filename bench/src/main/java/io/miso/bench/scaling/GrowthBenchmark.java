@@ -181,7 +181,7 @@ public final class GrowthBenchmark implements AutoCloseable {
 
   /** Another node runs the function, and has written. */
   private void join() {
-    LocalNodes.join(cluster);
+    LocalNodes.joinInOneSystem(cluster);
     sum(EmbeddedMiso.of(cluster.get(cluster.size() - 1), "bench").statefulObject())
         .add(1);
   }

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 
 /**
  * The study's two tables of replication: load on one of 20 nodes by the interval, and spread load by the number of nodes that run the function. All 30 nodes and
- * the client are in this one process, since as many JVMs would do nothing but compile on two cores. They have real connections, and no disks.
+ * the client are in this one process, since as many JVMs would do nothing but compile on two cores. They share an actor system, and have real connections and no disks.
  */
 public final class ReplicationBenchmark {
   private static final List<Integer> INTERVALS = List.of(0, 5, 10, 50, 200, 1_000, 5_000);
@@ -66,7 +66,7 @@ public final class ReplicationBenchmark {
     for (int size : SIZES) {
       report.progress("starting " + size + " nodes");
       while (nodes.size() < size) {
-        LocalNodes.join(nodes);
+        LocalNodes.joinInOneSystem(nodes);
         clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
       }
       functions.put(
@@ -167,15 +167,20 @@ public final class ReplicationBenchmark {
         .sum();
   }
 
-  /** What more nodes in one process cost by themselves: the changes leave after the load. */
+  /** What more nodes in one process cost where the changes leave after the load, and what it costs that they leave earlier. */
   private void withoutReplication() throws Exception {
-    Turns<Integer, Load> turns = new Turns<>();
-    List.of(5, 20).forEach(size -> turns.add(size, () -> on(size).load(size, 5_000, requests)));
+    Turns<String, Load> turns = new Turns<String, Load>()
+        .add("few", () -> on(5).load(5, 5_000, requests))
+        .add("many", () -> on(20).load(20, 5_000, requests))
+        .add("replicating", () -> on(20).load(20, 200, requests))
+        .run(report, 0, rounds);
     report
-        .table("20 nodes / 5, spread load, 5,000 ms")
-        .row(report.samples(
-            "20 nodes / 5 at 5,000 ms",
-            turns.run(report, 0, rounds).ratio(20, 5, Load::perSecond)));
+        .table("spread load: 20 nodes / 5, both at 5,000 ms", "200 ms / 5,000 ms, both on 20 nodes")
+        .row(
+            report.samples("20 nodes / 5 at 5,000 ms", turns.ratio("many", "few", Load::perSecond)),
+            report.samples(
+                "200 ms / 5,000 ms on 20 nodes",
+                turns.ratio("replicating", "many", Load::perSecond)));
   }
 
   private static Map<String, ToDoubleFunction<Load>> columns() {

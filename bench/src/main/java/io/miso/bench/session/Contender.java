@@ -22,8 +22,9 @@ record Contender(MeasuredProcess server, MeasuredProcess client) {
    * What many operations under way came to.
    *
    * @param serverCpuMicros for each operation
+   * @param clientCpuMicros likewise; NaN where it is not known
    */
-  record Load(double perSecond, double serverCpuMicros) {}
+  record Load(double perSecond, double serverCpuMicros, double clientCpuMicros) {}
 
   /**
    * Starts a client as functions run, without options for the JVM.
@@ -45,8 +46,12 @@ record Contender(MeasuredProcess server, MeasuredProcess client) {
 
   Load load(int operations, int underWay) throws IOException {
     Duration before = server.cpu();
+    Duration ofClient = client.cpu();
     String rate = client.ask(SessionClient.OUTSTANDING + underWay + " " + operations);
-    return new Load(Double.parseDouble(rate), micros(before, server.cpu(), operations));
+    return new Load(
+        Double.parseDouble(rate),
+        micros(before, server.cpu(), operations),
+        micros(ofClient, client.cpu(), operations));
   }
 
   private Duration cpu() {

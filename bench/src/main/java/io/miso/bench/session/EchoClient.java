@@ -3,21 +3,21 @@ package io.miso.bench.session;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.miso.bench.comparison.Wait;
 import io.miso.grpc.session.v1.ClientFrame;
 import io.miso.grpc.session.v1.Group;
 import io.miso.grpc.session.v1.Operations;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.SessionServiceGrpc;
+import java.util.Collections;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A caller on a bare grpc-java stream, which gets its answers on the thread that reads them, the shortest way there is. */
 final class EchoClient implements AutoCloseable {
-  private static final ClientFrame ADD_ONE = ClientFrame.newBuilder()
-      .setOperations(Operations.newBuilder()
-          .addGroups(Group.newBuilder().setFirst(100_000).setConfirmed(99_999).addAdditions(1)))
-      .build();
+  private static final ClientFrame ONE = additions(1);
+  private static final ClientFrame MANY = additions(SessionBenchmark.UNDER_WAY);
 
   /** A stream that lost an exchange ends the run instead of waiting for ever. */
   private static final int PATIENCE_S = 10;
@@ -25,6 +25,9 @@ final class EchoClient implements AutoCloseable {
   private final BlockingQueue<ServerFrame> answers = new ArrayBlockingQueue<>(1);
   private final ManagedChannel channel;
   private final StreamObserver<ClientFrame> stream;
+
+  /** Frames that are sent as soon as the one before is answered. */
+  private volatile int following;
 
   EchoClient(int port) {
     channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
@@ -34,7 +37,13 @@ final class EchoClient implements AutoCloseable {
     stream = SessionServiceGrpc.newStub(channel).open(new StreamObserver<>() {
       @Override
       public void onNext(ServerFrame answer) {
-        answers.add(answer);
+        int left = following;
+        if (left == 0) {
+          answers.add(answer);
+        } else {
+          following = left - 1;
+          stream.onNext(MANY);
+        }
       }
 
       @Override
@@ -47,11 +56,39 @@ final class EchoClient implements AutoCloseable {
     });
   }
 
+  private static ClientFrame additions(int count) {
+    return ClientFrame.newBuilder()
+        .setOperations(Operations.newBuilder()
+            .addGroups(Group.newBuilder()
+                .setFirst(100_000)
+                .setConfirmed(99_999)
+                .addAllAdditions(Collections.nCopies(count, 1L))))
+        .build();
+  }
+
   /** Sends what the SDK sends for one addition, and waits for the answer. */
   void exchange() throws InterruptedException {
-    stream.onNext(ADD_ONE);
-    if (answers.poll(PATIENCE_S, TimeUnit.SECONDS) == null) {
-      throw new IllegalStateException("the bare stream gave no answer for " + PATIENCE_S + " s");
+    stream.onNext(ONE);
+    awaitLast();
+  }
+
+  /** Sends what the SDK sends for about so many additions where 800 are under way; answers how many that are a second. */
+  double load(int additions) throws InterruptedException {
+    int frames = Math.max(1, additions / SessionBenchmark.UNDER_WAY);
+    following = frames - 1;
+    long began = System.nanoTime();
+    stream.onNext(MANY);
+    awaitLast();
+    return frames * SessionBenchmark.UNDER_WAY / Wait.millisSince(began) * 1e3;
+  }
+
+  private void awaitLast() throws InterruptedException {
+    for (int left = following;
+        answers.poll(PATIENCE_S, TimeUnit.SECONDS) == null;
+        left = following) {
+      if (left == following) {
+        throw new IllegalStateException("the bare stream gave no answer for " + PATIENCE_S + " s");
+      }
     }
   }
 

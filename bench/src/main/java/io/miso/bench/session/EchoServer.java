@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.http.javadsl.Http;
 import akka.stream.javadsl.Source;
 import com.typesafe.config.ConfigFactory;
+import io.miso.bench.comparison.LocalNodes;
 import io.miso.grpc.session.v1.ClientFrame;
 import io.miso.grpc.session.v1.GroupResults;
 import io.miso.grpc.session.v1.Results;
@@ -13,19 +14,27 @@ import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.SessionService;
 import io.miso.grpc.session.v1.SessionServiceHandlerFactory;
 import java.io.IOException;
+import java.util.Collections;
 
 /** The least that a stream costs: the actor system configuration and messages of a node, and an answer to each frame with nothing behind it. */
 public final class EchoServer {
   /** What it prints before its port. */
   static final String LISTENING = "listening on port ";
 
-  /** As large as the answer to one addition in the middle of a run. */
-  private static final ServerFrame ANSWER = ServerFrame.newBuilder()
-      .setResults(Results.newBuilder()
-          .addGroups(GroupResults.newBuilder().setFirst(100_000).addCounts(1_000_000)))
-      .build();
+  private static final ServerFrame ONE = answer(1);
+  private static final ServerFrame MANY = answer(SessionBenchmark.UNDER_WAY);
 
   private EchoServer() {}
+
+  /** As large as the answer to so many additions in the middle of a run. */
+  private static ServerFrame answer(int additions) {
+    return ServerFrame.newBuilder()
+        .setResults(Results.newBuilder()
+            .addGroups(GroupResults.newBuilder()
+                .setFirst(100_000)
+                .addAllCounts(Collections.nCopies(additions, 1_000_000L))))
+        .build();
+  }
 
   /** Serves until its standard input ends. */
   public static void main(String[] args) throws IOException {
@@ -34,8 +43,7 @@ public final class EchoServer {
         "miso",
         ConfigFactory.defaultOverrides()
             .withFallback(ConfigFactory.parseResources("miso-server.conf"))
-            .withFallback(ConfigFactory.parseResources("miso-system.conf"))
-            .withFallback(ConfigFactory.load()));
+            .withFallback(LocalNodes.ofSystem()));
     int port = Http.get(system)
         .newServerAt("127.0.0.1", 0)
         .bind(SessionServiceHandlerFactory.create(new Echo(), system))
@@ -51,7 +59,8 @@ public final class EchoServer {
   private record Echo() implements SessionService {
     @Override
     public Source<ServerFrame, NotUsed> open(Source<ClientFrame, NotUsed> in) {
-      return in.map(frame -> ANSWER);
+      return in.map(
+          frame -> frame.getOperations().getGroups(0).getAdditionsCount() == 1 ? ONE : MANY);
     }
   }
 }

@@ -41,7 +41,7 @@ final class Redis {
     command.addAll(LOAD);
     Duration before = server.cpu();
     double perSecond = rate(MeasuredProcess.output(command));
-    return new Load(perSecond, Contender.micros(before, server.cpu(), operations));
+    return new Load(perSecond, Contender.micros(before, server.cpu(), operations), Double.NaN);
   }
 
   static double rate(String output) {

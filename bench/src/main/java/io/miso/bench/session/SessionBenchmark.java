@@ -4,6 +4,7 @@ import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Options;
 import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
 import io.miso.bench.report.Turns;
 import io.miso.bench.session.Contender.Calls;
 import io.miso.bench.session.Contender.Load;
@@ -18,19 +19,19 @@ import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 
 /**
- * Measures one session with a daemon: one caller that waits for each answer, beside the same on a stream that echoes; and many operations under way, beside Redis
- * and Valkey with as many. Servers and clients have processes of their own.
+ * Measures one session with a daemon: one caller that waits for each answer, beside the same on a stream that echoes; and many operations under way, beside that
+ * stream, Redis and Valkey with as many. Servers and clients have processes of their own.
  */
 public final class SessionBenchmark {
   /** A daemon compiles what it has done some 50,000 times. */
-  private static final Options DEFAULTS = new Options(11, 8, 10_000, 1_000_000);
+  private static final Options DEFAULTS = new Options(11, 8, 10_000, 2_000_000);
 
   private static final String MISO = "MISO";
   private static final String ECHO = "an echo on a bare stream";
   private static final String REDIS = "Redis";
 
   /** As many as {@link Redis} has. */
-  private static final int UNDER_WAY = 800;
+  static final int UNDER_WAY = 800;
 
   private static final Pattern ECHO_READY = Pattern.compile(EchoServer.LISTENING + "(\\d+)");
 
@@ -53,8 +54,12 @@ public final class SessionBenchmark {
           others.put(other.getKey(), Redis.start(other.getValue()));
         }
       }
-      blocking(report, options, miso);
-      underWay(report, options, miso, others);
+      List<String> server = MeasuredProcess.java(
+          ManagementFactory.getRuntimeMXBean().getInputArguments(), EchoServer.class);
+      Contender echo = Contender.of(
+          "echo", MeasuredProcess.start("echo server", new ProcessBuilder(server), ECHO_READY));
+      blocking(report, options, miso, echo);
+      underWay(report, options, miso, echo, others);
       long rounds = (long) options.warmupRounds() + options.rounds();
       Report.require(
           MISO,
@@ -66,11 +71,8 @@ public final class SessionBenchmark {
     });
   }
 
-  private static void blocking(Report report, Options options, Contender miso) throws Exception {
-    List<String> server = MeasuredProcess.java(
-        ManagementFactory.getRuntimeMXBean().getInputArguments(), EchoServer.class);
-    Contender echo = Contender.of(
-        "echo", MeasuredProcess.start("echo server", new ProcessBuilder(server), ECHO_READY));
+  private static void blocking(Report report, Options options, Contender miso, Contender echo)
+      throws Exception {
     Turns<String, Calls> turns = new Turns<String, Calls>()
         .add(MISO, () -> miso.call(options.calls()))
         .add(ECHO, () -> echo.call(options.calls()))
@@ -85,15 +87,24 @@ public final class SessionBenchmark {
   }
 
   private static void underWay(
-      Report report, Options options, Contender miso, Map<String, Redis> others) throws Exception {
-    Turns<String, Load> turns =
-        new Turns<String, Load>().add(MISO, () -> miso.load(options.operations(), UNDER_WAY));
+      Report report, Options options, Contender miso, Contender echo, Map<String, Redis> others)
+      throws Exception {
+    Turns<String, Load> turns = new Turns<String, Load>()
+        .add(MISO, () -> miso.load(options.operations(), UNDER_WAY))
+        .add(ECHO, () -> echo.load(options.operations(), UNDER_WAY));
     others.forEach((name, redis) -> turns.add(name, () -> redis.load(options.operations())));
     turns.run(report, options.warmupRounds(), options.rounds());
     Map<String, ToDoubleFunction<Load>> columns = new LinkedHashMap<>();
     columns.put("800 under way, additions/s", Load::perSecond);
     columns.put("processor time of the server for one, us", Load::serverCpuMicros);
     turns.show(report, "load", "", columns);
+    Table ceiling = report.table("", "/ Redis", "processor time of the client for one, us");
+    for (String stream : List.of(MISO, ECHO)) {
+      ceiling.row(
+          stream,
+          turns.ratio(stream, REDIS, Load::perSecond),
+          report.samples("load; " + stream + "; client", turns.of(stream, Load::clientCpuMicros)));
+    }
     report.atLeast(
         "session, 800 under way / Redis `INCR` with as many",
         turns.ratio(MISO, REDIS, Load::perSecond),

@@ -34,7 +34,7 @@ public final class SessionClient {
       try (EchoClient echo = new EchoClient(port)) {
         System.out.println(READY + port);
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-          System.out.println(Latencies.of(argument(line, BLOCKING), echo::exchange));
+          System.out.println(answer(echo, line));
         }
       }
     } else {
@@ -50,6 +50,13 @@ public final class SessionClient {
 
   private static Miso connect(int port) {
     return Miso.builder().host("127.0.0.1").port(port).function("bench").connect();
+  }
+
+  private static String answer(EchoClient echo, String line) throws InterruptedException {
+    return line.startsWith(BLOCKING)
+        ? Latencies.of(argument(line, BLOCKING), echo::exchange).toString()
+        : Long.toString(
+            Math.round(echo.load(argument(line, OUTSTANDING + SessionBenchmark.UNDER_WAY + " "))));
   }
 
   private static String answer(PNCounter counter, String line) throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.miso.bench.storage;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.LocalNodes;
@@ -7,6 +9,7 @@ import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
 import io.miso.node.MisoNode;
+import io.miso.node.NodeMetrics;
 import io.miso.node.storage.Disk;
 import io.miso.node.storage.MvDisk;
 import io.miso.sdk.Miso;
@@ -14,11 +17,13 @@ import io.miso.sdk.PNCounter;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 
 /** Callers that each add to a counter of their own on a node in storage mode sync, beside the bare store, which commits a record for each of them at a time. */
@@ -31,6 +36,14 @@ public final class DurableBenchmark {
 
   private static final String MISO = "MISO, embedded";
   private static final String BARE = "the bare store";
+
+  /** @param commitMs from the beginning of one to that of the next */
+  private record Turn(double perSecond, double inACommit, double commitMs) {
+    static Turn of(double millis, double commits) {
+      return new Turn(
+          CALLERS * COMMITS / millis * 1e3, CALLERS * COMMITS / commits, millis / commits);
+    }
+  }
 
   private DurableBenchmark() {}
 
@@ -45,20 +58,25 @@ public final class DurableBenchmark {
               Daemon.directory().toString()));
           Miso miso = EmbeddedMiso.of(node, "bench");
           Disk disk = MvDisk.open(Daemon.directory())) {
-        Turns<String, Double> turns = new Turns<String, Double>()
-            .add(MISO, () -> add(miso))
+        Turns<String, Turn> turns = new Turns<String, Turn>()
+            .add(MISO, () -> add(node, miso))
             .add(BARE, () -> commit(disk))
             .run(report, 6, rounds);
-        turns.show(report, "changes", "", Map.of("changes on disk a second", Double::doubleValue));
+        Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
+        columns.put("changes on disk a second", Turn::perSecond);
+        columns.put("in a commit", Turn::inACommit);
+        columns.put("from one commit to the next, ms", Turn::commitMs);
+        turns.show(report, "changes", "", columns);
         report.atLeast(
             "mode `sync`, 64 callers / group commits of the bare store",
-            turns.ratio(MISO, BARE, Double::doubleValue),
+            turns.ratio(MISO, BARE, Turn::perSecond),
             0.8);
       }
     });
   }
 
-  private static double add(Miso miso) {
+  private static Turn add(MisoNode node, Miso miso) {
+    double before = commits(node);
     long began = System.nanoTime();
     List<CompletableFuture<Void>> callers = new ArrayList<>();
     for (int caller = 0; caller < CALLERS; caller++) {
@@ -67,12 +85,22 @@ public final class DurableBenchmark {
       addOn(counter, callers.get(caller), COMMITS);
     }
     callers.forEach(CompletableFuture::join);
-    double perSecond = perSecond(began);
+    Turn turn = Turn.of(Wait.millisSince(began), commits(node) - before);
     Report.require(
         "what is left of the counter by the additions of a turn",
         miso.statefulObject().getPNCounter("counter-0").getValue() % COMMITS,
         0);
-    return perSecond;
+    return turn;
+  }
+
+  /** So far. Metrics are open for that moment alone, as they count operations meanwhile. */
+  private static double commits(MisoNode node) {
+    try (NodeMetrics metrics = new NodeMetrics(node)) {
+      MeterRegistry registry = new SimpleMeterRegistry();
+      metrics.bindTo(registry);
+      metrics.refresh().toCompletableFuture().join();
+      return registry.get("miso.storage.commits").functionTimer().count();
+    }
   }
 
   private static void addOn(PNCounter counter, CompletableFuture<Void> done, int left) {
@@ -87,17 +115,13 @@ public final class DurableBenchmark {
     });
   }
 
-  private static double commit(Disk disk) throws IOException {
+  private static Turn commit(Disk disk) throws IOException {
     Map<Long, byte[]> records = new TreeMap<>();
     LongStream.range(0, CALLERS).forEach(number -> records.put(number, new byte[RECORD_BYTES]));
     long began = System.nanoTime();
     for (int i = 0; i < COMMITS; i++) {
       disk.commit(records, List.of());
     }
-    return perSecond(began);
-  }
-
-  private static double perSecond(long began) {
-    return CALLERS * COMMITS / Wait.millisSince(began) * 1e3;
+    return Turn.of(Wait.millisSince(began), COMMITS);
   }
 }
