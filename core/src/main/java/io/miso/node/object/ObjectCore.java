@@ -236,7 +236,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     CompletableFuture<BatchOutcome> done = new CompletableFuture<>();
     done.whenComplete((outcome, failure) -> scope
         .durability()
-        .whenSafe(isSafe -> runner.tell(object -> {
+        .whenSafeToAnswer(isSafe -> runner.tell(object -> {
           if (failure != null) {
             reply.completeExceptionally(failure);
           } else if (isSafe || outcome instanceof BatchOutcome.Refused || areLooks) {

@@ -72,6 +72,11 @@ public interface Durability extends HybridClock.HighWater {
     whenSaved(() -> action.accept(true));
   }
 
+  /** As {@link #whenSafe}, for a function, which may well come again as soon as it is answered. */
+  default void whenSafeToAnswer(Consumer<Boolean> action) {
+    whenSafe(action);
+  }
+
   /** Runs an action that decides changes of several copies: either all of them survive a crash or none. */
   default void atOnce(Runnable decision) {
     decision.run();

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * blocks while it writes, and has the disk until it stops.
  *
  * <p>Callers that wait for the disk tend to come again as soon as they are answered. If the first of them began the next commit, all others would miss it, and each
- * call would take two commits. So the next one waits until as many are back, but no longer than the last one took.
+ * call would take two commits. So the next one waits until as many are back, but no longer than the last one took, nor than half of the interval.
  */
 public final class Committing implements Core<Consumer<Committing>>, Storage.Committer {
   /** Where functions do not wait for it, so many commits are enough in the time that they may take. */
@@ -109,7 +109,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   }
 
   private boolean waitsForMore() {
-    if (!storage.isStrict() || impatientCommits > 0 || !storage.expectsMore()) {
+    if (impatientCommits > 0 || !storage.expectsMore()) {
       return false;
     }
     long nowMicros = clock.steadyMicros();
@@ -125,8 +125,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   /** Means nothing where a commit came first. */
   private void waitedUntil(long micros) {
     if (micros == patientUntilMicros) {
-      impatientCommits = IMPATIENT_COMMITS;
       commit();
+      impatientCommits = IMPATIENT_COMMITS;
     }
   }
 
@@ -150,7 +150,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     impatientCommits = Math.max(0, impatientCommits - 1);
     try {
       storage.commit(clock::steadyMillis);
-      patientUntilMicros = 2 * clock.steadyMicros() - begunMicros;
+      long endMicros = clock.steadyMicros();
+      patientUntilMicros =
+          endMicros + Math.min(endMicros - begunMicros, interval.toNanos() / 2_000);
     } catch (IOException e) {
       if (!failing) {
         LOG.error(

@@ -258,6 +258,11 @@ final class KeptLife implements Durability {
   }
 
   @Override
+  public void whenSafeToAnswer(Consumer<Boolean> action) {
+    storage.whenSafeToAnswer(action);
+  }
+
+  @Override
   public void atOnce(Runnable decision) {
     storage.atOnce(decision);
   }

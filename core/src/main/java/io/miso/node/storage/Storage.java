@@ -232,7 +232,7 @@ public final class Storage implements AutoCloseable {
   public void committedBy(Committer by) {
     committer = by;
     asked.set(0);
-    commitNow();
+    commitNow(false);
   }
 
   /** The node knows others; {@link #knowsMore} tells that this changed. */
@@ -276,31 +276,36 @@ public final class Storage implements AutoCloseable {
     }
   }
 
-  private void commitNow() {
-    if (asked.getAndSet(NOW) != NOW) {
+  /** @param endsWaiting whether the committer is to hear of it even if it was asked before: it may be waiting for callers */
+  private void commitNow(boolean endsWaiting) {
+    if (asked.getAndSet(NOW) != NOW || endsWaiting) {
       committer.now();
     }
   }
 
   void whenSaved(Runnable action) {
     waiters.whenSaved(action);
-    commitNow();
+    commitNow(waiters.expectNobody());
   }
 
   void whenSafe(Consumer<Boolean> action) {
     if (fault == null) {
-      if (waiters.whenOver(action)) {
-        asked.set(NOW);
-        committer.now();
-      } else {
-        commitNow();
-      }
+      waiters.whenOver(action);
+      commitNow(waiters.expectNobody());
     } else {
       action.accept(false);
     }
   }
 
-  /** Whether fewer wait for the next commit than waited when the last one ended. {@link Committer#now} is called once more when that changes. */
+  void whenSafeToAnswer(Consumer<Boolean> action) {
+    if (fault == null) {
+      commitNow(waiters.whenOverToAnswer(action));
+    } else {
+      action.accept(false);
+    }
+  }
+
+  /** Whether fewer callers are back than the last commit answered, and nobody else came. {@link Committer#now} is called when that changes. */
   boolean expectsMore() {
     return waiters.expectsMore();
   }
@@ -472,7 +477,12 @@ public final class Storage implements AutoCloseable {
 
     private List<Consumer<Boolean>> dueInAnyCase = List.of();
 
-    /** How many of those that the last commit answered have not come again, as far as that can be told by counting; below zero where more came. */
+    /** How many callers wait for the next commit, and for the one under way. */
+    private final AtomicInteger callers = new AtomicInteger();
+
+    private int dueCallers;
+
+    /** How many of those that the last commit answered have not come again, as far as counting tells; below zero where more came. */
     private final AtomicInteger expected = new AtomicInteger();
 
     /** Runs the action after the first commit that succeeds. */
@@ -480,10 +490,21 @@ public final class Storage implements AutoCloseable {
       saved.add(action);
     }
 
-    /** Runs the action after the next commit, and tells it whether that succeeded. Answers whether it is the last one that was expected. */
-    boolean whenOver(Consumer<Boolean> action) {
+    /** Runs the action after the next commit, and tells it whether that succeeded. */
+    void whenOver(Consumer<Boolean> action) {
       over.add(action);
+    }
+
+    /** The same for a caller; answers whether it is the last one that was expected. */
+    boolean whenOverToAnswer(Consumer<Boolean> action) {
+      over.add(action);
+      callers.incrementAndGet();
       return expected.decrementAndGet() == 0;
+    }
+
+    /** Answers whether anybody was. */
+    boolean expectNobody() {
+      return expected.getAndSet(0) > 0;
     }
 
     boolean expectsMore() {
@@ -492,7 +513,7 @@ public final class Storage implements AutoCloseable {
 
     /** A commit begins. */
     void take() {
-      expected.set(0);
+      dueCallers = callers.getAndSet(0);
       for (Runnable action = saved.poll(); action != null; action = saved.poll()) {
         due.add(action);
       }
@@ -504,7 +525,7 @@ public final class Storage implements AutoCloseable {
 
     /** The commit is over. */
     void run(boolean succeeded) {
-      expected.set(dueInAnyCase.size());
+      expected.set(dueCallers);
       dueInAnyCase.forEach(action -> action.accept(succeeded));
       dueInAnyCase = List.of();
       while (succeeded && !due.isEmpty()) {

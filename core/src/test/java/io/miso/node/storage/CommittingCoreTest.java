@@ -133,10 +133,46 @@ final class CommittingCoreTest {
     }
 
     assertThat(callers.groups).hasSize(100);
-    assertThat(delays).hasSize(4);
+    assertThat(delays).hasSize(3);
   }
 
-  /** Of a disk whose commits take 5 ms. */
+  @Test
+  void inModeSync_afterACommitThatStalled_theNextWaitsForHalfOfTheIntervalAtMost()
+      throws IOException {
+    Callers callers = new Callers();
+    callers.commitMs = 2_000;
+    callers.come(2);
+    callers.run();
+
+    callers.come(1);
+    callers.run();
+
+    assertThat(delays).containsExactly(25L);
+  }
+
+  @Test
+  void inModeSync_peersAreNotWaitedFor_andDoNotWait() throws IOException {
+    Callers callers = new Callers();
+    List<String> others = new ArrayList<>();
+    callers.come(1);
+    callers.storage.whenSafe(isSafe -> others.add("acknowledged"));
+    callers.run();
+    callers.come(1);
+    callers.run();
+    assertThat(callers.groups).containsExactly(1, 1);
+
+    callers.come(2);
+    callers.run();
+    callers.come(1);
+    callers.run();
+    callers.storage.whenSaved(() -> others.add("sent"));
+    callers.run();
+
+    assertThat(callers.groups).containsExactly(1, 1, 2, 1);
+    assertThat(others).containsExactly("acknowledged", "sent");
+  }
+
+  /** Of a disk whose commits take some time. */
   private final class Callers {
     private final List<Runnable> told = new ArrayList<>();
     private final Storage storage;
@@ -145,12 +181,13 @@ final class CommittingCoreTest {
     private final List<Integer> groups = new ArrayList<>();
 
     private int answered;
+    private long commitMs = 5;
 
     Callers() throws IOException {
       Disk slow = new ForwardingDisk(new MemoryDisk().mount()) {
         @Override
         public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
-          nowMs += 5;
+          nowMs += commitMs;
           super.commit(written, removed);
         }
       };
@@ -165,7 +202,7 @@ final class CommittingCoreTest {
     void come(int count) {
       for (int i = 0; i < count; i++) {
         var unused = storage.node().births().next(); // something to write
-        storage.whenSafe(isSafe -> answered++);
+        storage.whenSafeToAnswer(isSafe -> answered++);
       }
     }
 
