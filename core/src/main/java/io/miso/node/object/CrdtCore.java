@@ -111,8 +111,8 @@ public final class CrdtCore implements Core<CrdtCommand> {
   /** Until peers were asked, or rights are here. */
   private final Deque<Operation> waiting = new ArrayDeque<>(0);
 
-  /** What it was made with, or came since a vote, in order: as much as would wait in the mailbox. */
-  private final Deque<CrdtCommand> held = new ArrayDeque<>(0);
+  /** What it was made with, or came since a vote, in order: as much as would wait in the mailbox. Like that, it outlives a core that fails. */
+  private final Deque<CrdtCommand> held;
 
   /** Also those of the cores before this one, which failed. */
   private final Deque<Unanswered> unanswered;
@@ -137,7 +137,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
       ObjectScope scope,
       Owner owner,
       Runner<CrdtCommand> runner,
+      Deque<CrdtCommand> held,
       Deque<Unanswered> unanswered) {
+    this.held = held;
     this.unanswered = unanswered;
     this.handle = handle;
     this.scope = scope;
@@ -161,9 +163,10 @@ public final class CrdtCore implements Core<CrdtCommand> {
   static Function<Runner<CrdtCommand>, Core<CrdtCommand>> of(
       CrdtHandle handle, ObjectScope scope, Owner owner, List<CrdtCommand> first) {
     AtomicBoolean began = new AtomicBoolean();
+    Deque<CrdtCommand> held = new ArrayDeque<>(0);
     Deque<Unanswered> unanswered = new ArrayDeque<>(0);
     return runner -> {
-      CrdtCore core = new CrdtCore(handle, scope, owner, runner, unanswered);
+      CrdtCore core = new CrdtCore(handle, scope, owner, runner, held, unanswered);
       if (began.getAndSet(true)) {
         core.copy.resume();
       }
@@ -372,7 +375,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
     unanswered.add(last);
     scope
         .durability()
-        .whenSafe(isSafe -> runner.tell(new CrdtCommand.Answer(() -> {
+        .whenSafeToAnswer(isSafe -> runner.tell(new CrdtCommand.Answer(() -> {
           last.safe = isSafe;
           while (!unanswered.isEmpty() && unanswered.element().safe != null) {
             Unanswered first = unanswered.remove();
@@ -467,12 +470,13 @@ public final class CrdtCore implements Core<CrdtCommand> {
     return scope.replication().holders(handle.key().object().function());
   }
 
-  /** The mailbox outlives this core; what waits here does not, and is answered. */
+  /** The next core goes on with what was held; what waits for peers is answered. */
   @Override
   public void failed() {
-    held.forEach(runner::tell);
-    held.clear();
-    refuseAll();
+    if (!held.isEmpty()) {
+      runner.tell(BEGIN);
+    }
+    refuseWaiting();
   }
 
   @Override
@@ -481,14 +485,14 @@ public final class CrdtCore implements Core<CrdtCommand> {
     if (voting != null) {
       voting.vote.ballot().broken(new NodeLeftException());
     }
-    refuseAll();
+    held.forEach(CrdtCore::refuse);
+    refuseWaiting();
   }
 
-  private void refuseAll() {
+  private void refuseWaiting() {
     if (gathered != null) {
       gathered.forEach(CrdtCore::refuse);
     }
-    held.forEach(CrdtCore::refuse);
     waiting.forEach(CrdtCore::refuse);
     if (rights != null) {
       rights.end();

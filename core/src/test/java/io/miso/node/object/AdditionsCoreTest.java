@@ -7,13 +7,28 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
+import io.miso.node.copy.CrdtCommand;
 import io.miso.node.copy.CrdtCommand.Operation;
+import io.miso.node.copy.NameSlot;
 import io.miso.node.copy.Published;
+import io.miso.node.core.Core;
+import io.miso.node.core.Mailbox;
+import io.miso.node.core.Runner;
+import io.miso.node.core.SimulatedRunner;
+import io.miso.node.debounce.ReplicationIntervals;
+import io.miso.node.function.FunctionUse;
+import io.miso.node.heap.HeapRoom;
+import io.miso.node.identity.Births;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
+import io.miso.node.settings.LimitCounts;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.state.CrdtHandle;
+import io.miso.node.state.CrdtTable;
 import io.miso.node.state.Durability;
 import io.miso.node.state.RecordedReplication;
 import io.miso.node.storage.Disk;
@@ -21,14 +36,21 @@ import io.miso.node.storage.ForwardingDisk;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +115,79 @@ final class AdditionsCoreTest {
     }
   }
 
+  @Test
+  void whereAdditionsFail_whatFollowsThemKeepsItsOrder() {
+    NodeSettings settings = TestNodes.settings("");
+    ObjectScope scope = ObjectScope.of(
+        settings,
+        new Births(TestNodes.id(1)),
+        () -> 0,
+        new CrdtTable(),
+        new ReplicationIntervals(settings, new LimitCounts()),
+        replication,
+        Durability.NONE,
+        new LimitCounts(),
+        new HeapRoom());
+    CrdtHandle handle =
+        new CrdtHandle(COUNTER, new NameSlot(), FunctionUse.NONE, Durability.NONE, true);
+    Function<Runner<CrdtCommand>, Core<CrdtCommand>> cores =
+        CrdtCore.of(handle, scope, new Nobody());
+    Deque<Runnable> told = new ArrayDeque<>();
+    Mailbox<CrdtCommand> counter = SimulatedRunner.start(
+        (delayMs, action) -> told.add(action),
+        () -> 1,
+        runner -> lasting(() -> cores.apply(runner)));
+    CompletableFuture<StepResult> failing = new CompletableFuture<>() {
+      @Override
+      public boolean complete(StepResult result) {
+        throw new IllegalStateException("a bug");
+      }
+    };
+    CompletableFuture<StepResult> last = new CompletableFuture<>();
+
+    counter.tell(new Operation.Add(new Update.CounterAdd(1), failing));
+    counter.tell(
+        new Operation.Apply(new Update.Delete(), Deadline.NONE, new CompletableFuture<>()));
+    counter.tell(new Operation.Add(new Update.CounterAdd(5), last));
+    while (!last.isDone()) {
+      told.remove().run();
+    }
+
+    assertThat(failing).isCompletedExceptionally();
+    assertThat(last).isCompletedWithValue(new StepResult.Count(5));
+  }
+
+  /** Is made anew where it fails, as by an actor. */
+  private static Core<CrdtCommand> lasting(Supplier<Core<CrdtCommand>> cores) {
+    return new Core<>() {
+      private Core<CrdtCommand> core = cores.get();
+
+      @Override
+      public void handle(CrdtCommand command) {
+        try {
+          core.handle(command);
+        } catch (IllegalStateException bug) {
+          core.failed();
+          core = cores.get();
+        }
+      }
+    };
+  }
+
+  private static final class Nobody implements CrdtCore.Owner {
+    @Override
+    public void askPeers() {}
+
+    @Override
+    public void leaveTogether(Runnable left) {}
+
+    @Override
+    public void drop(BooleanSupplier ending) {}
+
+    @Override
+    public void rest(BooleanSupplier ending) {}
+  }
+
   /** The answer to each operation, then the value of all that left for peers. */
   private static List<Object> history(int seed, boolean isSummed) {
     Random random = new Random(seed);
@@ -100,19 +195,20 @@ final class AdditionsCoreTest {
     TimedObjects clock = new TimedObjects(peers);
     SimulatedObjects node = clock.start("", Durability.NONE);
     Map<Integer, StepResult> told = new TreeMap<>();
+    List<Runnable> together = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       int number = i;
       Update update = update(random);
       Consumer<StepResult> note = result -> assertThat(told.put(number, result)).isNull();
-      if (isSummed && update instanceof Update.CounterAdd add) {
-        node.add(COUNTER, add.amount(), note);
-      } else {
-        node.update(
-            COUNTER,
-            update,
-            outcome -> note.accept(StepResult.of(update, PNCounter.empty(), outcome)));
-      }
-      if (random.nextInt(10) == 0) {
+      Consumer<Outcome> done =
+          outcome -> note.accept(StepResult.of(update, PNCounter.empty(), outcome));
+      together.add(
+          isSummed && update instanceof Update.CounterAdd add
+              ? () -> node.add(COUNTER, add.amount(), note)
+              : () -> node.update(COUNTER, update, done));
+      if (random.nextInt(10) == 0 || i == 199) {
+        atOnce(node, together);
+        together.clear();
         clock.passes(List.of(0L, 1L, 200L, 5_000L).get(random.nextInt(4)));
       }
     }
@@ -138,10 +234,14 @@ final class AdditionsCoreTest {
   }
 
   private void add(int times) {
-    for (int i = 0; i < times; i++) {
-      objects.add(COUNTER, 1, answers::add);
-    }
-    time.passes(0);
+    atOnce(objects, Collections.nCopies(times, () -> objects.add(COUNTER, 1, answers::add)));
+  }
+
+  /** The counter has its turn when all are in its mailbox. */
+  private static void atOnce(SimulatedObjects node, List<Runnable> calls) {
+    node.runner()
+        .<Runnable>beside(runner -> Runnable::run)
+        .tell(() -> calls.forEach(Runnable::run));
   }
 
   private Published published() {
