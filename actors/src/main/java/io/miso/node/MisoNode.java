@@ -1,6 +1,7 @@
 package io.miso.node;
 
 import akka.Done;
+import akka.actor.Cancellable;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.settings.ServerSettings;
@@ -220,8 +221,8 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /** For {@link NodeMetrics}: has something done again and again until the node leaves. */
-  void everyWhileItRuns(Duration interval, Runnable task) {
-    system.every(interval, task);
+  Cancellable everyWhileItRuns(Duration interval, Runnable task) {
+    return system.every(interval, task);
   }
 
   /** For {@link NodeMetrics} and {@link NodeTracing}: done before anybody hears that the node has stopped, at once where it has. */

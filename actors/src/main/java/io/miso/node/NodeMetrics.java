@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import akka.actor.Cancellable;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -70,6 +71,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   private final Peers exchange = new Peers();
   private volatile @Nullable MeterRegistry registry;
   private volatile boolean closed;
+  private volatile Cancellable refreshing = Cancellable.alreadyCancelled();
   private volatile Figures latest =
       new Figures(StatusResponse.getDefaultInstance(), 0, Map.of(), 0, Storage.Commits.NONE, 0);
 
@@ -94,7 +96,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     }
     node.observe(operations);
     node.observe(exchange);
-    node.everyWhileItRuns(REFRESH, this::refresh);
+    refreshing = node.everyWhileItRuns(REFRESH, this::refresh);
     node.atItsEnd(this::close);
   }
 
@@ -106,6 +108,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   /** Measures no more, and takes its meters out of the registry. */
   @Override
   public void close() {
+    refreshing.cancel();
     node.observe((ObservedOperations.Observer) null);
     node.observe((PeerEvents.Observer) null);
     synchronized (this) {

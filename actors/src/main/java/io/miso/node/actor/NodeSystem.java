@@ -85,10 +85,13 @@ public final class NodeSystem {
     var unused = system.systemActorOf(guardian, name, DispatcherSelector.fromConfig(DISPATCHER));
   }
 
-  public void every(Duration interval, Runnable task) {
-    scheduled.add(system
+  public Cancellable every(Duration interval, Runnable task) {
+    Cancellable repeated = system
         .scheduler()
-        .scheduleWithFixedDelay(interval, interval, task, streams.executionContext()));
+        .scheduleWithFixedDelay(interval, interval, task, streams.executionContext());
+    scheduled.removeIf(Cancellable::isCancelled);
+    scheduled.add(repeated);
+    return repeated;
   }
 
   /** Has a node in somebody's system leave when that one is shut down: what its user's services still answer comes first. */
