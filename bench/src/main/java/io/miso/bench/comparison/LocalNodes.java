@@ -9,6 +9,7 @@ import io.miso.node.settings.NodeSettings;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,17 +55,24 @@ public final class LocalNodes {
 
   /** Adds one to a cluster, which may be empty. */
   public static void join(List<MisoNode> cluster) {
-    cluster.add(start(seeds(cluster)));
+    join(cluster, Map.of());
+  }
+
+  /** As above, with some settings. */
+  public static void join(List<MisoNode> cluster, Map<String, ?> settings) {
+    cluster.add(start(withSeed(cluster, settings)));
   }
 
   /** As above, in an actor system that all these share: then they have as many threads as one, and do not take the cores from each other. */
-  public static void joinInOneSystem(List<MisoNode> cluster) {
-    cluster.add(MisoNode.start(settings(seeds(cluster)), Shared.SYSTEM));
+  public static void joinInOneSystem(List<MisoNode> cluster, Map<String, ?> settings) {
+    cluster.add(MisoNode.start(settings(withSeed(cluster, settings)), Shared.SYSTEM));
   }
 
-  private static Map<String, ?> seeds(List<MisoNode> cluster) {
-    return Map.of(
+  private static Map<String, ?> withSeed(List<MisoNode> cluster, Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.put(
         "miso.discovery.seeds",
         cluster.stream().limit(1).map(seed -> seed.host() + ":" + seed.port()).toList());
+    return all;
   }
 }

@@ -18,6 +18,7 @@ import io.miso.sdk.embedded.EmbeddedMiso;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,6 +38,12 @@ public final class GrowthBenchmark implements AutoCloseable {
 
   /** Until the compiler has done most of its work on an addition. */
   private static final int PRACTICE = 60_000;
+
+  /** With the usual heartbeats and comparisons, a hundred nodes leave nothing of two cores. */
+  private static final Map<String, String> QUIET = Map.of(
+      "miso.peers.heartbeat-interval", "20 s",
+      "miso.peers.acceptable-pause", "60 s",
+      "miso.replication.repair-interval", "120 s");
 
   private enum Growing {
     NODES(1),
@@ -70,16 +77,19 @@ public final class GrowthBenchmark implements AutoCloseable {
       double joinMs,
       double restartMs) {}
 
-  private final Map<String, Object> settings = Map.of(
-      "miso.storage.directory",
-      Daemon.directory().toString(),
-      "miso.limits.crdts-per-object",
-      1_000_000);
+  private final Map<String, Object> settings = withDisk();
   private final List<MisoNode> cluster = new ArrayList<>(List.of(LocalNodes.start(settings)));
   private final List<Miso> sessions = new ArrayList<>();
   private final StatefulObject object = connect().statefulObject();
 
   private GrowthBenchmark() throws IOException {}
+
+  private static Map<String, Object> withDisk() throws IOException {
+    Map<String, Object> all = new HashMap<>(QUIET);
+    all.put("miso.storage.directory", Daemon.directory().toString());
+    all.put("miso.limits.crdts-per-object", 1_000_000);
+    return all;
+  }
 
   public static void main(String[] args) {
     Report.of(report -> {
@@ -162,7 +172,13 @@ public final class GrowthBenchmark implements AutoCloseable {
       case SESSIONS ->
         IntStream.range(1, size)
             .forEach(number -> sum(connect().statefulObject()).add(1));
-      case NODES -> IntStream.range(1, size).forEach(number -> join());
+      case NODES -> {
+        while (cluster.size() < size) {
+          LocalNodes.joinInOneSystem(cluster, QUIET);
+          writeOnTheLast();
+          share();
+        }
+      }
       case RETIRED -> {
         for (int i = 0; i < size; i++) {
           join();
@@ -181,7 +197,11 @@ public final class GrowthBenchmark implements AutoCloseable {
 
   /** Another node runs the function, and has written. */
   private void join() {
-    LocalNodes.joinInOneSystem(cluster);
+    LocalNodes.join(cluster, QUIET);
+    writeOnTheLast();
+  }
+
+  private void writeOnTheLast() {
     sum(EmbeddedMiso.of(cluster.get(cluster.size() - 1), "bench").statefulObject())
         .add(1);
   }

@@ -66,7 +66,7 @@ public final class ReplicationBenchmark {
     for (int size : SIZES) {
       report.progress("starting " + size + " nodes");
       while (nodes.size() < size) {
-        LocalNodes.joinInOneSystem(nodes);
+        LocalNodes.joinInOneSystem(nodes, Map.of());
         clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
       }
       functions.put(
