@@ -46,12 +46,13 @@ public final class GrowthBenchmark implements AutoCloseable {
       "miso.replication.repair-interval", "120 s");
 
   private enum Growing {
-    NODES(1),
     CRDTS(1_000),
     ELEMENTS(1_000),
     FUNCTIONS(9),
     SESSIONS(10),
-    RETIRED(1);
+    RETIRED(1),
+    /** Last: what so many leave on the heap takes a while to go. */
+    NODES(1);
 
     private final int usual;
 
