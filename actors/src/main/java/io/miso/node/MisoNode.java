@@ -222,7 +222,7 @@ public final class MisoNode implements AutoCloseable {
 
   /** For {@link NodeMetrics}: has something done again and again until the node leaves. */
   Cancellable everyWhileItRuns(Duration interval, Runnable task) {
-    return system.every(interval, task);
+    return system.untilCancelled(interval, task);
   }
 
   /** For {@link NodeMetrics} and {@link NodeTracing}: done before anybody hears that the node has stopped, at once where it has. */

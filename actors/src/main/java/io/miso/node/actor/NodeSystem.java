@@ -85,7 +85,12 @@ public final class NodeSystem {
     var unused = system.systemActorOf(guardian, name, DispatcherSelector.fromConfig(DISPATCHER));
   }
 
-  public Cancellable every(Duration interval, Runnable task) {
+  public void every(Duration interval, Runnable task) {
+    var unused = untilCancelled(interval, task);
+  }
+
+  /** As {@link #every}, for what may end before the node does. */
+  public Cancellable untilCancelled(Duration interval, Runnable task) {
     Cancellable repeated = system
         .scheduler()
         .scheduleWithFixedDelay(interval, interval, task, streams.executionContext());
