@@ -60,17 +60,17 @@ final class RemoteBinding implements Binding {
 
   @Override
   public CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
-    OperationCall call = op instanceof Op.Add add
-        ? new OperationCall(thread, codec, crdt, add.amount())
-        : new OperationCall(thread, codec, crdt, OperationCodec.encode(op), null);
-    session.hand(call);
-    return call;
+    return perform(crdt, op, Function.identity());
   }
 
   @Override
   public <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
-    return perform(crdt, op).thenApply(answer);
+    OperationCall<T> call = op instanceof Op.Add add
+        ? new OperationCall<>(thread, codec, crdt, add.amount(), answer)
+        : new OperationCall<>(thread, codec, crdt, OperationCodec.encode(op), null, answer);
+    session.hand(call);
+    return call;
   }
 
   @Override
@@ -79,7 +79,8 @@ final class RemoteBinding implements Binding {
         .setDelivery(Delivery.newBuilder().setNodes(nodes).setTimeoutMs((int) timeout.toMillis()))
         .build();
     OpResult.Stage<io.miso.grpc.session.v1.Delivered> report = new OpResult.Stage<>(thread);
-    OperationCall call = new OperationCall(thread, codec, crdt, operation, report);
+    OperationCall<OpResult> call =
+        new OperationCall<>(thread, codec, crdt, operation, report, Function.identity());
     session.hand(call);
     return new Delivered(
         call,

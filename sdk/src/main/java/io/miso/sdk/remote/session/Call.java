@@ -12,10 +12,10 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.remote.session.Endings.ProtocolFault;
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,20 +62,6 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     return isAwaited;
   }
 
-  /** @param answer throws what the node refused, or why it cannot be understood */
-  final void answered(Supplier<T> answer) {
-    T told;
-    try {
-      told = answer.get();
-    } catch (MisoException | ProtocolFault refused) {
-      failed(refused);
-      return;
-    }
-    if (take()) {
-      complete(told);
-    }
-  }
-
   /** There is no answer. */
   void failed(RuntimeException why) {
     if (take()) {
@@ -83,8 +69,8 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     }
   }
 
-  /** An operation on one CRDT. */
-  public static class OperationCall extends Call<OpResult> {
+  /** An operation on one CRDT. It stands for a stage that depends on the result, so its failures come in a {@link CompletionException}. */
+  public static class OperationCall<T extends @Nullable Object> extends Call<T> {
 
     /** Of an addition that is not packed: two tags, a length, ten bytes of number at most. */
     private static final int ADDITION_BYTES = 13;
@@ -94,18 +80,25 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     private final long amount;
     private final @Nullable Operation operation;
     private final OpResult.@Nullable Stage<Delivered> report;
+    private final Function<OpResult, T> answer;
 
     /** Of an answer that comes in parts; null where none does. */
     private @Nullable Parts parts;
 
     /** An addition to a counter that asks for no report of its delivery. */
-    public OperationCall(Guard guard, OpResultCodec codec, CrdtRef counter, long amount) {
+    public OperationCall(
+        Guard guard,
+        OpResultCodec codec,
+        CrdtRef counter,
+        long amount,
+        Function<OpResult, T> answer) {
       super(guard, true);
       this.codec = codec;
       this.crdt = counter;
       this.amount = amount;
       this.operation = null;
       this.report = null;
+      this.answer = answer;
     }
 
     /** @param report who has the change, where the operation asks for that; fails where the change does, and where nobody can tell */
@@ -114,13 +107,15 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
         OpResultCodec codec,
         CrdtRef crdt,
         Operation operation,
-        OpResult.@Nullable Stage<Delivered> report) {
+        OpResult.@Nullable Stage<Delivered> report,
+        Function<OpResult, T> answer) {
       super(guard, !operation.hasRead() && !operation.hasReadRights() && !operation.hasReadEnd());
       this.codec = codec;
       this.crdt = crdt;
       this.amount = 0;
       this.operation = operation;
       this.report = report;
+      this.answer = answer;
     }
 
     CrdtRef crdt() {
@@ -160,9 +155,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
 
     /** The answer is the value of a counter. */
     void count(long value) {
-      if (take()) {
-        complete(new OpResult.Count(value));
-      }
+      tell(new OpResult.Count(value));
     }
 
     /** Some of the answer; more follows. */
@@ -180,12 +173,31 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
 
     /** Any other answer, or the last part of it; a refusal as well. */
     void result(Result last) {
-      answered(() -> codec.decode(parts == null ? last : parts.joined(last), changes()));
+      try {
+        tell(codec.decode(parts == null ? last : parts.joined(last), changes()));
+      } catch (MisoException | ProtocolFault refused) {
+        failed(refused);
+      }
+    }
+
+    /** What the caller makes of a result may run its own code, whose failure is no matter of the session or of the delivery. */
+    private void tell(OpResult result) {
+      if (!take()) {
+        return;
+      }
+      T told;
+      try {
+        told = answer.apply(result);
+      } catch (RuntimeException | Error unfit) {
+        completeExceptionally(new CompletionException(unfit));
+        return;
+      }
+      complete(told);
     }
 
     @Override
     void failed(RuntimeException why) {
-      super.failed(why);
+      super.failed(new CompletionException(why));
       notDelivered(why);
     }
 
@@ -248,8 +260,16 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       return Math.max(1, request.getBatch().getOperationsCount());
     }
 
+    /** @param response may be a refusal, or one that cannot be understood */
     void response(Response response) {
-      answered(() -> answer.apply(response));
+      try {
+        T told = answer.apply(response);
+        if (take()) {
+          complete(told);
+        }
+      } catch (MisoException | ProtocolFault refused) {
+        failed(refused);
+      }
     }
   }
 

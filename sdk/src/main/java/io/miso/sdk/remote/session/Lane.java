@@ -35,16 +35,16 @@ final class Lane {
   private final CrdtName name;
 
   /** On this stream. */
-  private final ArrayDeque<OperationCall> underWay = new ArrayDeque<>(1);
+  private final ArrayDeque<OperationCall<?>> underWay = new ArrayDeque<>(1);
 
   /** After those: taken by another stream of the session, and to be sent again. */
-  private final ArrayDeque<OperationCall> lost = new ArrayDeque<>(1);
+  private final ArrayDeque<OperationCall<?>> lost = new ArrayDeque<>(1);
 
   /** Last: never sent. */
-  private final ArrayDeque<OperationCall> unsent = new ArrayDeque<>(1);
+  private final ArrayDeque<OperationCall<?>> unsent = new ArrayDeque<>(1);
 
   /** Those that were applied, and of which nobody has told yet who else has them. */
-  private final Map<Long, OperationCall> unreported = new HashMap<>(0);
+  private final Map<Long, OperationCall<?>> unreported = new HashMap<>(0);
 
   /** The number of the last one that was answered. */
   private long answered;
@@ -101,7 +101,7 @@ final class Lane {
     return lost.isEmpty();
   }
 
-  Queue<OperationCall> unsent() {
+  Queue<OperationCall<?>> unsent() {
     return unsent;
   }
 
@@ -135,7 +135,7 @@ final class Lane {
     long packedBytes = 0;
     long unpackedBytes = 0;
     int count = 0;
-    for (OperationCall each : next()) {
+    for (OperationCall<?> each : next()) {
       packed &= each.isAddition();
       packedBytes += packed ? each.packedBytes() : 0;
       unpackedBytes += each.unpackedBytes();
@@ -151,10 +151,10 @@ final class Lane {
   Group.Builder send(int count) {
     Group.Builder group =
         Group.newBuilder().setFirst(answered + underWay.size() + 1).setConfirmed(confirm());
-    Queue<OperationCall> next = next();
+    Queue<OperationCall<?>> next = next();
     boolean packed = areAdditions(next, count);
     for (int i = 0; i < count; i++) {
-      OperationCall each = next.remove();
+      OperationCall<?> each = next.remove();
       each.addTo(group, packed);
       underWay.add(each);
     }
@@ -166,13 +166,13 @@ final class Lane {
     return next().element().unpackedBytes();
   }
 
-  private Queue<OperationCall> next() {
+  private Queue<OperationCall<?>> next() {
     return lost.isEmpty() ? unsent : lost;
   }
 
-  private static boolean areAdditions(Queue<OperationCall> next, int count) {
+  private static boolean areAdditions(Queue<OperationCall<?>> next, int count) {
     int additions = 0;
-    for (OperationCall each : next) {
+    for (OperationCall<?> each : next) {
       if (additions == count || !each.isAddition()) {
         break;
       }
@@ -182,8 +182,8 @@ final class Lane {
   }
 
   /** The first operation, which is answered next; a {@link ProtocolFault} where none is under way. */
-  OperationCall awaited() {
-    OperationCall first = underWay.peek();
+  OperationCall<?> awaited() {
+    OperationCall<?> first = underWay.peek();
     if (first == null) {
       throw new ProtocolFault("a result of operation " + (answered + 1) + ", which was not sent");
     }
@@ -191,8 +191,8 @@ final class Lane {
   }
 
   /** The first operation is answered. */
-  OperationCall answer() {
-    OperationCall first = awaited();
+  OperationCall<?> answer() {
+    OperationCall<?> first = awaited();
     underWay.remove();
     answered++;
     return first;
@@ -214,9 +214,9 @@ final class Lane {
    *
    * @return how many were sent and are now waiting
    */
-  int restart(Consumer<OperationCall> unconfirmed) {
+  int restart(Consumer<OperationCall<?>> unconfirmed) {
     rewind();
-    for (OperationCall each : lost) {
+    for (OperationCall<?> each : lost) {
       if (each.changes()) {
         unconfirmed.accept(each);
       }
@@ -232,7 +232,7 @@ final class Lane {
   }
 
   /** Calls for each operation whose time is over; those that were sent stay, so that their numbers do. */
-  void expire(long nowNanos, Consumer<OperationCall> sent, Consumer<OperationCall> dropped) {
+  void expire(long nowNanos, Consumer<OperationCall<?>> sent, Consumer<OperationCall<?>> dropped) {
     if (expire(underWay, nowNanos, sent)) {
       expire(lost, nowNanos, sent);
     }
@@ -243,8 +243,8 @@ final class Lane {
 
   /** Whether the time of all is over: behind one that is still being answered, others wait. */
   private static boolean expire(
-      Queue<OperationCall> sent, long nowNanos, Consumer<OperationCall> told) {
-    for (OperationCall each : sent) {
+      Queue<OperationCall<?>> sent, long nowNanos, Consumer<OperationCall<?>> told) {
+    for (OperationCall<?> each : sent) {
       if (!isOver(each, nowNanos)) {
         return false;
       }
@@ -255,27 +255,27 @@ final class Lane {
     return true;
   }
 
-  static boolean isOver(OperationCall operation, long nowNanos) {
+  static boolean isOver(OperationCall<?> operation, long nowNanos) {
     return operation.deadlineNanos - nowNanos <= 0;
   }
 
   /** Who has its change is told later. */
-  void awaitReport(long number, OperationCall applied) {
+  void awaitReport(long number, OperationCall<?> applied) {
     unreported.put(number, applied);
   }
 
   /** A report whose time is over is nobody's. */
   void delivered(Delivered report) {
-    OperationCall applied = unreported.remove(report.getNumber());
+    OperationCall<?> applied = unreported.remove(report.getNumber());
     if (applied != null) {
       applied.delivered(report);
     }
   }
 
   /** Nobody waits any more for word of who has some of the changes. */
-  void giveUpReports(Predicate<OperationCall> which, Supplier<MisoException> why) {
-    for (Iterator<OperationCall> each = unreported.values().iterator(); each.hasNext(); ) {
-      OperationCall applied = each.next();
+  void giveUpReports(Predicate<OperationCall<?>> which, Supplier<MisoException> why) {
+    for (Iterator<OperationCall<?>> each = unreported.values().iterator(); each.hasNext(); ) {
+      OperationCall<?> applied = each.next();
       if (which.test(applied)) {
         each.remove();
         applied.notDelivered(why.get());

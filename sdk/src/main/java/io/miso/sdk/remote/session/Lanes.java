@@ -86,7 +86,7 @@ final class Lanes implements Backlog {
     return !toConfirm.isEmpty();
   }
 
-  void add(OperationCall operation) {
+  void add(OperationCall<?> operation) {
     Lane lane = lanes.computeIfAbsent(operation.crdt(), crdt -> new Lane(crdt, forgotten));
     if (!lane.hasToSend()) { // otherwise it is in both
       busy.add(lane);
@@ -199,7 +199,7 @@ final class Lanes implements Backlog {
       throw new ProtocolFault("what fit a frame of this session does so no more");
     }
     unsent--;
-    OperationCall refused = lane.unsent().remove();
+    OperationCall<?> refused = lane.unsent().remove();
     settle(lane);
     refused.failed(endings.tooLarge(bytes, limits.getFrameBytes()));
   }
@@ -237,7 +237,7 @@ final class Lanes implements Backlog {
     for (int i = 0; i < results; i++) {
       Result result = told.getResults(i);
       if (told.getUnfinished() && i == results - 1) {
-        OperationCall goesOn = lane.awaited();
+        OperationCall<?> goesOn = lane.awaited();
         goesOn.part(result);
         goesOn.deadlineNanos = nowNanos + callTimeoutNanos;
         break;
@@ -249,8 +249,8 @@ final class Lanes implements Backlog {
     settle(lane);
   }
 
-  private OperationCall answer(Lane lane, boolean isApplied, long nowNanos) {
-    OperationCall answered = lane.answer();
+  private OperationCall<?> answer(Lane lane, boolean isApplied, long nowNanos) {
+    OperationCall<?> answered = lane.answer();
     underWay--;
     if (answered.deliveryMillis() > 0 && isApplied && !answered.isForsaken()) {
       long patience = TimeUnit.MILLISECONDS.toNanos(answered.deliveryMillis()) + callTimeoutNanos;

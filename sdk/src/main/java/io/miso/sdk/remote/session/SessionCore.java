@@ -100,7 +100,7 @@ public final class SessionCore {
     } else {
       call.deadlineNanos = nowNanos + (isUp() ? callTimeoutNanos : patienceWhileAway());
       isUnregistered = false; // operations register the instance
-      lanes.add((OperationCall) call);
+      lanes.add((OperationCall<?>) call);
     }
   }
 

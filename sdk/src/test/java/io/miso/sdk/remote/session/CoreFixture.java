@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.NullUnmarked;
 
 /** A core and a strict node with a wire between them that a test moves frame by frame. */
@@ -88,11 +89,11 @@ final class CoreFixture {
   }
 
   /** Which tells its caller each time it is completed, as a stage would not. */
-  private static final class Told extends OperationCall {
+  private static final class Told extends OperationCall<OpResult> {
     private final Caller caller;
 
     Told(Caller caller, long amount) {
-      super(() -> null, CODEC, caller.ref, amount);
+      super(() -> null, CODEC, caller.ref, amount, Function.identity());
       this.caller = caller;
     }
 
@@ -102,7 +103,8 @@ final class CoreFixture {
           CODEC,
           caller.ref,
           operation,
-          operation.hasDelivery() ? caller.report() : null);
+          operation.hasDelivery() ? caller.report() : null,
+          Function.identity());
       this.caller = caller;
     }
 
@@ -114,7 +116,7 @@ final class CoreFixture {
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-      caller.failed(failure);
+      caller.failed(failure.getCause());
       return super.completeExceptionally(failure);
     }
   }
