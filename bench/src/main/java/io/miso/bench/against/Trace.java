@@ -14,6 +14,7 @@ import com.sun.jdi.request.EventRequest;
 import com.sun.jdi.request.MethodEntryRequest;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.session.SessionClient;
 import java.io.IOException;
@@ -89,6 +90,10 @@ public final class Trace {
           .table("the counter is", "classes")
           .row("in use", inUse.size())
           .row("idle, so that both nodes start an actor", woken.size());
+      report
+          .plot("classes", new Plot("Classes that an addition passes", "the counter is"))
+          .add("classes", "in use", inUse.size())
+          .add("classes", "idle", woken.size());
     }
   }
 

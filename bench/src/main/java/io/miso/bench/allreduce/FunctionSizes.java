@@ -1,5 +1,6 @@
 package io.miso.bench.allreduce;
 
+import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ public final class FunctionSizes {
     Report.of(report -> {
       String findings = Files.readString(Path.of(args[1]));
       Table table = report.table("function", "lines of code", "cognitive complexity");
+      Plot plot = report.plot("sizes", new Plot("The size of a function", "function"));
       for (Class<?> function :
           List.of(MisoSums.class, RedisCounterSums.class, RedisHashSums.class, S3Sums.class)) {
         String file = function.getSimpleName() + ".java";
@@ -31,6 +33,7 @@ public final class FunctionSizes {
             .mapToInt(method -> Integer.parseInt(method.group(1)))
             .sum();
         table.row("`" + file + "`", lines, complexity);
+        plot.add("lines of code", file, lines).add("cognitive complexity", file, complexity);
       }
     });
   }

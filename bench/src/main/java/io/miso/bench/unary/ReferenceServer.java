@@ -8,6 +8,7 @@ import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.miso.bench.comparison.LocalNodes;
 import io.miso.grpc.common.CounterResponse;
 import io.miso.grpc.common.StatefulObjectBaseInformation;
 import io.miso.grpc.middleware.CounterAddOrSubtractValueRequest;
@@ -66,8 +67,7 @@ final class ReferenceServer implements AutoCloseable {
   private static Config systemConfig() {
     return ConfigFactory.defaultOverrides()
         .withFallback(ConfigFactory.parseResources("miso-server.conf"))
-        .withFallback(ConfigFactory.parseResources("miso-system.conf"))
-        .withFallback(ConfigFactory.load());
+        .withFallback(LocalNodes.ofSystem());
   }
 
   int port() {
