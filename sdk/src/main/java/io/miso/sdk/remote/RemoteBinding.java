@@ -20,6 +20,7 @@ import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
+import io.miso.sdk.remote.session.Call;
 import io.miso.sdk.remote.session.Call.OperationCall;
 import io.miso.sdk.remote.session.Call.RequestCall;
 import io.miso.sdk.remote.session.OpResultCodec;
@@ -63,12 +64,23 @@ final class RemoteBinding implements Binding {
     return perform(crdt, op, Function.identity());
   }
 
+  /** Callers may keep a stage for long, so only the call of an addition is handed out: others hold what was sent, which may be large. */
   @Override
   public <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
-    OperationCall<T> call = op instanceof Op.Add add
-        ? new OperationCall<>(thread, codec, crdt, add.amount(), answer)
-        : new OperationCall<>(thread, codec, crdt, OperationCodec.encode(op), null, answer);
+    return op instanceof Op.Add add
+        ? handed(new OperationCall<>(thread, codec, crdt, add.amount(), answer))
+        : handed(call(crdt, OperationCodec.encode(op), null)).thenApply(answer);
+  }
+
+  private OperationCall<OpResult> call(
+      CrdtRef crdt,
+      Operation operation,
+      OpResult.@Nullable Stage<io.miso.grpc.session.v1.Delivered> report) {
+    return new OperationCall<>(thread, codec, crdt, operation, report, Function.identity());
+  }
+
+  private <T extends @Nullable Object> CompletionStage<T> handed(Call<T> call) {
     session.hand(call);
     return call;
   }
@@ -79,11 +91,8 @@ final class RemoteBinding implements Binding {
         .setDelivery(Delivery.newBuilder().setNodes(nodes).setTimeoutMs((int) timeout.toMillis()))
         .build();
     OpResult.Stage<io.miso.grpc.session.v1.Delivered> report = new OpResult.Stage<>(thread);
-    OperationCall<OpResult> call =
-        new OperationCall<>(thread, codec, crdt, operation, report, Function.identity());
-    session.hand(call);
     return new Delivered(
-        call,
+        handed(call(crdt, operation, report)),
         report.thenApply(told ->
             result(told.getAcknowledgedList(), told.getMissingList(), told.getUnreachableList())));
   }
@@ -169,9 +178,7 @@ final class RemoteBinding implements Binding {
 
   private <T> CompletionStage<T> ask(
       Request.Builder request, boolean changes, Duration timeout, Function<Response, T> answer) {
-    RequestCall<T> call = new RequestCall<>(thread, request.build(), changes, timeout, answer);
-    session.hand(call);
-    return call;
+    return handed(new RequestCall<>(thread, request.build(), changes, timeout, answer));
   }
 
   private static SyncResult result(

@@ -101,7 +101,12 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       this.answer = answer;
     }
 
-    /** @param report who has the change, where the operation asks for that; fails where the change does, and where nobody can tell */
+    /**
+     * Any other.
+     *
+     * @param report who has the change, where the operation asks for that; fails where the change does, and where nobody can tell
+     * @param answer runs on the thread of the session, so it calls no code of users
+     */
     public OperationCall(
         Guard guard,
         OpResultCodec codec,
@@ -180,7 +185,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       }
     }
 
-    /** What the caller makes of a result may run its own code, whose failure is no matter of the session or of the delivery. */
+    /** Where the caller can make nothing of a result, that is no matter of the session or of the delivery. */
     private void tell(OpResult result) {
       if (!take()) {
         return;
@@ -188,7 +193,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       T told;
       try {
         told = answer.apply(result);
-      } catch (RuntimeException | Error unfit) {
+      } catch (RuntimeException unfit) {
         completeExceptionally(new CompletionException(unfit));
         return;
       }

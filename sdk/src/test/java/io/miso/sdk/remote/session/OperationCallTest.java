@@ -31,7 +31,7 @@ final class OperationCallTest {
 
   @Test
   void callerThatFailsOnTheResult_isToldSo_andStillHearsOfTheDelivery() {
-    RuntimeException unfit = new IllegalArgumentException("no JSON");
+    RuntimeException unfit = new IllegalStateException("no count");
     OperationCall<String> call = call(result -> {
       throw unfit;
     });
