@@ -12,6 +12,7 @@ import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import io.miso.bench.report.Turns;
+import io.miso.bench.session.EchoServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -37,8 +38,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * A million integers in a thousand chunks, each sent to a function over HTTP; then the function on every machine reads the sum. Five machines have a function and a
- * daemon each, and a sixth has Redis and MinIO. The caller reaches functions without delay.
+ * A million integers in a thousand chunks, each sent to a function over HTTP; then the function on every machine reads the sum. Five machines have a function, a
+ * daemon and an echo each, and a sixth has Redis and MinIO. The caller reaches functions without delay.
  */
 public final class AllReduceBenchmark {
   private static final int CHUNKS = 1_000;
@@ -51,7 +52,7 @@ public final class AllReduceBenchmark {
    * One sum.
    *
    * @param functionsMs the processor time of all functions meanwhile
-   * @param serversMs that of the daemons, Redis and MinIO
+   * @param serversMs that of the daemons, the echoes, Redis and MinIO
    */
   private record Job(double writingMs, double readingMs, double functionsMs, double serversMs) {
     double totalMs() {
@@ -110,13 +111,17 @@ public final class AllReduceBenchmark {
     }
     practise();
     turns(MACHINES).run(report, warmup, 0);
-    Table trips = report.table("added round trip, ms", "measured by ping under load, ms");
-    trips.row(0, measure(0, 0.85));
+    if (s3Rounds > 0) {
+      turns(MACHINES, List.of(Store.S3)).run(report, s3Rounds / 10, 0);
+    }
+    Table trips = report.table(
+        "added round trip, ms", "by ping under load, ms: function to Redis", "node to node");
+    measure(0, 0.85, trips);
     stores.slow(SLOW_MS);
     for (Machine machine : machines) {
       machine.slow(SLOW_MS);
     }
-    trips.row(SLOW_MS, measure(SLOW_MS, 0.7));
+    measure(SLOW_MS, 0.7, trips);
   }
 
   /** A job has 200 writes for each machine, so jobs alone would take hundreds of rounds until ten JVMs have compiled them. */
@@ -194,20 +199,24 @@ public final class AllReduceBenchmark {
         machine.run(Daemon.command()),
         Daemon.directory(),
         machine.node(machines.get(0), Machine.PORT)));
+    List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    MeasuredProcess echo = MeasuredProcess.start(
+        "echo", machine.run(MeasuredProcess.java(flags, EchoServer.class)), EchoServer.READY);
+    servers.add(echo.telling(System.err::println));
     List<String> function = MeasuredProcess.java(
-        ManagementFactory.getRuntimeMXBean().getInputArguments(),
+        flags,
         SummingFunction.class,
         machine.address(),
         machines.get(0).address(),
-        stores.address());
+        stores.address(),
+        Integer.toString(echo.port()));
     functions.add(MeasuredProcess.start(
             "function", machine.run(function), Pattern.compile(SummingFunction.READY))
         .telling(System.err::println));
   }
 
-  /** Answers the round trips between two machines meanwhile. */
-  private Series measure(int addedMs, double mostOfRedis) throws Exception {
-    Queue<Double> trips = new ConcurrentLinkedQueue<>();
+  /** @param trips gets those between machines meanwhile */
+  private void measure(int addedMs, double mostOfRedis, Table trips) throws Exception {
     Table table = report.table(
         "nodes, " + addedMs + " ms added",
         "store",
@@ -218,16 +227,19 @@ public final class AllReduceBenchmark {
         "processor time of functions, ms",
         "of servers");
     Plot plot = report.plot(
-        addedMs + "ms", new Plot("AllReduce in total with " + addedMs + " ms added, ms", "nodes"));
-    try (MeasuredProcess ping = MeasuredProcess.start(
-        "ping", machines.get(0).run(List.of("ping", "-n", stores.address())), PING)) {
-      ping.telling(line ->
-          PING.matcher(line).results().forEach(time -> trips.add(Double.valueOf(time.group(1)))));
+        addedMs + "ms",
+        new Plot(
+            "AllReduce in total with " + addedMs + " ms added, ms (MinIO is off the scale)",
+            "nodes"));
+    try (MeasuredProcess ofStores = ping(stores);
+        MeasuredProcess ofNode = ping(machines.get(1))) {
+      Queue<Double> toStores = millis(ofStores);
+      Queue<Double> toNode = millis(ofNode);
       for (int nodes : List.of(1, 3, MACHINES)) {
         report.progress(nodes + " nodes, " + addedMs + " ms added");
         Turns<Store, Job> turns = turns(nodes).run(report, 1, rounds);
         for (Store store : turns.contenders()) {
-          row(table, addedMs, nodes, store, turns, turns.ratio(store, Store.INCRBY, Job::totalMs));
+          row(table, addedMs, nodes, store.toString(), store, turns);
           plot.add(
               store.toString(),
               Integer.toString(nodes),
@@ -241,32 +253,51 @@ public final class AllReduceBenchmark {
         }
         if (s3Rounds > 0) {
           Turns<Store, Job> s3 =
-              turns(nodes, List.of(Store.S3, Store.INCRBY)).run(report, s3Rounds / 10, s3Rounds);
-          row(table, addedMs, nodes, Store.S3, s3, s3.ratio(Store.S3, Store.INCRBY, Job::totalMs));
+              turns(nodes, List.of(Store.S3, Store.INCRBY)).run(report, 0, s3Rounds);
+          row(table, addedMs, nodes, Store.S3.toString(), Store.S3, s3);
+          row(table, addedMs, nodes, Store.INCRBY + ", in turns with MinIO", Store.INCRBY, s3);
         }
       }
+      String name = "round trips with " + addedMs + " ms added; to ";
+      trips.row(
+          addedMs,
+          report.samples(name + "Redis", Series.of(toStores, Double::doubleValue)),
+          report.samples(name + "a node", Series.of(toNode, Double::doubleValue)));
     }
-    return report.samples(
-        "round trips with " + addedMs + " ms added", Series.of(trips, Double::doubleValue));
+  }
+
+  /** From the first machine, until it is closed. */
+  private MeasuredProcess ping(Machine other) throws IOException {
+    return MeasuredProcess.start(
+        "ping", machines.get(0).run(List.of("ping", "-n", other.address())), PING);
+  }
+
+  /** Grows with each answer. */
+  private static Queue<Double> millis(MeasuredProcess ping) {
+    Queue<Double> millis = new ConcurrentLinkedQueue<>();
+    ping.telling(line ->
+        PING.matcher(line).results().forEach(time -> millis.add(Double.valueOf(time.group(1)))));
+    return millis;
   }
 
   private void row(
-      Table table, int addedMs, int nodes, Store store, Turns<Store, Job> turns, Series ratio) {
-    String name = addedMs + " ms; " + nodes + " nodes; " + store;
+      Table table, int addedMs, int nodes, String label, Store store, Turns<Store, Job> turns) {
+    String name = addedMs + " ms; " + nodes + " nodes; " + label;
     table.row(
         nodes,
-        store,
+        label,
         turns.of(store, Job::totalMs),
         report.samples(name + "; writing", turns.of(store, Job::writingMs)).median(),
         report.samples(name + "; reading", turns.of(store, Job::readingMs)).median(),
-        ratio,
+        turns.ratio(store, Store.INCRBY, Job::totalMs),
         report.samples(name + "; functions", turns.of(store, Job::functionsMs)).median(),
         report.samples(name + "; servers", turns.of(store, Job::serversMs)).median());
   }
 
   private Turns<Store, Job> turns(int nodes) {
     return turns(
-        nodes, List.of(Store.DAEMON, Store.EMBEDDED, Store.HASH, Store.INCRBY, Store.NONE));
+        nodes,
+        List.of(Store.DAEMON, Store.EMBEDDED, Store.HASH, Store.INCRBY, Store.ECHO, Store.NONE));
   }
 
   private Turns<Store, Job> turns(int nodes, List<Store> contenders) {
@@ -290,8 +321,9 @@ public final class AllReduceBenchmark {
     }
     long[] read = new long[nodes];
     all(nodes, machine -> read[machine] = call(store, nodes, machine, "read/" + job, new byte[0]));
-    LongStream sums =
-        store == Store.NONE ? LongStream.of(LongStream.of(read).sum()) : LongStream.of(read);
+    LongStream sums = store == Store.NONE || store == Store.ECHO
+        ? LongStream.of(LongStream.of(read).sum())
+        : LongStream.of(read);
     sums.forEach(each -> Report.require(store.toString(), each, sum));
     return new Job(
         writingMs,

@@ -33,7 +33,8 @@ public final class FunctionSizes {
             .mapToInt(method -> Integer.parseInt(method.group(1)))
             .sum();
         table.row("`" + file + "`", lines, complexity);
-        plot.add("lines of code", file, lines).add("cognitive complexity", file, complexity);
+        plot.add("lines of code", file, (double) lines)
+            .add("cognitive complexity", file, complexity);
       }
     });
   }

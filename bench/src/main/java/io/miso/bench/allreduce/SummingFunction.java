@@ -4,6 +4,7 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.miso.bench.comparison.LocalNodes;
+import io.miso.bench.session.EchoClient;
 import io.miso.node.MisoNode;
 import io.miso.sdk.Miso;
 import io.miso.sdk.embedded.EmbeddedMiso;
@@ -40,6 +41,7 @@ public final class SummingFunction {
     HASH("Redis, hash"),
     INCRBY("Redis, INCRBY"),
     S3("MinIO, one disk"),
+    ECHO("none, with an echo"),
     NONE("none");
 
     private final String label;
@@ -58,8 +60,10 @@ public final class SummingFunction {
   private final MisoNode node;
   private final RedisClient redis;
   private final Client s3;
+  private final int echoPort;
 
-  private SummingFunction(String own, String seed, String stores) {
+  private SummingFunction(String own, String seed, String stores, int echoPort) {
+    this.echoPort = echoPort;
     node = LocalNodes.start(Map.of(
         "miso.grpc.host",
         own,
@@ -77,10 +81,11 @@ public final class SummingFunction {
     s3 = s3(stores);
   }
 
-  /** Takes the addresses of its machine, of the first one, and of the one with Redis and S3. */
+  /** Takes the addresses of its machine, of the first one, and of the one with Redis and S3; then the port of its echo. */
   public static void main(String[] args) throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress(PORT), 0);
-    server.createContext("/", new SummingFunction(args[0], args[1], args[2])::serve);
+    server.createContext(
+        "/", new SummingFunction(args[0], args[1], args[2], Integer.parseInt(args[3]))::serve);
     server.setExecutor(Executors.newCachedThreadPool());
     server.start();
     System.out.println(READY);
@@ -140,6 +145,7 @@ public final class SummingFunction {
       case HASH -> new RedisHashSums(redis);
       case INCRBY -> new RedisCounterSums(redis);
       case S3 -> new S3Sums(s3, Executors.newFixedThreadPool(S3_READERS));
+      case ECHO -> new EchoSums(new EchoClient(echoPort), new OwnSums());
       case NONE -> new OwnSums();
     };
   }

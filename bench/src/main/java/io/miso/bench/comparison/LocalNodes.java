@@ -2,6 +2,7 @@ package io.miso.bench.comparison;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import com.sun.management.OperatingSystemMXBean;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.MisoNode;
@@ -51,6 +52,11 @@ public final class LocalNodes {
         .filter(Objects::nonNull)
         .mapToLong(MemoryUsage::getUsed)
         .sum();
+  }
+
+  /** The processor time of this process so far. */
+  public static long processorNanos() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
   }
 
   /** Adds one to a cluster, which may be empty. */

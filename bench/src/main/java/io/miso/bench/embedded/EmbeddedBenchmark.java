@@ -1,7 +1,7 @@
 package io.miso.bench.embedded;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.miso.bench.comparison.Latencies;
+import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Options;
 import io.miso.bench.comparison.Series;
 import io.miso.bench.report.Report;
@@ -11,7 +11,6 @@ import io.miso.node.MisoNode;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.embedded.EmbeddedMiso;
-import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -30,8 +29,6 @@ public final class EmbeddedBenchmark {
   private static final String MISO = "MISO";
   private static final String ACTOR = "an empty actor";
   private static final String DDATA = "Akka Distributed Data";
-  private static final OperatingSystemMXBean PROCESS =
-      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
   private record Turn(Latencies blocking, double perSecond, double cpuNanos) {
     double median() {
@@ -72,12 +69,12 @@ public final class EmbeddedBenchmark {
       Options options, Latencies.Call blocking, Supplier<CompletionStage<Long>> addition)
       throws InterruptedException {
     Latencies latencies = Latencies.of(options.calls(), blocking);
-    long cpu = PROCESS.getProcessCpuTime();
+    long cpu = LocalNodes.processorNanos();
     double perSecond = CALLERS.add(addition, options.operations());
     return new Turn(
         latencies,
         perSecond,
-        (double) (PROCESS.getProcessCpuTime() - cpu) / options.operations() / CALLERS.threads());
+        (double) (LocalNodes.processorNanos() - cpu) / options.operations() / CALLERS.threads());
   }
 
   private static double readNanos(PNCounter counter, long added) {

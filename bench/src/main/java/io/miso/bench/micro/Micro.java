@@ -37,6 +37,15 @@ public final class Micro {
                 + params.getParamsKeys().stream()
                     .map(key -> ", " + key + " " + params.getParam(key))
                     .collect(Collectors.joining());
+        report.setting(
+            name,
+            "%d forks; %d times %s to warm up; %d times %s"
+                .formatted(
+                    params.getForks(),
+                    params.getWarmup().getCount(),
+                    params.getWarmup().getTime(),
+                    params.getMeasurement().getCount(),
+                    params.getMeasurement().getTime()));
         Series scores = Series.of(
             run.getAggregatedResult().getIterationResults(),
             iteration -> iteration.getPrimaryResult().getScore());

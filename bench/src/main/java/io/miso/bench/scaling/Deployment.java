@@ -1,5 +1,6 @@
 package io.miso.bench.scaling;
 
+import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Report;
 import io.miso.bench.session.Outstanding;
@@ -25,9 +26,16 @@ final class Deployment {
    * What a load came to.
    *
    * @param lagMs from a change to its acknowledgement, on average
+   * @param batchesPerSecond until the last is acknowledged, which may be long after the load
    * @param bytes of all frames between the nodes, for each request
+   * @param processorMicros of the whole process during the load, for each request
    */
-  record Load(double perSecond, double lagMs, double batchesPerSecond, double bytes) {}
+  record Load(
+      double perSecond,
+      double lagMs,
+      double batchesPerSecond,
+      double bytes,
+      double processorMicros) {}
 
   private final String name;
   private final List<MisoNode> nodes;
@@ -60,14 +68,22 @@ final class Deployment {
 
   /** Sends requests to the first so many nodes in turn, at most so many, and waits until all nodes have the sum. */
   Load load(int called, int intervalMs, int most) throws Exception {
+    return load(clients.subList(0, called), intervalMs, most);
+  }
+
+  /** As above, by these clients. */
+  Load load(List<CounterClient> called, int intervalMs, int most) throws Exception {
     setInterval(intervalMs);
     List<PeerStatus> before = peers();
     AtomicInteger next = new AtomicInteger();
-    Outstanding calls =
-        new Outstanding(() -> clients.get(next.getAndIncrement() % called).addAsync(name), most);
+    Outstanding calls = new Outstanding(
+        () -> called.get(next.getAndIncrement() % called.size()).addAsync(name), most);
     CompletableFuture.delayedExecutor(longest.toMillis(), TimeUnit.MILLISECONDS)
         .execute(calls::stop);
+    long began = System.nanoTime();
+    long processor = LocalNodes.processorNanos();
     double seconds = calls.run(UNDER_WAY);
+    double processorMicros = (LocalNodes.processorNanos() - processor) / 1e3;
     int requests = next.get();
     added += requests;
     awaitSum();
@@ -75,6 +91,7 @@ final class Deployment {
         "all is acknowledged",
         Duration.ofMillis(20),
         () -> peers().stream().allMatch(peer -> peer.getUnacknowledged() == 0));
+    double secondsInAll = Wait.millisSince(began) / 1e3;
     List<PeerStatus> after = peers();
     ToDoubleFunction<ToLongFunction<PeerStatus>> more =
         figure -> (double) (after.stream().mapToLong(figure).sum()
@@ -83,8 +100,9 @@ final class Deployment {
         requests / seconds,
         more.applyAsDouble(peer -> peer.getLag().getSumMs())
             / Math.max(1, more.applyAsDouble(peer -> peer.getLag().getCount())),
-        more.applyAsDouble(PeerStatus::getBatchesSent) / seconds,
-        more.applyAsDouble(PeerStatus::getFrameBytesSent) / requests);
+        more.applyAsDouble(PeerStatus::getBatchesSent) / secondsInAll,
+        more.applyAsDouble(PeerStatus::getFrameBytesSent) / requests,
+        processorMicros / requests);
   }
 
   /** From a write on each node, each the first of its interval, until all show the sum. */

@@ -110,25 +110,28 @@ public final class GrowthBenchmark implements AutoCloseable {
           "heap, MB",
           "another node starts and has all, ms",
           "restart, ms");
-      Plot plot =
+      Plot additions =
           report.plot("additions", new Plot("An addition over a session / on a small node", ""));
+      Plot heaps = report.plot("heap", new Plot("Heap, MB", ""));
+      Plot joins = report.plot("join", new Plot("Another node starts and has all, ms", ""));
       for (Growing what : Growing.values()) {
         for (int times : List.of(1, 10, 100)) {
           int size = what == Growing.NODES && times == 100 ? mostNodes : times * what.usual;
-          report.progress(size + " " + what.label());
+          String name = size + " " + what.label();
+          report.progress(name);
           Costs costs = costs(what, size, small);
           table.row(
               what.label(),
               size,
-              costs.additionMicros(),
-              costs.addition(),
+              report.samples(name + "; an addition, us", costs.additionMicros()),
+              report.samples(name + "; / on a small node", costs.addition()),
               costs.heapMegabytes(),
               costs.joinMs(),
               costs.restartMs());
-          plot.add(
-              times == 1 ? "usual" : times == 10 ? "ten times" : "largest",
-              what.label(),
-              costs.addition().median());
+          String series = times == 1 ? "usual" : times == 10 ? "ten times" : "largest";
+          additions.add(series, what.label(), costs.addition().median());
+          heaps.add(series, what.label(), costs.heapMegabytes());
+          joins.add(series, what.label(), costs.joinMs());
         }
       }
     });

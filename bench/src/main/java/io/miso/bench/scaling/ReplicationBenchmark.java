@@ -81,7 +81,7 @@ public final class ReplicationBenchmark {
         0.1);
     report.atLeast(
         "20 nodes / 5, spread load, 200 ms", spread(200).ratio(20, 5, Load::perSecond), 0.9);
-    withoutReplication();
+    withoutReplication(nodes);
     convergence();
     report
         .table(
@@ -105,14 +105,13 @@ public final class ReplicationBenchmark {
     report.samples("over time; seconds", Series.of(times));
     Map<String, Series> all = new LinkedHashMap<>();
     columns().forEach((name, figure) -> all.put(name, Series.of(loads, figure)));
-    all.put("heap", Series.of(heaps));
-    Plot plot = report.plot(
-        "time",
-        new Plot("5 nodes at 5 ms from a cold start, each figure / its greatest", "seconds"));
+    all.put("heap of all nodes / 30, MiB", Series.of(heaps));
     all.forEach((name, series) -> {
       double[] figures = report.samples("over time; " + name, series).figures();
-      IntStream.range(0, figures.length)
-          .forEach(i -> plot.add(name, times[i], figures[i] / series.most()));
+      Plot plot = report.plot(
+          "time-" + name.split("\\W", 2)[0],
+          new Plot("Spread load on 5 nodes at 5 ms, from a cold start: " + name, "seconds"));
+      IntStream.range(0, figures.length).forEach(i -> plot.add(name, times[i], figures[i]));
     });
   }
 
@@ -167,20 +166,21 @@ public final class ReplicationBenchmark {
         .sum();
   }
 
-  /** What more nodes in one process cost where the changes leave after the load, and what it costs that they leave earlier. */
-  private void withoutReplication() throws Exception {
-    Turns<String, Load> turns = new Turns<String, Load>()
-        .add("few", () -> on(5).load(5, 5_000, requests))
-        .add("many", () -> on(20).load(20, 5_000, requests))
-        .add("replicating", () -> on(20).load(20, 200, requests))
-        .run(report, 0, rounds);
-    report
-        .table("spread load: 20 nodes / 5, both at 5,000 ms", "200 ms / 5,000 ms, both on 20 nodes")
-        .row(
-            report.samples("20 nodes / 5 at 5,000 ms", turns.ratio("many", "few", Load::perSecond)),
-            report.samples(
-                "200 ms / 5,000 ms on 20 nodes",
-                turns.ratio("replicating", "many", Load::perSecond)));
+  /** What twenty nodes have more than five, one thing after the other: connections of the client, nodes that are called, and batches during the load. */
+  private void withoutReplication(List<MisoNode> nodes) throws Exception {
+    List<CounterClient> twenty = IntStream.range(0, 20)
+        .mapToObj(number -> new CounterClient(nodes.get(number % 5).port()))
+        .toList();
+    Map<String, ToDoubleFunction<Load>> columns = new LinkedHashMap<>();
+    columns.put("requests/s", Load::perSecond);
+    columns.put("processor time for a request, us", Load::processorMicros);
+    new Turns<String, Load>()
+        .add("5; 5; 5,000 ms", () -> on(5).load(5, 5_000, requests))
+        .add("5; 20; 5,000 ms", () -> on(5).load(twenty, 5_000, requests))
+        .add("20; 20; 5,000 ms", () -> on(20).load(20, 5_000, requests))
+        .add("20; 20; 200 ms", () -> on(20).load(20, 200, requests))
+        .run(report, 0, rounds)
+        .show(report, "apart", "spread load: nodes; connections of the client; interval", columns);
   }
 
   private static Map<String, ToDoubleFunction<Load>> columns() {

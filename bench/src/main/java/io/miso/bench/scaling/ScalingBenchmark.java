@@ -1,6 +1,5 @@
 package io.miso.bench.scaling;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.Wait;
@@ -17,7 +16,6 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,10 +88,10 @@ public final class ScalingBenchmark {
 
       TimeUnit.SECONDS.sleep(5);
       long bytes = sent();
-      long cpu = cpu();
+      long cpu = LocalNodes.processorNanos();
       TimeUnit.SECONDS.sleep(REST_SECONDS);
       double perNode = (double) (sent() - bytes) / REST_SECONDS / size;
-      double percent = (cpu() - cpu) / 1e7 / REST_SECONDS / size;
+      double percent = (LocalNodes.processorNanos() - cpu) / 1e7 / REST_SECONDS / size;
       plot.add("bytes", Table.text(size), perNode);
       table.row(size, formed, converged, perNode, perNode / (size - 1), percent);
     } finally {
@@ -158,10 +156,5 @@ public final class ScalingBenchmark {
       }
     }
     throw new IllegalStateException("no loopback interface in " + INTERFACES);
-  }
-
-  /** In nanoseconds, of this process. */
-  private static long cpu() {
-    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
   }
 }

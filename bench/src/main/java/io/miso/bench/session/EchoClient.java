@@ -10,26 +10,30 @@ import io.miso.grpc.session.v1.Operations;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.SessionServiceGrpc;
 import java.util.Collections;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/** A caller on a bare grpc-java stream, which gets its answers on the thread that reads them, the shortest way there is. */
-final class EchoClient implements AutoCloseable {
+/** Callers on a bare grpc-java stream, which gets their answers on the thread that reads them, the shortest way there is. */
+public final class EchoClient implements AutoCloseable {
   private static final ClientFrame ONE = additions(1);
   private static final ClientFrame MANY = additions(SessionBenchmark.UNDER_WAY);
 
   /** A stream that lost an exchange ends the run instead of waiting for ever. */
   private static final int PATIENCE_S = 10;
 
-  private final BlockingQueue<ServerFrame> answers = new ArrayBlockingQueue<>(1);
+  private final Queue<CompletableFuture<ServerFrame>> waiting = new ConcurrentLinkedQueue<>();
   private final ManagedChannel channel;
   private final StreamObserver<ClientFrame> stream;
 
   /** Frames that are sent as soon as the one before is answered. */
   private volatile int following;
 
-  EchoClient(int port) {
+  public EchoClient(int port) {
     channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
         .usePlaintext()
         .directExecutor()
@@ -39,7 +43,7 @@ final class EchoClient implements AutoCloseable {
       public void onNext(ServerFrame answer) {
         int left = following;
         if (left == 0) {
-          answers.add(answer);
+          waiting.remove().complete(answer);
         } else {
           following = left - 1;
           stream.onNext(MANY);
@@ -66,10 +70,9 @@ final class EchoClient implements AutoCloseable {
         .build();
   }
 
-  /** Sends what the SDK sends for one addition, and waits for the answer. */
-  void exchange() throws InterruptedException {
-    stream.onNext(ONE);
-    awaitLast();
+  /** Sends what the SDK sends for one addition, and waits for the answer. Many may do so at a time. */
+  public void exchange() throws InterruptedException {
+    await(send(ONE));
   }
 
   /** Sends what the SDK sends for about so many additions where 800 are under way; answers how many that are a second. */
@@ -77,17 +80,28 @@ final class EchoClient implements AutoCloseable {
     int frames = Math.max(1, additions / SessionBenchmark.UNDER_WAY);
     following = frames - 1;
     long began = System.nanoTime();
-    stream.onNext(MANY);
-    awaitLast();
+    await(send(MANY));
     return frames * SessionBenchmark.UNDER_WAY / Wait.millisSince(began) * 1e3;
   }
 
-  private void awaitLast() throws InterruptedException {
-    for (int left = following;
-        answers.poll(PATIENCE_S, TimeUnit.SECONDS) == null;
-        left = following) {
-      if (left == following) {
-        throw new IllegalStateException("the bare stream gave no answer for " + PATIENCE_S + " s");
+  private synchronized Future<ServerFrame> send(ClientFrame frame) {
+    CompletableFuture<ServerFrame> answer = new CompletableFuture<>();
+    waiting.add(answer);
+    stream.onNext(frame);
+    return answer;
+  }
+
+  private void await(Future<ServerFrame> last) throws InterruptedException {
+    while (true) {
+      int left = following;
+      try {
+        last.get(PATIENCE_S, TimeUnit.SECONDS);
+        return;
+      } catch (TimeoutException | ExecutionException e) {
+        if (left == following) {
+          throw new IllegalStateException(
+              "the bare stream gave no answer for " + PATIENCE_S + " s", e);
+        }
       }
     }
   }

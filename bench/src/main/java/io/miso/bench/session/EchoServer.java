@@ -15,11 +15,14 @@ import io.miso.grpc.session.v1.SessionService;
 import io.miso.grpc.session.v1.SessionServiceHandlerFactory;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.regex.Pattern;
 
 /** The least that a stream costs: the actor system configuration and messages of a node, and an answer to each frame with nothing behind it. */
 public final class EchoServer {
-  /** What it prints before its port. */
-  static final String LISTENING = "listening on port ";
+  private static final String LISTENING = "listening on port ";
+
+  /** What it prints once it serves, with its port. */
+  public static final Pattern READY = Pattern.compile(LISTENING + "(\\d+)");
 
   private static final ServerFrame ONE = answer(1);
   private static final ServerFrame MANY = answer(SessionBenchmark.UNDER_WAY);

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
-import java.util.regex.Pattern;
 
 /**
  * Measures one session with a daemon: one caller that waits for each answer, beside the same on a stream that echoes; and many operations under way, beside that
@@ -32,8 +31,6 @@ public final class SessionBenchmark {
 
   /** As many as {@link Redis} has. */
   static final int UNDER_WAY = 800;
-
-  private static final Pattern ECHO_READY = Pattern.compile(EchoServer.LISTENING + "(\\d+)");
 
   private SessionBenchmark() {}
 
@@ -57,7 +54,8 @@ public final class SessionBenchmark {
       List<String> server = MeasuredProcess.java(
           ManagementFactory.getRuntimeMXBean().getInputArguments(), EchoServer.class);
       Contender echo = Contender.of(
-          "echo", MeasuredProcess.start("echo server", new ProcessBuilder(server), ECHO_READY));
+          "echo",
+          MeasuredProcess.start("echo server", new ProcessBuilder(server), EchoServer.READY));
       blocking(report, options, miso, echo);
       underWay(report, options, miso, echo, others);
       long rounds = (long) options.warmupRounds() + options.rounds();

@@ -37,11 +37,19 @@ public final class DurableBenchmark {
   private static final String MISO = "MISO, embedded";
   private static final String BARE = "the bare store";
 
-  /** @param commitMs from the beginning of one to that of the next */
-  private record Turn(double perSecond, double inACommit, double commitMs) {
-    static Turn of(double millis, double commits) {
+  /**
+   * What a turn came to.
+   *
+   * @param commitMs from the beginning of one to that of the next
+   * @param processorMs of all threads meanwhile
+   */
+  private record Turn(double perSecond, double inACommit, double commitMs, double processorMs) {
+    static Turn of(double millis, long processorNanos, double commits) {
       return new Turn(
-          CALLERS * COMMITS / millis * 1e3, CALLERS * COMMITS / commits, millis / commits);
+          CALLERS * COMMITS / millis * 1e3,
+          CALLERS * COMMITS / commits,
+          millis / commits,
+          processorNanos / 1e6 / commits);
     }
   }
 
@@ -66,6 +74,7 @@ public final class DurableBenchmark {
         columns.put("changes on disk a second", Turn::perSecond);
         columns.put("in a commit", Turn::inACommit);
         columns.put("from one commit to the next, ms", Turn::commitMs);
+        columns.put("processor time meanwhile, ms", Turn::processorMs);
         turns.show(report, "changes", "", columns);
         report.atLeast(
             "mode `sync`, 64 callers / group commits of the bare store",
@@ -77,6 +86,7 @@ public final class DurableBenchmark {
 
   private static Turn add(MisoNode node, Miso miso) {
     double before = commits(node);
+    long processor = LocalNodes.processorNanos();
     long began = System.nanoTime();
     List<CompletableFuture<Void>> callers = new ArrayList<>();
     for (int caller = 0; caller < CALLERS; caller++) {
@@ -85,7 +95,8 @@ public final class DurableBenchmark {
       addOn(counter, callers.get(caller), COMMITS);
     }
     callers.forEach(CompletableFuture::join);
-    Turn turn = Turn.of(Wait.millisSince(began), commits(node) - before);
+    Turn turn = Turn.of(
+        Wait.millisSince(began), LocalNodes.processorNanos() - processor, commits(node) - before);
     Report.require(
         "what is left of the counter by the additions of a turn",
         miso.statefulObject().getPNCounter("counter-0").getValue() % COMMITS,
@@ -118,10 +129,11 @@ public final class DurableBenchmark {
   private static Turn commit(Disk disk) throws IOException {
     Map<Long, byte[]> records = new TreeMap<>();
     LongStream.range(0, CALLERS).forEach(number -> records.put(number, new byte[RECORD_BYTES]));
+    long processor = LocalNodes.processorNanos();
     long began = System.nanoTime();
     for (int i = 0; i < COMMITS; i++) {
       disk.commit(records, List.of());
     }
-    return Turn.of(Wait.millisSince(began), COMMITS);
+    return Turn.of(Wait.millisSince(began), LocalNodes.processorNanos() - processor, COMMITS);
   }
 }
