@@ -11,7 +11,7 @@ import java.util.Deque;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One stream between two nodes: two halves, one per direction. */
+/** One stream between two nodes: two halves, one per direction. It calls its network and is called by it, so that is the one lock of both. */
 final class SimulatedLink {
   private record InFlight(long dueMs, @Nullable PeerFrame frame) {}
 
@@ -31,7 +31,7 @@ final class SimulatedLink {
 
     @Override
     public void send(PeerFrame frame) {
-      synchronized (SimulatedLink.this) {
+      synchronized (network) {
         if (!ended && !broken) {
           queue.add(new InFlight(network.dueAt(from, to, frame.getSerializedSize()), frame));
         }
@@ -40,7 +40,7 @@ final class SimulatedLink {
 
     @Override
     public void close() {
-      synchronized (SimulatedLink.this) {
+      synchronized (network) {
         if (!ended) {
           ended = true;
           queue.add(new InFlight(network.dueAt(from, to, 0), null));
@@ -54,14 +54,16 @@ final class SimulatedLink {
     }
 
     private long nextDueMs() {
-      InFlight head = queue.peek();
-      return head == null || busy || broken || !network.passes(from, to)
-          ? Long.MAX_VALUE
-          : head.dueMs();
+      synchronized (network) {
+        InFlight head = queue.peek();
+        return head == null || busy || broken || !network.passes(from, to)
+            ? Long.MAX_VALUE
+            : head.dueMs();
+      }
     }
 
     private @Nullable InFlight nextDue() {
-      synchronized (SimulatedLink.this) {
+      synchronized (network) {
         InFlight head = queue.peek();
         boolean due = head != null
             && !busy
@@ -74,14 +76,14 @@ final class SimulatedLink {
 
     /** The frame is the next one once more. */
     private void again(PeerFrame frame) {
-      synchronized (SimulatedLink.this) {
+      synchronized (network) {
         queue.addFirst(new InFlight(network.now(), frame));
       }
     }
 
     /** What comes next if the frame lets it pass; the frame itself where nothing follows but the end. */
     private PeerFrame overtaken(PeerFrame frame) {
-      synchronized (SimulatedLink.this) {
+      synchronized (network) {
         InFlight next = queue.peek();
         PeerFrame overtaking = next == null ? null : next.frame();
         if (overtaking == null || !network.frames().befalls(Kind.REORDERING, frame)) {
@@ -120,21 +122,27 @@ final class SimulatedLink {
     return touches(one) && touches(other);
   }
 
-  synchronized boolean over() {
-    return broken;
+  boolean over() {
+    synchronized (network) {
+      return broken;
+    }
   }
 
-  synchronized long nextDueMs() {
+  long nextDueMs() {
     return Math.min(outgoing.nextDueMs(), returning.nextDueMs());
   }
 
   /** Whatever is sent from now on is lost, and nobody says so. */
-  synchronized void swallow() {
-    swallows = true;
+  void swallow() {
+    synchronized (network) {
+      swallows = true;
+    }
   }
 
-  synchronized boolean swallows() {
-    return swallows;
+  boolean swallows() {
+    synchronized (network) {
+      return swallows;
+    }
   }
 
   /** Delivers at most one frame per direction; answers whether there was one. */
@@ -150,7 +158,7 @@ final class SimulatedLink {
   void breakWith(@Nullable Throwable cause) {
     StreamHandler atDialler;
     StreamHandler atDialled;
-    synchronized (this) {
+    synchronized (network) {
       if (broken) {
         return;
       }
@@ -178,7 +186,7 @@ final class SimulatedLink {
     }
     accepted = true;
     StreamHandler handler = listener.apply(returning);
-    synchronized (this) {
+    synchronized (network) {
       outgoing.receiver = handler;
     }
     return true;
@@ -211,11 +219,11 @@ final class SimulatedLink {
       half.again(first);
     }
     network.count(half.from, half.to, first);
-    synchronized (this) {
+    synchronized (network) {
       half.busy = true;
     }
     var unused = receiver.onFrame(first).whenComplete((done, error) -> {
-      synchronized (SimulatedLink.this) {
+      synchronized (network) {
         half.busy = false;
       }
     });

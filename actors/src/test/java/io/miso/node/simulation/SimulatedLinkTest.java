@@ -1,0 +1,35 @@
+package io.miso.node.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.settings.NodeSettings.Seed;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
+
+final class SimulatedLinkTest {
+
+  /** As when a test crashes a node while the actor of another one sends. */
+  @Test
+  @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
+  void network_canAskALink_whileASenderWaitsForTheNetwork() throws InterruptedException {
+    SimulatedTime time = new SimulatedTime();
+    SimulatedNetwork network = new SimulatedNetwork(time, null, new Random(1));
+    SimulatedLink link = new SimulatedLink(network, new Seed("one", 1), new Seed("two", 1), null);
+    Thread sender = new Thread(() -> link.outgoing().send(PeerFrame.getDefaultInstance()));
+    sender.setDaemon(true);
+
+    synchronized (network) {
+      sender.start();
+      while (sender.getState() != Thread.State.BLOCKED) {
+        Thread.onSpinWait();
+      }
+      assertThat(link.swallows()).isFalse();
+    }
+
+    sender.join();
+    assertThat(link.nextDueMs()).isEqualTo(time.millis());
+  }
+}
