@@ -20,7 +20,7 @@ public final class FunctionSizes {
     Report.of(report -> {
       String findings = Files.readString(Path.of(args[1]));
       Table table = report.table("function", "lines of code", "cognitive complexity");
-      Plot plot = report.plot("sizes", new Plot("The size of a function", "function"));
+      Plot plot = report.plot("sizes", new Plot("The size of a function", "store"));
       for (Class<?> function :
           List.of(MisoSums.class, RedisCounterSums.class, RedisHashSums.class, S3Sums.class)) {
         String file = function.getSimpleName() + ".java";
@@ -33,8 +33,9 @@ public final class FunctionSizes {
             .mapToInt(method -> Integer.parseInt(method.group(1)))
             .sum();
         table.row("`" + file + "`", lines, complexity);
-        plot.add("lines of code", file, (double) lines)
-            .add("cognitive complexity", file, complexity);
+        String store = file.replace("Sums.java", "");
+        plot.add("lines of code", store, (double) lines);
+        plot.add("cognitive complexity", store, complexity);
       }
     });
   }
