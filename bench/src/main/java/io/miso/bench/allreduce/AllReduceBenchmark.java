@@ -213,6 +213,8 @@ public final class AllReduceBenchmark {
     functions.add(MeasuredProcess.start(
             "function", machine.run(function), Pattern.compile(SummingFunction.READY))
         .telling(System.err::println));
+    // If all connected at the first load, ten cold JVMs could take longer than a function waits.
+    call(Store.DAEMON, MACHINES, machines.size() - 1, "read/first", new byte[0]);
   }
 
   /** @param trips gets those between machines meanwhile */
