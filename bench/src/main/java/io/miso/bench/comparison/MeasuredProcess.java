@@ -104,6 +104,10 @@ public final class MeasuredProcess implements AutoCloseable {
     return name;
   }
 
+  public long pid() {
+    return process.pid();
+  }
+
   /** The port that it said it listens on. */
   public int port() {
     return Integer.parseInt(ready);
@@ -157,17 +161,6 @@ public final class MeasuredProcess implements AutoCloseable {
         .mapToDouble(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) / 1024.0)
         .findFirst()
         .orElseThrow();
-  }
-
-  /** What is on its heap after a collection, which this has it make. */
-  public long heapBytes() throws IOException, InterruptedException {
-    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    String classes = output(List.of(jcmd, Long.toString(process.pid()), "GC.class_histogram"));
-    Matcher total = Pattern.compile("Total +\\d+ +(\\d+)").matcher(classes);
-    if (!total.find()) {
-      throw new IOException("'" + name + "' does not tell its heap: " + classes);
-    }
-    return Long.parseLong(total.group(1));
   }
 
   /** Ends it before this JVM does. */

@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.Random;
 import java.util.Set;
@@ -41,6 +43,9 @@ public final class MillionBenchmark {
 
   /** Counters that tell whether the nodes agree yet. */
   private static final int PROBES = 500;
+
+  /** Of those on the heap that are named. */
+  private static final int CLASSES = 6;
 
   private static final double MB_IN_A_MIB = 1.048576;
 
@@ -85,7 +90,9 @@ public final class MillionBenchmark {
     try (MeasuredProcess daemon = start(first, data);
         Miso miso = connect(first)) {
       miso.statefulObject().getPNCounter("first").add(1);
-      long empty = daemon.heapBytes();
+      JvmMemory jvm = new JvmMemory(daemon.pid());
+      JvmMemory.Resident atFirst = jvm.resident();
+      Map<String, Long> empty = jvm.heapByClass();
       stepBegan = System.nanoTime();
       for (int round = 0; round < before; round++) {
         addToAll(miso);
@@ -96,11 +103,13 @@ public final class MillionBenchmark {
             "resident memory of a daemon with a peer, MB",
             Series.of(cutAndHeal(daemon, miso)),
             400);
+        JvmMemory.Resident atLast = jvm.resident();
+        report
+            .table("resident memory of the first daemon, MB", "its heap", "the rest")
+            .row("after its start", atFirst.heap() / 1e6, atFirst.rest() / 1e6)
+            .row("after the check", atLast.heap() / 1e6, atLast.rest() / 1e6);
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
-        report.atMost(
-            "all that the heap has grown by, for each idle counter, bytes",
-            Series.of((double) (daemon.heapBytes() - empty) / counters),
-            100);
+        heapGrowth(empty, jvm.heapByClass());
         return;
       }
     }
@@ -124,6 +133,25 @@ public final class MillionBenchmark {
       report.atMost(
           "resident memory, MB", Series.of(Math.max(resident, done("first reads", daemon))), 400);
     }
+  }
+
+  /** Both are bytes by class. */
+  private void heapGrowth(Map<String, Long> empty, Map<String, Long> idle) {
+    Map<String, Double> grown = new HashMap<>();
+    idle.forEach((name, bytes) -> grown.put(name, (double) bytes / counters));
+    empty.forEach((name, bytes) -> grown.merge(name, (double) -bytes / counters, Double::sum));
+    double left = grown.values().stream().mapToDouble(Double::doubleValue).sum();
+    report.atMost(
+        "all that the heap has grown by, for each idle counter, bytes", Series.of(left), 100);
+    Table classes = report.table("class", "bytes for each idle counter");
+    for (Map.Entry<String, Double> each : grown.entrySet().stream()
+        .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+        .limit(CLASSES)
+        .toList()) {
+      classes.row("`" + each.getKey() + "`", each.getValue());
+      left -= each.getValue();
+    }
+    classes.row("all others", left);
   }
 
   /** The first one counts, as it finds what a daemon at work left. One that has nothing tells how much is owed to the JVM. */

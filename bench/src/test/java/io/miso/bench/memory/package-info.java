@@ -1,0 +1,4 @@
+@NullMarked
+package io.miso.bench.memory;
+
+import org.jspecify.annotations.NullMarked;
