@@ -23,7 +23,7 @@ import java.util.stream.DoubleStream;
  * answer, two threads with many additions under way, and reads.
  */
 public final class EmbeddedBenchmark {
-  private static final Options DEFAULTS = new Options(11, 4, 50_000, 1_000_000);
+  private static final Options DEFAULTS = new Options(31, 4, 50_000, 1_000_000);
   private static final Callers CALLERS = new Callers(2, 64);
   private static final int READS = 1_000_000;
   private static final String MISO = "MISO";

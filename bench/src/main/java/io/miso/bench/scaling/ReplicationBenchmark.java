@@ -81,7 +81,7 @@ public final class ReplicationBenchmark {
         0.1);
     report.atLeast(
         "20 nodes / 5, spread load, 200 ms", spread(200).ratio(20, 5, Load::perSecond), 0.9);
-    withoutReplication(nodes);
+    costsOfTwenty(nodes);
     convergence();
     report
         .table(
@@ -167,7 +167,7 @@ public final class ReplicationBenchmark {
   }
 
   /** What twenty nodes have more than five, one thing after the other: connections of the client, nodes that are called, and batches during the load. */
-  private void withoutReplication(List<MisoNode> nodes) throws Exception {
+  private void costsOfTwenty(List<MisoNode> nodes) throws Exception {
     List<CounterClient> twenty = IntStream.range(0, 20)
         .mapToObj(number -> new CounterClient(nodes.get(number % 5).port()))
         .toList();
