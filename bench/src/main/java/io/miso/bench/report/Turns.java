@@ -52,23 +52,31 @@ public final class Turns<K, R> {
     return of(contender, figure).over(of(baseline, figure));
   }
 
+  /** Adds their {@link #table} and a plot of its first column. */
+  public void show(
+      Report report, String name, String along, Map<String, ToDoubleFunction<R>> columns) {
+    table(report, name, along, columns);
+    Map.Entry<String, ToDoubleFunction<R>> first = columns.entrySet().iterator().next();
+    Plot plot = report.plot(name, new Plot(first.getKey(), along));
+    for (K contender : contenders.keySet()) {
+      plot.add(name, Table.text(contender), of(contender, first.getValue()).median());
+    }
+  }
+
   /**
-   * Adds a table with a row for each contender, its samples, and a plot of its first column.
+   * Adds a table with a row for each contender, and its samples.
    *
    * @param along what tells the contenders apart
    */
-  public void show(
+  public void table(
       Report report, String name, String along, Map<String, ToDoubleFunction<R>> columns) {
     Table table = report.table(
         Stream.concat(Stream.of(along), columns.keySet().stream()).toArray(String[]::new));
-    Map.Entry<String, ToDoubleFunction<R>> first = columns.entrySet().iterator().next();
-    Plot plot = report.plot(name, new Plot(first.getKey(), along));
     for (K contender : contenders.keySet()) {
       List<Object> row = new ArrayList<>(List.of(contender));
       columns.forEach((column, figure) ->
           row.add(report.samples(name + "; " + contender + "; " + column, of(contender, figure))));
       table.row(row.toArray());
-      plot.add(name, Table.text(contender), of(contender, first.getValue()).median());
     }
   }
 

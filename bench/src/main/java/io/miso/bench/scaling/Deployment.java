@@ -21,6 +21,7 @@ import java.util.function.ToLongFunction;
 /** A function with one counter that runs on some nodes of a cluster, and is called there by unary requests. */
 final class Deployment {
   private static final int UNDER_WAY = 100;
+  private static final int MOST_IN_A_SECOND = 500_000;
 
   /**
    * What a load came to.
@@ -68,24 +69,34 @@ final class Deployment {
 
   /** Sends requests to the first so many nodes in turn, at most so many, and waits until all nodes have the sum. */
   Load load(int called, int intervalMs, int most) throws Exception {
-    return load(clients.subList(0, called), intervalMs, most);
+    return load(clients.subList(0, called), intervalMs, most, longest, List.of());
   }
 
-  /** As above, by these clients. */
-  Load load(List<CounterClient> called, int intervalMs, int most) throws Exception {
+  /** Sends requests for a second, and then has the changes leave at once. Many such turns tell a small difference better than a few long ones. */
+  Load briefLoad(List<CounterClient> called, int intervalMs) throws Exception {
+    return load(called, intervalMs, MOST_IN_A_SECOND, Duration.ofSeconds(1), objects);
+  }
+
+  private Load load(
+      List<CounterClient> called,
+      int intervalMs,
+      int most,
+      Duration time,
+      List<StatefulObject> thenSynced)
+      throws Exception {
     setInterval(intervalMs);
     List<PeerStatus> before = peers();
     AtomicInteger next = new AtomicInteger();
     Outstanding calls = new Outstanding(
         () -> called.get(next.getAndIncrement() % called.size()).addAsync(name), most);
-    CompletableFuture.delayedExecutor(longest.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(calls::stop);
+    CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS).execute(calls::stop);
     long began = System.nanoTime();
     long processor = LocalNodes.processorNanos();
     double seconds = calls.run(UNDER_WAY);
     double processorMicros = (LocalNodes.processorNanos() - processor) / 1e3;
     int requests = next.get();
     added += requests;
+    thenSynced.forEach(object -> object.sync(Duration.ofMinutes(1)));
     awaitSum();
     Wait.until(
         "all is acknowledged",

@@ -7,6 +7,7 @@ import io.miso.bench.comparison.Series;
 import io.miso.bench.comparison.Wait;
 import io.miso.bench.report.Plot;
 import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
 import io.miso.bench.report.Turns;
 import io.miso.bench.scaling.Deployment.Load;
 import io.miso.bench.unary.CounterClient;
@@ -15,7 +16,6 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * The study's two tables of replication: load on one of 20 nodes by the interval, and spread load by the number of nodes that run the function. All 30 nodes and
+ * The study's two tables of replication: load on one of 20 nodes by the interval, and spread load by the number of nodes that run the function. Up to 30 nodes and
  * the client are in this one process, since as many JVMs would do nothing but compile on two cores. They share an actor system, and have real connections and no disks.
  */
 public final class ReplicationBenchmark {
@@ -41,13 +41,17 @@ public final class ReplicationBenchmark {
 
   private final Report report;
   private final int rounds;
+  private final int briefRounds;
   private final int requests;
   private final int seconds;
+  private final List<MisoNode> nodes = new ArrayList<>();
+  private final List<CounterClient> clients = new ArrayList<>();
   private final Map<Integer, Deployment> functions = new HashMap<>();
 
   private ReplicationBenchmark(Report report, Arguments arguments) {
     this.report = report;
     this.rounds = report.setting("rounds", arguments.number("--rounds", 1, 7));
+    this.briefRounds = report.setting("rounds of turns of a second", 6 * rounds);
     this.requests =
         report.setting("requests of a turn", arguments.number("--requests", 1_000, 100_000));
     this.seconds = report.setting("seconds of a turn at most", arguments.number("--seconds", 1, 3));
@@ -61,33 +65,35 @@ public final class ReplicationBenchmark {
 
   /** The nodes end with the process. */
   private void run() throws Exception {
-    List<MisoNode> nodes = new ArrayList<>();
-    List<CounterClient> clients = new ArrayList<>();
-    for (int size : SIZES) {
-      report.progress("starting " + size + " nodes");
-      while (nodes.size() < size) {
-        LocalNodes.joinInOneSystem(nodes, Map.of());
-        clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
-      }
-      functions.put(
-          size,
-          new Deployment(List.copyOf(nodes), List.copyOf(clients), Duration.ofSeconds(seconds)));
-    }
+    growTo(5);
     overTime();
+    onFiveAlone();
+    growTo(10);
+    growTo(20);
     onOneNode();
-    report.atMost(
-        "replicated bytes of a request at 5 ms, 5 nodes / the study's",
-        spread(5).of(5, load -> load.bytes() / STUDY_BYTES),
-        0.1);
+    growTo(30);
+    spread(5);
     report.atLeast(
         "20 nodes / 5, spread load, 200 ms", spread(200).ratio(20, 5, Load::perSecond), 0.9);
-    costsOfTwenty(nodes);
+    costsOfTwenty();
     convergence();
     report
         .table(
             "heap of a node after a collection, MiB",
             "resident memory of the process with all 30, MiB at most")
         .row(heapOfANode(), MeasuredProcess.mostResidentMegabytes(ProcessHandle.current()));
+  }
+
+  /** A node paces its batches by the number of all its peers, so the cluster is no larger than a table needs. */
+  private void growTo(int size) throws Exception {
+    report.progress("starting " + size + " nodes");
+    while (nodes.size() < size) {
+      LocalNodes.joinInOneSystem(nodes, Map.of());
+      clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
+    }
+    functions.put(
+        size,
+        new Deployment(List.copyOf(nodes), List.copyOf(clients), Duration.ofSeconds(seconds)));
   }
 
   /** From the first request on, so it warms up what follows. */
@@ -105,7 +111,7 @@ public final class ReplicationBenchmark {
     report.samples("over time; seconds", Series.of(times));
     Map<String, Series> all = new LinkedHashMap<>();
     columns().forEach((name, figure) -> all.put(name, Series.of(loads, figure)));
-    all.put("heap of all nodes / 30, MiB", Series.of(heaps));
+    all.put("heap of all nodes / 5, MiB", Series.of(heaps));
     all.forEach((name, series) -> {
       double[] figures = report.samples("over time; " + name, series).figures();
       Plot plot = report.plot(
@@ -115,15 +121,32 @@ public final class ReplicationBenchmark {
     });
   }
 
+  private void onFiveAlone() throws Exception {
+    Turns<Integer, Load> turns =
+        new Turns<Integer, Load>().add(5, () -> on(5).load(5, 5, requests)).run(report, 0, rounds);
+    turns.table(report, "alone", "spread load at 5 ms: nodes of the whole cluster", columns());
+    report.atMost(
+        "replicated bytes of a request at 5 ms, 5 nodes / the study's",
+        turns.of(5, load -> load.bytes() / STUDY_BYTES),
+        0.1);
+  }
+
   private void onOneNode() throws Exception {
     Turns<Integer, Load> turns = new Turns<>();
     INTERVALS.forEach(interval -> turns.add(interval, () -> on(20).load(1, interval, requests)));
     turns
         .run(report, 1, rounds)
         .show(report, "interval", "load on one of 20 nodes: interval, ms", columns());
+    Turns<Integer, Load> brief = new Turns<>();
+    for (int interval : List.of(0, 50, 5_000)) {
+      brief.add(interval, () -> on(20).briefLoad(clients.subList(0, 1), interval));
+    }
+    brief
+        .run(report, 0, briefRounds)
+        .table(report, "brief", "the same in turns of a second: interval, ms", briefColumns());
     report.atLeast(
-        "0 ms / 5,000 ms, load on one of 20 nodes", turns.ratio(0, 5_000, Load::perSecond), 0.7);
-    report.atLeast("50 ms / 5,000 ms", turns.ratio(50, 5_000, Load::perSecond), 0.95);
+        "0 ms / 5,000 ms, load on one of 20 nodes", brief.ratio(0, 5_000, Load::perSecond), 0.7);
+    report.atLeast("50 ms / 5,000 ms", brief.ratio(50, 5_000, Load::perSecond), 0.95);
   }
 
   private Turns<Integer, Load> spread(int interval) throws Exception {
@@ -167,20 +190,24 @@ public final class ReplicationBenchmark {
   }
 
   /** What twenty nodes have more than five, one thing after the other: connections of the client, nodes that are called, and batches during the load. */
-  private void costsOfTwenty(List<MisoNode> nodes) throws Exception {
-    List<CounterClient> twenty = IntStream.range(0, 20)
+  private void costsOfTwenty() throws Exception {
+    List<CounterClient> five = clients.subList(0, 5);
+    List<CounterClient> twenty = clients.subList(0, 20);
+    List<CounterClient> twentyToFive = IntStream.range(0, 20)
         .mapToObj(number -> new CounterClient(nodes.get(number % 5).port()))
         .toList();
-    Map<String, ToDoubleFunction<Load>> columns = new LinkedHashMap<>();
-    columns.put("requests/s", Load::perSecond);
-    columns.put("processor time for a request, us", Load::processorMicros);
-    new Turns<String, Load>()
-        .add("5; 5; 5,000 ms", () -> on(5).load(5, 5_000, requests))
-        .add("5; 20; 5,000 ms", () -> on(5).load(twenty, 5_000, requests))
-        .add("20; 20; 5,000 ms", () -> on(20).load(20, 5_000, requests))
-        .add("20; 20; 200 ms", () -> on(20).load(20, 200, requests))
-        .run(report, 0, rounds)
-        .show(report, "apart", "spread load: nodes; connections of the client; interval", columns);
+    Turns<String, Load> turns = new Turns<String, Load>()
+        .add("5; 5; 200 ms", () -> on(5).briefLoad(five, 200))
+        .add("5; 20; 200 ms", () -> on(5).briefLoad(twentyToFive, 200))
+        .add("20; 20; 5,000 ms", () -> on(20).briefLoad(twenty, 5_000))
+        .add("20; 20; 200 ms", () -> on(20).briefLoad(twenty, 200))
+        .run(report, 1, briefRounds);
+    String along = "nodes; connections of the client; interval";
+    turns.show(report, "apart", "spread load in turns of a second: " + along, briefColumns());
+    Table ratios = report.table(along, "requests/s / those of the first row");
+    for (String each : turns.contenders()) {
+      ratios.row(each, turns.ratio(each, turns.contenders().get(0), Load::perSecond));
+    }
   }
 
   private static Map<String, ToDoubleFunction<Load>> columns() {
@@ -192,8 +219,16 @@ public final class ReplicationBenchmark {
     return columns;
   }
 
-  private static double heapOfANode() {
-    return LocalNodes.heapBytes() / (double) (1 << 20) / Collections.max(SIZES);
+  private static Map<String, ToDoubleFunction<Load>> briefColumns() {
+    Map<String, ToDoubleFunction<Load>> columns = new LinkedHashMap<>();
+    columns.put("requests/s", Load::perSecond);
+    columns.put("processor time for a request, us", Load::processorMicros);
+    columns.put("batches/s", Load::batchesPerSecond);
+    return columns;
+  }
+
+  private double heapOfANode() {
+    return LocalNodes.heapBytes() / (double) (1 << 20) / nodes.size();
   }
 
   private Deployment on(int size) {
