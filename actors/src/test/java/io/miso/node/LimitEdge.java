@@ -23,7 +23,7 @@ public final class LimitEdge {
    */
   public static void assertExact(Limit limit, String value, int taken, Attempt attempt)
       throws Exception {
-    String key = limit.setting().substring("miso.".length());
+    String key = limit.documentedName().substring("miso.".length());
     try (MisoNode node = MisoNode.start(TestNodes.settings(
         "grpc.port = 0\ndiscovery.methods = [config]\n" + key + " = " + value))) {
       for (int i = 0; i < taken; i++) {
@@ -33,7 +33,7 @@ public final class LimitEdge {
 
       assertThat(attempt.more(node, taken))
           .hasValueSatisfying(
-              refusal -> assertThat(refusal).contains("(setting " + limit.setting() + ")"));
+              refusal -> assertThat(refusal).contains("(setting " + limit.documentedName() + ")"));
 
       assertThat(NodeCalls.result(node.operations().status()).getLimitsList())
           .containsExactly(

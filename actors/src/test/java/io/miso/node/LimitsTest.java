@@ -89,7 +89,7 @@ final class LimitsTest {
   @EnumSource
   void limit_isASettingThatHasADefault_andStandsInTheTableForOperators(Limit limit)
       throws Exception {
-    String setting = limit.setting();
+    String setting = limit.documentedName();
 
     assertThat(ConfigFactory.load().hasPath(setting)).isTrue();
     assertThat(Files.readString(Path.of("../docs/operations.md")).lines())

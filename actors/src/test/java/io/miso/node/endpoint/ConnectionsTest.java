@@ -67,7 +67,7 @@ final class ConnectionsTest {
         add(first, counter);
         add(second, counter);
 
-        assertThat(refusal(node.node())).contains("(setting miso.connections.most)");
+        assertThat(refusal(node.node())).contains("(setting miso.connections.max)");
 
         add(first, counter);
         add(second, counter);

@@ -56,7 +56,7 @@ final class DeliveriesClusterSimTest {
         assertThat(beyond.getRefusal().getApplied()).isTrue();
         assertThat(beyond.getRefusal().getMessage())
             .isEqualTo("the delivery of 3 operations of this session is waited for, the limit"
-                + " (setting miso.sessions.unanswered)");
+                + " (setting miso.sessions.max-in-flight)");
       });
       List<String> counted = new ArrayList<>();
       refusals.forEach((limit, count) -> counted.add(limit.setting() + " " + count));

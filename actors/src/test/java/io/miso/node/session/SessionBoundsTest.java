@@ -119,7 +119,7 @@ final class SessionBoundsTest {
       assertThat(ended.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
       assertThat(ended.getDescription())
           .isEqualTo(
-              "groups: a frame has 1001 operations, and 1000 may be unanswered (setting miso.sessions.unanswered)");
+              "groups: a frame has 1001 operations, and 1000 may be unanswered (setting miso.sessions.max-in-flight)");
     }
     try (SessionClient client = new SessionClient(node)) {
       client.greet(test.getDisplayName(), ByteString.EMPTY);
@@ -146,7 +146,7 @@ final class SessionBoundsTest {
         Status ended = stream.welcomedOrEnded();
         if (ended != null) {
           assertThat(ended.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-          assertThat(ended.getDescription()).contains("miso.sessions.most");
+          assertThat(ended.getDescription()).contains("miso.sessions.max");
           refused++;
         }
       }

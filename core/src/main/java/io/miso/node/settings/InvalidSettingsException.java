@@ -1,6 +1,6 @@
 package io.miso.node.settings;
 
-/** A setting or environment variable has a value that cannot be used; the message names it and says what is accepted. */
+/** Thrown if a setting or environment variable is invalid. The message names it and the accepted values. */
 public final class InvalidSettingsException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 

@@ -1,6 +1,6 @@
 package io.miso.node.settings;
 
-/** What bounds how much clients and peers can make a node keep or do, by the setting that says how much. */
+/** The limits on the resources that clients and peers can use, each with its setting. */
 public enum Limit {
   HEAP("limits.heap"),
   NAME_BYTES("limits.name-bytes"),
@@ -20,15 +20,15 @@ public enum Limit {
   INSTANCES_PER_FUNCTION("limits.instances-per-function"),
   STASHED_OPERATIONS("limits.stashed-operations"),
   SYNCS("limits.syncs"),
-  CONNECTIONS("connections.most"),
+  CONNECTIONS("connections.max"),
   MANAGEMENT_CONNECTIONS("connections.management"),
   FREE_DESCRIPTORS("connections.free-descriptors"),
   HEADER_BYTES("connections.header-bytes"),
   REPLY_BYTES("connections.reply-bytes"),
-  SESSIONS("sessions.most"),
+  SESSIONS("sessions.max"),
   SESSIONS_PER_FUNCTION("sessions.per-function"),
   WATCHES_PER_FUNCTION("sessions.watches-per-function"),
-  UNANSWERED("sessions.unanswered"),
+  UNANSWERED("sessions.max-in-flight"),
   REFERENCES("sessions.references"),
   WATCHES("sessions.watches"),
   CONNECTED_PEERS("peers.max-connected"),
@@ -40,8 +40,26 @@ public enum Limit {
     this.key = key;
   }
 
-  /** The whole name of the setting, for example {@code miso.limits.value-bytes}. */
+  /**
+   * Returns the identifier of this limit in metrics and status responses. It is the name that the
+   * setting had in release 0.2, and does not change when the setting is renamed.
+   */
   public String setting() {
+    return "miso." + RenamedSettings.formerKey(key);
+  }
+
+  /** Returns the current name of the setting, for messages: {@code miso.connections.max}. */
+  public String documentedName() {
     return "miso." + key;
+  }
+
+  /** Returns the current name for a {@link #setting()}, or the argument if no limit matches. */
+  public static String documentedNameOf(String setting) {
+    for (Limit limit : values()) {
+      if (limit.setting().equals(setting)) {
+        return limit.documentedName();
+      }
+    }
+    return setting;
   }
 }

@@ -15,7 +15,7 @@ public final class LimitCounts {
    */
   public String refusedBy(Limit limit) {
     refusals.computeIfAbsent(limit, first -> new LongAdder()).increment();
-    return "(setting " + limit.setting() + ")";
+    return "(setting " + limit.documentedName() + ")";
   }
 
   /** Those that refused anything, in the order of {@link Limit}. */

@@ -39,7 +39,7 @@ final class OverlayReader extends SectionReader {
     String protocol = miso.getString("discovery.service.protocol").strip();
     if (!protocol.equals("tcp") && !protocol.equals("udp")) {
       throw new InvalidSettingsException(
-          "discovery.service.protocol: '" + protocol + "' is neither tcp nor udp");
+          "discovery.service.protocol must be tcp or udp, not '" + protocol + "'");
     }
     return new Service(
         nonEmpty("discovery.service.name"),
@@ -72,10 +72,11 @@ final class OverlayReader extends SectionReader {
     if (name.equals("config") || (isPlain(name) && root.hasPath(classOf(name)))) {
       return new DiscoveryMethod(name);
     }
-    throw new InvalidSettingsException("discovery.methods (MISO_OVERLAY_DISCOVERY_NODE_TYPE): '"
-        + text
-        + "' is none of mdns, mdns-node-discovery, config, akka-dns, kubernetes-api, aggregate, nor of any other method of"
-        + " Akka Discovery that is configured here");
+    throw new InvalidSettingsException(
+        "discovery.methods (MISO_OVERLAY_DISCOVERY_NODE_TYPE): unknown method '"
+            + text
+            + "'. Use mdns, config, akka-dns, kubernetes-api, aggregate or another method that is"
+            + " configured in akka.discovery.");
   }
 
   private static boolean isPlain(String name) {
@@ -89,7 +90,7 @@ final class OverlayReader extends SectionReader {
   Peers peers() {
     double jitter = miso.getDouble("peers.redial-jitter");
     if (!(jitter >= 0 && jitter <= 1)) {
-      throw new InvalidSettingsException("peers.redial-jitter must be from 0 to 1");
+      throw new InvalidSettingsException("peers.redial-jitter must be from 0 to 1, not " + jitter);
     }
     return new Peers(
         positive("peers.heartbeat-interval"),
@@ -106,7 +107,7 @@ final class OverlayReader extends SectionReader {
         positive("peers.fault-pause"),
         count("peers.max-known"),
         count("peers.max-connected"),
-        count("peers.max-gone"),
+        count("peers.max-disconnected"),
         positive("peers.forget-after"));
   }
 
@@ -114,7 +115,8 @@ final class OverlayReader extends SectionReader {
     Duration pause = positive("peers.acceptable-pause");
     if (pause.compareTo(positive("peers.heartbeat-interval")) < 0) {
       throw new InvalidSettingsException("peers.acceptable-pause must be at least"
-          + " peers.heartbeat-interval, or peers are lost between two heartbeats; it is " + pause);
+          + " peers.heartbeat-interval, not '" + miso.getString("peers.acceptable-pause")
+          + "': healthy peers would be disconnected between two heartbeats");
     }
     return pause;
   }
@@ -123,7 +125,7 @@ final class OverlayReader extends SectionReader {
     double threshold = miso.getDouble("peers.phi-accrual.threshold");
     if (!(threshold > 0 && threshold <= 100)) {
       throw new InvalidSettingsException(
-          "peers.phi-accrual.threshold must be above 0, at most 100");
+          "peers.phi-accrual.threshold must be above 0 and at most 100, not " + threshold);
     }
     return threshold;
   }

@@ -24,10 +24,11 @@ record RequestSizes(long each, long inFlight) {
       throw new InvalidSettingsException(EACH
           + " must be from "
           + least
-          + ", so that a value of limits.value-bytes fits beside its names, to "
+          + " to "
           + MOST_REQUEST_BYTES
-          + ", not "
-          + value);
+          + " bytes, not "
+          + value
+          + ". A request must hold a value of limits.value-bytes and its names.");
     }
     return value;
   }
@@ -42,7 +43,7 @@ record RequestSizes(long each, long inFlight) {
     long value = miso.getBytes(IN_FLIGHT);
     if (value < least) {
       throw new InvalidSettingsException(
-          IN_FLIGHT + " must be at least twice " + EACH + ", " + least + ", not " + value);
+          IN_FLIGHT + " must be at least twice " + EACH + " (" + least + " bytes), not " + value);
     }
     return value;
   }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads values of the section {@code miso}, and names the key of one that cannot be used. */
+/** Reads values of the section {@code miso}. Errors name the key as the user wrote it. */
 abstract class SectionReader {
   final Config miso;
 
@@ -49,7 +49,7 @@ abstract class SectionReader {
       // As any other text that is no percentage.
     }
     throw new InvalidSettingsException(
-        key + " is '" + text + "', not a percentage from " + least + "% to 100%");
+        key + " must be a percentage from " + least + "% to 100%, not '" + text + "'");
   }
 
   final int port(String key) {
@@ -60,7 +60,8 @@ abstract class SectionReader {
     return value;
   }
 
-  final int count(String key) {
+  final int count(String setting) {
+    String key = RenamedSettings.keyInUse(miso, setting);
     int value = miso.getInt(key);
     if (value < 1) {
       throw new InvalidSettingsException(key + " must be at least 1, not " + value);
@@ -76,10 +77,12 @@ abstract class SectionReader {
     return value;
   }
 
-  final Duration positive(String key) {
+  final Duration positive(String setting) {
+    String key = RenamedSettings.keyInUse(miso, setting);
     Duration value = miso.getDuration(key);
     if (value.isNegative() || value.isZero()) {
-      throw new InvalidSettingsException(key + " must be above 0, not " + value);
+      throw new InvalidSettingsException(
+          key + " must be a duration above 0, not '" + miso.getString(key) + "'");
     }
     return value;
   }
@@ -96,7 +99,7 @@ abstract class SectionReader {
         .map(SectionReader::written)
         .toList();
     throw new InvalidSettingsException(
-        named(key) + ": '" + text + "' is none of " + String.join(", ", accepted));
+        named(key) + " must be one of " + String.join(", ", accepted) + ", not '" + text + "'");
   }
 
   private static String written(Enum<?> constant) {

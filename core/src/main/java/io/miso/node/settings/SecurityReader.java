@@ -28,9 +28,10 @@ final class SecurityReader extends SectionReader {
         .toList();
     Set<OpenTo> openTo = openTo(chosen);
     if (!isOn && !chosen.isEmpty() && !openTo.containsAll(WITHOUT_FILES)) {
-      throw new InvalidSettingsException(named(OPEN_TO)
-          + " must be 'peers,functions' where " + named("security.directory")
-          + " is not set, since without its files nobody can prove anything");
+      throw new InvalidSettingsException(
+          named(OPEN_TO)
+              + " requires authentication, but " + named("security.directory")
+              + " is not set. Set the directory, or use 'peers,functions' to run without authentication.");
     }
     return new Security(
         isOn ? Path.of(directory).toAbsolutePath() : Path.of(""),
@@ -62,12 +63,13 @@ final class SecurityReader extends SectionReader {
         case "nobody" -> {}
         default ->
           throw new InvalidSettingsException(named(OPEN_TO)
-              + " must be 'nobody', or some of 'peers', 'functions' and 'metrics' with commas between them, not '"
+              + " must be 'nobody', or a comma-separated list of 'peers', 'functions' and 'metrics', not '"
               + each + "'");
       }
     }
     if (chosen.contains("nobody") && !openTo.isEmpty()) {
-      throw new InvalidSettingsException(named(OPEN_TO) + " has 'nobody' beside others");
+      throw new InvalidSettingsException(
+          named(OPEN_TO) + " cannot combine 'nobody' with other values");
     }
     return openTo;
   }

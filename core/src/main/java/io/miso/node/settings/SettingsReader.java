@@ -64,7 +64,7 @@ final class SettingsReader extends SectionReader {
 
   Connections connections() {
     return new Connections(
-        count("connections.most"),
+        count("connections.max"),
         count("connections.management"),
         count("connections.free-descriptors"),
         miso.getString(IDLE_TIME).strip().equals("infinite")
@@ -87,7 +87,8 @@ final class SettingsReader extends SectionReader {
     String name = miso.getString("node-name").strip();
     if (name.length() > NodeSettings.LONGEST_NODE_NAME) {
       throw new InvalidSettingsException("node-name (MISO_NODE_NAME) has " + name.length()
-          + " characters, at most " + NodeSettings.LONGEST_NODE_NAME + " are accepted by peers");
+          + " characters, but peers accept at most " + NodeSettings.LONGEST_NODE_NAME
+          + ". Use a shorter name.");
     }
     return name.isEmpty() ? HostName.own() : name;
   }
@@ -131,8 +132,8 @@ final class SettingsReader extends SectionReader {
   private int mapDepth() {
     int depth = count("limits.map-depth");
     if (depth > ORMap.MAX_DEPTH) {
-      throw new InvalidSettingsException("limits.map-depth is " + depth
-          + ", and states of maps nested deeper than " + ORMap.MAX_DEPTH + " have no form");
+      throw new InvalidSettingsException("limits.map-depth must be at most " + ORMap.MAX_DEPTH
+          + ", not " + depth + ": the data format does not support deeper maps");
     }
     return depth;
   }
@@ -148,7 +149,7 @@ final class SettingsReader extends SectionReader {
         count("replication.batches-per-second"),
         positive("replication.resend-after"),
         positive("replication.repair-interval"),
-        positive("replication.collect-after"));
+        positive("replication.tombstone-retention"));
   }
 
   private Map<String, Duration> intervals() {
@@ -164,7 +165,8 @@ final class SettingsReader extends SectionReader {
   private static Duration interval(Config section, String key, String named) {
     Duration interval = section.getDuration(key);
     if (interval.isNegative() || interval.compareTo(Replication.LONGEST_INTERVAL) > 0) {
-      throw new InvalidSettingsException(named + " must be from 0 to one hour");
+      throw new InvalidSettingsException(
+          named + " must be from 0 to one hour, not '" + section.getString(key) + "'");
     }
     return interval;
   }
@@ -176,7 +178,7 @@ final class SettingsReader extends SectionReader {
           + Replication.LEAST_FRAME_BYTES
           + ", not "
           + value
-          + ": peers refuse a node that accepts less");
+          + ": peers reject a node with a lower limit");
     }
     return value;
   }
@@ -186,16 +188,16 @@ final class SettingsReader extends SectionReader {
         positive("functions.lease"),
         positive("functions.check-interval"),
         positive("functions.handover-timeout"),
-        count("functions.min-copies"),
+        count("functions.min-replicas"),
         positive("functions.away-after"),
         positive("functions.drop-after"),
-        positive("functions.idle-after"));
+        positive("functions.evict-after"));
   }
 
   private Sessions sessions() {
     return new Sessions(
-        count("sessions.most"),
-        count("sessions.unanswered"),
+        count("sessions.max"),
+        count("sessions.max-in-flight"),
         count("sessions.references"),
         count("sessions.watches"),
         positive("sessions.resume-time"));
@@ -208,7 +210,7 @@ final class SettingsReader extends SectionReader {
       case "json" -> LogFormat.JSON;
       default ->
         throw new InvalidSettingsException(
-            "log-format (MISO_LOG_FORMAT): '" + text + "' is neither text nor json");
+            "log-format (MISO_LOG_FORMAT) must be text or json, not '" + text + "'");
     };
   }
 
@@ -216,7 +218,8 @@ final class SettingsReader extends SectionReader {
     String text = miso.getString("log-level").strip().toUpperCase(Locale.ROOT);
     if (!LOG_LEVELS.contains(text)) {
       throw new InvalidSettingsException(
-          "log-level (MISO_LOG_LEVEL): '" + text + "' is none of ERROR, WARN, INFO, DEBUG, TRACE");
+          "log-level (MISO_LOG_LEVEL) must be ERROR, WARN, INFO, DEBUG or TRACE, not '" + text
+              + "'");
     }
     return text;
   }
@@ -228,7 +231,8 @@ final class SettingsReader extends SectionReader {
     String host = host("grpc.advertised-host");
     if (host.equals("0.0.0.0") || host.equals("::")) {
       throw new InvalidSettingsException(
-          "grpc.advertised-host (MISO_NODE_IP) must be an address peers can dial, not a wildcard");
+          "grpc.advertised-host (MISO_NODE_IP) must be an address that peers can connect to, not the wildcard "
+              + host);
     }
     return host;
   }

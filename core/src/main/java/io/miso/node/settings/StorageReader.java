@@ -29,8 +29,8 @@ final class StorageReader extends SectionReader {
     Path directory = directory();
     Mode mode = mode(directory.equals(NOWHERE) ? Mode.NONE : Mode.ASYNC);
     if (mode != Mode.NONE && directory.equals(NOWHERE)) {
-      throw new InvalidSettingsException(named(DIRECTORY) + " must be set where " + named(MODE)
-          + " is " + text(MODE) + ": there is nowhere to keep the data");
+      throw new InvalidSettingsException(named(DIRECTORY) + " must be set if " + named(MODE)
+          + " is " + text(MODE) + ". Set a data directory, or use mode none.");
     }
     Duration interval = positive("storage.interval");
     Duration takeOver = takeOver();
@@ -79,7 +79,7 @@ final class StorageReader extends SectionReader {
       return Path.of(text(key)).toAbsolutePath();
     } catch (InvalidPathException e) {
       throw new InvalidSettingsException(
-          named(key) + " '" + text(key) + "' is no path: " + e.getReason(), e);
+          named(key) + " '" + text(key) + "' is not a valid path: " + e.getReason(), e);
     }
   }
 

@@ -185,7 +185,7 @@ final class NodeSettingsTest {
         "functions.lease",
         "functions.check-interval",
         "functions.handover-timeout",
-        "functions.min-copies",
+        "functions.min-replicas",
         "functions.away-after",
         "storage.interval",
         "sync.default-timeout",
@@ -204,7 +204,7 @@ final class NodeSettingsTest {
         "peers.fault-pause",
         "peers.max-known",
         "peers.max-connected",
-        "peers.max-gone",
+        "peers.max-disconnected",
         "peers.forget-after"
       })
   void zero_isNamed(String key) {
