@@ -73,7 +73,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<StepResult> add(CrdtKey key, long amount) {
-    CompletableFuture<StepResult> reply = reply(told -> told.addition(key));
+    CompletableFuture<StepResult> reply = reply(told -> told.one(key, true));
     submit(key, new Operation.Add(new Update.CounterAdd(amount), reply));
     return reply;
   }

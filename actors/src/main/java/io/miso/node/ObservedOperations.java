@@ -33,27 +33,10 @@ final class ObservedOperations {
     observer.ended(key.type(), false, DONE, 1);
   }
 
-  /** For the answer to an operation. */
-  CompletableFuture<Outcome> one(CrdtKey key, boolean isChange) {
+  /** Returns the future for one operation, whose result is an {@link Outcome} or a {@link StepResult}. */
+  <T> CompletableFuture<T> one(CrdtKey key, boolean isChange) {
     return reply(
-        key.type(),
-        isChange,
-        (told, outcome) -> told.ended(
-            key.type(),
-            isChange,
-            outcome instanceof Outcome.Refused refused ? result(refused) : DONE,
-            1));
-  }
-
-  CompletableFuture<StepResult> addition(CrdtKey key) {
-    return reply(
-        key.type(),
-        true,
-        (told, answer) -> told.ended(
-            key.type(),
-            true,
-            answer instanceof StepResult.Refused refused ? result(refused.refused()) : DONE,
-            1));
+        key.type(), isChange, (told, answer) -> told.ended(key.type(), isChange, label(answer), 1));
   }
 
   /** For the answers to several. */
@@ -91,6 +74,13 @@ final class ObservedOperations {
 
   private static boolean isChange(Step step) {
     return !(step instanceof Step.Look);
+  }
+
+  private static String label(Object answer) {
+    if (answer instanceof StepResult.Refused step) {
+      return result(step.refused());
+    }
+    return answer instanceof Outcome.Refused refused ? result(refused) : DONE;
   }
 
   private static String result(Outcome.Refused refused) {

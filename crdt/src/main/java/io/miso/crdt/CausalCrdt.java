@@ -345,7 +345,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     private Causal<T> absorb(Causal<T> small) {
       T joined = store.join(context, small.store, small.context, new Changes());
       CausalContext heard = context.join(small.context);
-      Expiries both = small.expires() ? expiries.join(small.expiries) : expiries;
+      Expiries both = expiries.join(small.expiries);
       if (joined == store && heard == context && both == expiries) {
         return this;
       }
@@ -359,11 +359,11 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     }
 
     long digest() {
-      return store.digest() + context.digest() + (expires() ? expiries.digest() : 0);
+      return store.digest() + context.digest() + expiries.digest();
     }
 
     long weight() {
-      return store.weight() + context.weight() + (expires() ? expiries.weight() : 0);
+      return store.weight() + context.weight() + expiries.weight();
     }
   }
 }

@@ -51,7 +51,7 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
 
   /** Where nothing else is left. */
   private boolean isUntold() {
-    return !toldExpiries && state.expires() && !state.expiries().isEmpty();
+    return !toldExpiries && !state.expiries().isEmpty();
   }
 
   private List<DotRange> nextRuns() {

@@ -117,7 +117,7 @@ abstract sealed class Store<T extends Store<T>> permits Writes, Fields, Tallies,
   }
 
   /** The sum of a hash of each entry; the same on every node for equal stores. */
-  long digest() {
+  final long digest() {
     return dots().sum() + countersDigest();
   }
 

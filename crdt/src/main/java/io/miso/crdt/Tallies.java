@@ -137,11 +137,6 @@ final class Tallies extends Store<Tallies> {
   }
 
   @Override
-  long digest() {
-    return countersDigest();
-  }
-
-  @Override
   long countersDigest() {
     return Hash.of(1, added.digest()) + Hash.of(2, subtracted.digest());
   }

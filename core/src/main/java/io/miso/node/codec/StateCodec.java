@@ -54,7 +54,7 @@ public final class StateCodec {
     ReplicaTable table = ReplicaTable.of(replicas(crdt));
     CrdtState.Builder state =
         new Writer(table, crdt.context()).state(crdt).addAllReplicas(table.encode());
-    if (crdt.expires() && !crdt.expiries().isEmpty()) {
+    if (!crdt.expiries().isEmpty()) {
       state.setExpiries(ExpiryCodec.encode(crdt.expiries()));
     }
     return state.build();

@@ -135,9 +135,9 @@ public interface CrdtCommand {
         "",
         "this is applied, but the node cannot write to its disk, and a crash may take it back: do not repeat it");
 
-    /** By the steady clock; from then on it is refused. */
-    default long deadlineMs() {
-      return Long.MAX_VALUE;
+    /** The operation is refused if it has not started by this deadline. */
+    default Deadline deadline() {
+      return Deadline.NONE;
     }
 
     CompletableFuture<?> reply();
@@ -170,11 +170,6 @@ public interface CrdtCommand {
 
       public Apply(Update update, Deadline deadline, CompletableFuture<Outcome> reply) {
         this(update, deadline, null, reply);
-      }
-
-      @Override
-      public long deadlineMs() {
-        return deadline.steadyMs();
       }
 
       @Override
@@ -226,11 +221,6 @@ public interface CrdtCommand {
 
     /** Reads the state; waits for a restore where one is due. */
     record Read(Deadline deadline, CompletableFuture<Outcome> reply) implements Operation {
-
-      @Override
-      public long deadlineMs() {
-        return deadline.steadyMs();
-      }
 
       @Override
       public void answer(Outcome outcome) {

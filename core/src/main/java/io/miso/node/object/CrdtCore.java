@@ -329,8 +329,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
   }
 
   private void operate(Operation operation) {
-    long deadlineMs = operation.deadlineMs();
-    if (deadlineMs != Long.MAX_VALUE && deadlineMs <= scope.copies().clock().steadyMillis()) {
+    if (operation.deadline().isPast(scope.copies().clock())) {
       // Its caller has been told that it is not done in time, or tells itself so.
       operation.answer(
           new Refused(Reason.LATE, "", "the deadline of the call had passed; nothing was applied"));

@@ -59,7 +59,8 @@ public final class Rights {
 
   /** Whether an operation has to wait: for rights, or behind others that do. */
   public boolean holds(Operation operation) {
-    return !(operation instanceof GiveRights) && holds(updates(operation), operation.deadlineMs());
+    return !(operation instanceof GiveRights)
+        && holds(updates(operation), operation.deadline().steadyMs());
   }
 
   /**
