@@ -1,22 +1,22 @@
-name: Something is wrong
-description: A node, the SDK or an installation does not do what the documentation says
+name: Bug report
+description: A node, an SDK or an installation does not behave as documented
 labels: [bug]
 body:
   - type: markdown
     attributes:
-      value: "Vulnerabilities are reported in private: see SECURITY.md."
+      value: "Report vulnerabilities privately, as described in SECURITY.md."
   - type: textarea
     id: happened
     attributes:
       label: What happened, and what did you expect?
-      description: With the steps that lead there, as short as they can be
+      description: Include the shortest steps that reproduce the problem.
     validations:
       required: true
   - type: input
     id: version
     attributes:
       label: Version
-      description: The release, or the commit
+      description: The release number or commit hash.
     validations:
       required: true
   - type: dropdown
@@ -26,7 +26,7 @@ body:
       options:
         - Debian package
         - Archive
-        - Image
+        - Container image
         - Kubernetes
         - Embedded in a function
         - Checkout
@@ -36,5 +36,5 @@ body:
     id: log
     attributes:
       label: Log and status
-      description: What the node logged around that time, and what `miso status` shows. Names of functions and nodes are in there.
+      description: Paste the node's log from around that time and the output of `miso status`. Both contain the names of your functions and nodes.
       render: text

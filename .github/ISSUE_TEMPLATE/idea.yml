@@ -1,12 +1,12 @@
-name: Something is missing
-description: What you want to do with MISO and cannot
+name: Feature request
+description: Describe something that you cannot yet do with MISO
 labels: [enhancement]
 body:
   - type: textarea
     id: need
     attributes:
       label: What do you want to do?
-      description: The function or the installation behind it, rather than the solution
+      description: Describe your use case rather than a particular solution.
     validations:
       required: true
   - type: textarea

@@ -92,7 +92,7 @@ final class LimitsTest {
     String setting = limit.documentedName();
 
     assertThat(ConfigFactory.load().hasPath(setting)).isTrue();
-    assertThat(Files.readString(Path.of("../docs/operations.md")).lines())
+    assertThat(Files.readString(Path.of("../docs/limits.md")).lines())
         .filteredOn(line -> line.startsWith("| `"))
         .anyMatch(line -> line.contains("`" + setting.substring("miso.".length()) + "`"));
   }

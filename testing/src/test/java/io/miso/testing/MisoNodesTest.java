@@ -70,7 +70,7 @@ final class MisoNodesTest {
 
   @Test
   void theGuide_hasTheExample() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "testing.md"));
+    String guide = Files.readString(Path.of("..", "docs", "testing-functions.md"));
     for (String name : new String[] {"Visits", "VisitsTest"}) {
       Path source = Path.of("src/test/java/com/example", name + ".java");
       assertThat(guide).contains("```java\n" + Files.readString(source) + "```\n");

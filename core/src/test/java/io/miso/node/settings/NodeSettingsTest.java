@@ -51,7 +51,7 @@ final class NodeSettingsTest {
 
   @Test
   void everyVariable_isInTheOperatorsGuide() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "operations.md"));
+    String guide = Files.readString(Path.of("..", "docs", "configuration.md"));
     assertThat(NodeEnvironment.variables())
         .allSatisfy(variable -> assertThat(guide).contains("| `" + variable + "` |"));
   }
