@@ -1,0 +1,33 @@
+package io.miso.node.settings;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import java.util.function.Supplier;
+
+/** Loads the configuration of this process, and reports a bad settings file in one line. */
+public final class SettingsFiles {
+  private SettingsFiles() {}
+
+  /**
+   * Returns the system properties, over the file named by {@code -Dconfig.file}, over the defaults.
+   *
+   * @throws InvalidSettingsException if a file is missing, unreadable or not valid HOCON
+   */
+  public static Config load() {
+    return load(ConfigFactory::load);
+  }
+
+  static Config load(Supplier<Config> loader) {
+    try {
+      return loader.get();
+    } catch (ConfigException e) {
+      // A file in UTF-16 puts NUL characters into the parser's message.
+      String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cntrl}", "?");
+      String advice = e instanceof ConfigException.IO
+          ? "Check the path in -Dconfig.file and the file's permissions."
+          : "The file must be valid HOCON, encoded in UTF-8.";
+      throw new InvalidSettingsException("cannot load the settings: " + reason + ". " + advice, e);
+    }
+  }
+}
