@@ -25,6 +25,17 @@ export default tseslint.config(
     },
   },
   {
+    // Fake timers replace these; see src/session/timers.ts.
+    files: ["src/**"],
+    rules: {
+      "no-restricted-globals": [
+        "error",
+        ...["setTimeout", "clearTimeout", "setInterval", "clearInterval", "setImmediate", "queueMicrotask", "performance"],
+      ],
+      "no-restricted-properties": ["error", { object: "process", property: "nextTick" }, { object: "Date", property: "now" }],
+    },
+  },
+  {
     files: ["test/*.ts"],
     rules: {
       "@typescript-eslint/no-floating-promises": [

@@ -1,5 +1,4 @@
-// A bare exchange with a daemon, on a stream of the gRPC library that the SDK uses: the daemon tells which services it has, by server reflection. So both
-// sides of a comparison have the same server and the same library.
+// The baseline: a round trip to the same daemon on a plain @grpc/grpc-js stream, using server reflection.
 import { Client, Metadata, credentials } from "@grpc/grpc-js";
 
 const PATH = "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo";

@@ -1,5 +1,5 @@
 // Compares in one run, in rounds that take turns, so that a busy machine slows both sides: bench.mjs [ROUNDS]
-//   one caller's awaited add, beside a bare exchange with the same daemon by the same gRPC library (p50, at most 1.5 times)
+//   one caller's awaited add, beside a bare exchange with the same daemon by @grpc/grpc-js (p50, at most 1.5 times)
 //   800 outstanding additions, beside ioredis with auto-pipelining on a Redis server (at least as many a second); left out where there is no redis-server
 //   loading the SDK and connecting, beside a bare gRPC client and its first exchange (at most 1.2 times)
 // MISO_COMMAND starts the daemon, as in tests. Ends with 2 where a target is missed.

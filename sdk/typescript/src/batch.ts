@@ -1,5 +1,7 @@
 import type { MisoError } from "./errors";
 import { type BatchOperation, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
+import { unexpected } from "./reading";
+import { UnexpectedResult } from "./session/endings";
 import { type Asker, Question } from "./session/requests";
 import { type CrdtRef, typeName } from "./types";
 import type { Watch } from "./watch";
@@ -16,6 +18,8 @@ interface Gathered {
 export class Gathering implements Way {
   private readonly gathered: Gathered[] = [];
   private isApplied = false;
+  /** The errors of invalid operations. One of them fails the whole batch. */
+  private readonly invalid: unknown[] = [];
 
   constructor(private readonly direct: Direct) {}
 
@@ -26,15 +30,18 @@ export class Gathering implements Way {
   perform<T>({ name, type }: CrdtRef, doing: Doing, read: Reader<T>): Promise<T> {
     const promise = new Promise<T>((resolve, reject) => {
       if (this.isApplied) {
-        throw new Error("this batch was applied; begin another");
+        throw new Error("this batch has already been sent. Add all operations before the callback returns, without awaiting them");
       }
       if (typeof doing === "object" && doing.$case === "read" && doing.value.what?.$case === "range") {
-        throw new Error("a batch cannot scan; the object can"); // which takes several reads
+        throw new Error("a batch cannot scan. Call scan() outside the batch"); // which takes several reads
       }
       const answered = (result: Result): void => {
         try {
           resolve(read(result));
         } catch (unread) {
+          if (unread instanceof UnexpectedResult) {
+            throw unread; // the outcome of the whole batch is unknown
+          }
           reject(unread);
         }
       };
@@ -45,13 +52,27 @@ export class Gathering implements Way {
     return promise;
   }
 
+  reject(error: unknown): Promise<never> {
+    this.invalid.push(error);
+    const promise = this.direct.reject(error);
+    if (!this.isApplied) {
+      promise.catch(() => {}); // apply() reports the error
+    }
+    return promise;
+  }
+
   watch<T>(): Watch<T> {
-    throw new Error("a batch cannot watch; the object can");
+    throw new Error("a batch cannot watch. Call watch() outside the batch");
   }
 
   /** Sends what was gathered; the promises of the operations are settled first. */
   apply(objectId: string, timeoutMs: number): Promise<void> {
     this.isApplied = true;
+    if (this.invalid.length > 0) {
+      this.gathered.forEach((each) => each.failed(this.invalid[0]));
+      return Promise.reject(this.invalid[0]);
+    }
+    const doesChange = this.gathered.some((each) => each.changes);
     const operations = this.gathered.map(({ operation }) => operation);
     return operations.length === 0
       ? Promise.resolve()
@@ -67,15 +88,14 @@ export class Gathering implements Way {
                 if (kind?.$case === "refusal") {
                   throw this.endings.refused(kind.value, true);
                 }
-                this.answer(kind?.$case === "batch" ? kind.value.results : []);
+                this.answer(kind?.$case === "batch" ? kind.value.results : unexpected("batch", kind));
                 resolve();
               } catch (error) {
-                failed(error);
+                failed(this.endings.unreadable(error, doesChange));
               }
             },
             failed,
           };
-          const doesChange = this.gathered.some((each) => each.changes);
           const batch = { $case: "batch", value: { objectId, operations } } as const;
           this.direct.session.ask(new Question(batch, doesChange, timeoutMs, asker));
         });
@@ -83,7 +103,7 @@ export class Gathering implements Way {
 
   private answer(results: Result[]): void {
     if (results.length !== this.gathered.length) {
-      throw new Error(`the node answered a batch of ${this.gathered.length} with ${results.length} results`);
+      throw new Error(`the node returned ${results.length} results for a batch of ${this.gathered.length} operations`);
     }
     const refusals = results.map(refusalOf);
     if (this.isRefused(refusals)) {
@@ -99,27 +119,32 @@ export class Gathering implements Way {
   private isRefused(refusals: (Refusal | undefined)[]): boolean {
     const [first] = refusals;
     if (refusals.length > 1 || !first) {
-      return refusals.some(isForTheBatch);
+      const isFailedWrite = (refusal: Refusal | undefined, i: number): boolean =>
+        refusal !== undefined && this.gathered[i]!.changes && !refusal.applied && !isAboutTheValue(refusal);
+      return refusals.some(isForTheBatch) || refusals.some(isFailedWrite);
     }
-    const isAboutTheValue =
-      first.reason === Refusal_Reason.OUT_OF_RANGE || first.reason === Refusal_Reason.TOO_LARGE;
-    return !first.applied && (this.gathered[0]!.changes || !isAboutTheValue);
+    return !first.applied && (this.gathered[0]!.changes || !isAboutTheValue(first));
   }
 
   private refusal(refusals: (Refusal | undefined)[]): MisoError {
     const at = refusals.findIndex((refusal) => refusal && !isForTheBatch(refusal));
     const refusal = refusals[at];
     if (!refusal) {
-      throw new Error("the node refused a batch for none of its operations");
+      throw new Error("the node rejected a batch without naming the operation that caused it");
     }
     const { name, type } = this.gathered[at]!.operation;
-    const message = `${typeName(type)} '${name}': ${refusal.message}; nothing of the batch was applied`;
+    const isAtomic = refusals.every((each) => each && !each.applied);
+    const message = `${typeName(type)} '${name}': ${refusal.message}${isAtomic ? "; nothing of the batch was applied" : ""}`;
     return this.endings.refused({ ...refusal, message }, true);
   }
 }
 
 function refusalOf({ kind }: Result): Refusal | undefined {
   return kind?.$case === "refusal" ? kind.value : undefined;
+}
+
+function isAboutTheValue({ reason }: Refusal): boolean {
+  return reason === Refusal_Reason.OUT_OF_RANGE || reason === Refusal_Reason.TOO_LARGE;
 }
 
 function isForTheBatch(refusal: Refusal | undefined): boolean {

@@ -7,7 +7,7 @@ import { type ScanRange, scan } from "./scan";
 import { type SetChange, ToldSet } from "./sets";
 import { NOTHING, type Watch } from "./watch";
 
-/** What holds elements: sets and registers. */
+/** Base class of sets and registers. */
 abstract class Holder<E> extends Placed {
   /** @internal */
   constructor(
@@ -28,48 +28,49 @@ abstract class Holder<E> extends Placed {
   }
 }
 
-/** A set that only grows. Equal elements are one. */
+/** A grow-only set. Elements are compared by value. */
 export class GSet<E> extends Holder<E> {
-  /** Adds an element; changes nothing if it is in. */
+  /** Adds an element. Does nothing if the set already contains it. */
   add(element: E): Promise<void> {
     return this.place.apply(() => ({ $case: "addElement", value: toWire(this.type.encode(element)) }));
   }
 
-  /** Whether the element is in the set on this node. */
+  /** Returns whether the set contains the element on this node. */
   has(element: E): Promise<boolean> {
     return this.place.ask(() => ({ $case: "contains", value: toWire(this.type.encode(element)) }), flagOf);
   }
 
-  /** How many elements the set has on this node; they are not sent. */
+  /** Returns the number of elements on this node, without transferring them. */
   size(): Promise<number> {
     return this.place.ask(() => ({ $case: "count", value: {} }), (result) => Number(countOf(result)));
   }
 
-  /** The elements on this node. */
+  /** Returns all elements on this node. */
   getValue(): Promise<E[]> {
     return this.place.read((result) => this.all(result));
   }
 
   /**
-   * The elements on this node in their order, read in parts while they are iterated over, so that neither side holds them all:
+   * Iterates over the elements on this node in sorted order. The elements are fetched page by page, so the set may be large.
    *
    * ```ts
    * for await (const day of days.scan({ from: "2026-02", until: "2026-04" })) { ... }
    * ```
    *
-   * It is no picture of one moment: what is there all the time comes once; what is added or removed meanwhile may come or not. The order is: booleans,
-   * numbers, text by UTF-16 code units, bytes, arrays, objects.
+   * A scan is not a snapshot. An element that is present throughout the scan is returned once. An element that is added or
+   * removed during the scan may or may not be returned. The sort order is booleans, numbers, strings (by UTF-16 code units),
+   * bytes, arrays, objects.
    */
   scan(range: ScanRange<E> = {}): AsyncIterableIterator<E> {
     return scan(this.place, this.type, range);
   }
 
-  /** Tells the elements, and from then on tells them again when they change. */
+  /** Yields all elements now, and again after each change. */
   watch(): Watch<E[]> {
     return this.place.watchContent(new ToldSet(), (_change, { all }) => this.each(all));
   }
 
-  /** Tells only what is new and what is gone, beginning with all that is there. */
+  /** Yields the elements that were added and removed. The first change lists all existing elements as added. */
   watchChanges(): Watch<SetChange<E>> {
     return this.place.watchContent(new ToldSet(), ({ added, removed }) =>
       added.length + removed.length === 0 ? NOTHING : { added: this.each(added), removed: this.each(removed) },
@@ -77,71 +78,73 @@ export class GSet<E> extends Holder<E> {
   }
 }
 
-/** A set of which an addition wins over a concurrent removal. */
+/** An observed-remove set. If an element is added and removed concurrently, the addition wins. */
 export class ORSet<E> extends GSet<E> {
-  /** Removes an element; changes nothing if it is not in. */
+  /** Removes an element. Does nothing if the set does not contain it. */
   remove(element: E): Promise<void> {
     return this.place.apply(() => ({ $case: "removeElement", value: toWire(this.type.encode(element)) }));
   }
 }
 
-/** A set of which a removal wins over a concurrent addition. */
+/** A remove-wins set. If an element is added and removed concurrently, the removal wins. */
 export class RWSet<E> extends ORSet<E> {}
 
 abstract class Register<E> extends Holder<E> {
+  /** Assigns a value. The type of the register determines which value wins a conflict. */
   assign(value: E): Promise<void> {
     return this.place.apply(() => ({ $case: "assign", value: toWire(this.type.encode(value)) }));
   }
 }
 
-/** A register that shows every value that was assigned concurrently. */
+/** A multi-value register. It keeps all values that were assigned concurrently. */
 export class MVRegister<E> extends Register<E> {
-  /** The values on this node: one, several where assignments were concurrent, or none. */
+  /** Returns the values on this node: usually one, several after concurrent assignments, or none if it was never assigned. */
   getValue(): Promise<E[]> {
     return this.place.read((result) => this.all(result));
   }
 
-  /** Tells the values, and from then on tells them again when they change. */
+  /** Yields the values now, and again after each change. */
   watch(): Watch<E[]> {
     return this.place.watch((result) => this.all(result));
   }
 }
 
-/** A register that shows one value: the latest by the clocks. */
+/** A last-writer-wins register. The assignment with the latest timestamp, by the nodes' clocks, wins. */
 export class LWWRegister<E> extends Register<E> {
-  /** The value on this node; `undefined` if there is none. */
+  /** Returns the value on this node, or `undefined` if there is none. */
   getValue(): Promise<E | undefined> {
     return this.place.read((result) => this.all(result)[0]);
   }
 
-  /** Tells the value, and from then on every change of it. */
+  /** Yields the value now, and again after each change. */
   watch(): Watch<E | undefined> {
     return this.place.watch((result) => this.all(result)[0]);
   }
 }
 
-/** A register that keeps the greatest value that was assigned. */
+/** A register that keeps the greatest value assigned to it. */
 export class MaxRegister<E> extends LWWRegister<E> {}
 
-/** A register that keeps the least value that was assigned. */
+/** A register that keeps the smallest value assigned to it. */
 export class MinRegister<E> extends LWWRegister<E> {}
 
-/** A flag of which enabling wins over concurrent disabling. */
+/** An enable-wins flag. If it is enabled and disabled concurrently, it ends up enabled. */
 export class EWFlag extends Placed {
+  /** Enables or disables the flag. */
   assign(isEnabled: boolean): Promise<void> {
     return this.place.apply(() => ({ $case: "enable", value: elements.boolean.encode(isEnabled) as boolean }));
   }
 
-  /** The flag on this node; false if never written, or deleted. */
+  /** Returns the flag on this node. A flag that was never written, or was deleted, is false. */
   getValue(): Promise<boolean> {
     return this.place.read(flagOf);
   }
 
-  /** Tells the flag, and from then on every change of it. */
+  /** Yields the flag now, and again after each change. */
   watch(): Watch<boolean> {
     return this.place.watch(flagOf);
   }
 }
 
-/** A flag of which disabling wins over concurrent enabling. */
+/** A disable-wins flag. If it is enabled and disabled concurrently, it ends up disabled. */
 export class DWFlag extends EWFlag {}

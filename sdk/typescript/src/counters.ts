@@ -1,35 +1,37 @@
 import { InvalidRequest } from "./errors";
 import { Placed } from "./expiry";
 import type { Result } from "./generated/miso/session/v1/session";
+import { describe } from "./names";
 import { countOf, numberOf } from "./reading";
 import type { Watch } from "./watch";
+import type { Doing } from "./way";
 
-/** Asks for a `bigint`, which holds every value of a counter. A `number` does so up to 2^53; beyond, it is `OutOfRange`. */
+/** Requests a `bigint`, which holds any counter value. Without it, a value of 2^53 or more fails with `OutOfRange`. */
 export interface Exact {
   readonly bigint: true;
 }
 
-/** A counter answers in the type in which it is asked. */
+/** The result of a counter operation: a `bigint` if the amount was a `bigint`, otherwise a `number`. */
 export type Count<N> = N extends bigint ? bigint : number;
 
 const GREATEST_AMOUNT = 2n ** 63n - 1n;
 const NODE_ID = /^[0-9a-f]{32}$/;
 
-/** A counter that only goes up. */
+/** A grow-only 64-bit counter. */
 export class GCounter extends Placed {
-  /** Adds an amount above 0, and answers with the value on this node. */
+  /** Adds a positive integer, and returns the new value on this node. */
   add<N extends number | bigint>(amount: N): Promise<Count<N>> {
     return this.count(amount, () => positive("value", amount));
   }
 
-  /** The value on this node; 0 if never written, or deleted. */
+  /** Returns the value on this node. A counter that was never written, or was deleted, is 0. */
   getValue(): Promise<number>;
   getValue(exact: Exact): Promise<bigint>;
   getValue(exact?: Exact): Promise<number | bigint> {
     return this.place.read<number | bigint>(exact ? countOf : toNumber);
   }
 
-  /** Tells the value, and from then on every change of it, whoever made it. */
+  /** Yields the value now, and again after each change by any client. */
   watch(): Watch<number>;
   watch(exact: Exact): Watch<bigint>;
   watch(exact?: Exact): Watch<number> | Watch<bigint> {
@@ -43,35 +45,40 @@ export class GCounter extends Placed {
   }
 }
 
-/** A counter that goes up and down, and below 0. */
+/** A 64-bit counter that can be incremented and decremented. It may become negative. */
 export class PNCounter extends GCounter {
-  /** Subtracts an amount above 0, and answers with the value on this node. */
+  /** Subtracts a positive integer, and returns the new value on this node. */
   subtract<N extends number | bigint>(amount: N): Promise<Count<N>> {
     return this.count(amount, () => -positive("value", amount));
   }
 }
 
 /**
- * A counter that is never below 0, on any node, whatever the connections do. Adding gives the node as many *rights* as the amount; subtracting spends them.
- * A node that has not enough asks others for some, and ends `InsufficientRights` where those that it reaches have not enough either. It does not expire: an end is `InvalidRequest`.
+ * A counter that never becomes negative on any node, even during a network partition.
+ *
+ * Adding an amount gives this node that many *rights*, and subtracting spends them. A node with too few rights requests more from
+ * other nodes. If the reachable nodes do not have enough either, the subtraction fails with `InsufficientRights`.
+ *
+ * A bounded counter cannot expire. Setting a TTL or an expiry time fails with `InvalidRequest`.
  */
 export class BoundedCounter extends PNCounter {
   /**
-   * Gives rights of this node to another one, which can use them once the change has reached it. That node must have added to the counter before, or
-   * have been given some.
+   * Transfers rights from this node to another node, which can spend them once it has received the transfer. The other node must
+   * already have added to the counter or received rights.
    *
-   * @param nodeId 32 hex digits, as `sync` tells them
+   * @param nodeId 32 hex digits, as returned by `sync`
    */
   transfer(nodeId: string, amount: number | bigint): Promise<void> {
-    return this.place.apply(() => {
+    const transfer = (): Doing => {
       if (!NODE_ID.test(nodeId)) {
-        throw new InvalidRequest("to_node_id", `to_node_id: a node id has 32 hex digits, not '${nodeId}'`);
+        throw new InvalidRequest("to_node_id", `to_node_id: must be a node id of 32 lowercase hex digits, not '${nodeId}'`);
       }
       return { $case: "transfer", value: { toNodeId: nodeId, amount: BigInt(positive("amount", amount)) } };
-    });
+    };
+    return this.place.change(transfer, (result) => void countOf(result)); // the node returns the counter's value
   }
 
-  /** How much this node may subtract without asking others. */
+  /** Returns how much this node can subtract without requesting rights from other nodes. */
   getRights(): Promise<number>;
   getRights(exact: Exact): Promise<bigint>;
   getRights(exact?: Exact): Promise<number | bigint> {
@@ -90,8 +97,9 @@ function toNumberAfterChange(result: Result): number {
 function positive<N extends number | bigint>(field: string, amount: N): N {
   const isWhole = typeof amount === "bigint" ? amount <= GREATEST_AMOUNT : Number.isSafeInteger(amount);
   if (!isWhole || amount <= 0) {
-    const advice = Number.isInteger(amount) && amount > 0 ? "; use a bigint beyond 2^53" : "";
-    throw new InvalidRequest(field, `${field}: an amount is a whole number above 0, not ${String(amount)}${advice}`);
+    const given = typeof amount === "number" || typeof amount === "bigint" ? String(amount) : describe(amount);
+    const advice = Number.isInteger(amount) && amount > 0 ? ". Use a bigint for amounts of 2^53 or more" : "";
+    throw new InvalidRequest(field, `${field}: the amount must be a positive 64-bit integer, not ${given}${advice}`);
   }
   return amount;
 }

@@ -12,59 +12,72 @@ import { NOTHING, type Watch } from "./watch";
 import type { Way } from "./way";
 
 /**
- * What CRDTs are got from: an object, by their names, or a map, by the keys they are under. Getting one sends nothing and creates nothing: it comes into
- * being with its first write.
+ * A container of CRDTs: an object, which holds them by name, or a map, which holds them by key. The getters return handles and
+ * send nothing to the node. The first write creates the CRDT.
  *
- * Sets and registers hold any {@link Value}; what they hold in TypeScript is what is said there, `getORSet<Order>("orders")`, and strings where nothing is
- * said. An {@link ElementType} has that checked, or converts.
+ * Sets and registers can hold any {@link Value}. A type argument, as in `getORSet<Order>("orders")`, is checked only by the
+ * compiler. It defaults to `string`, or to `number` for max and min registers. Pass an {@link ElementType} to check or convert
+ * values at run time.
  */
 export abstract class Crdts<K> {
   protected abstract place(key: K, type: CrdtType): Place;
 
+  /** Returns a grow-only counter. */
   getGCounter(key: K): GCounter {
     return new GCounter(this.place(key, Type.GCOUNTER));
   }
 
+  /** Returns a counter that can be incremented and decremented. */
   getPNCounter(key: K): PNCounter {
     return new PNCounter(this.place(key, Type.PNCOUNTER));
   }
 
+  /** Returns a grow-only set. */
   getGSet<E = string>(key: K, type?: ElementType<E>): GSet<E> {
     return new GSet(this.place(key, Type.GSET), typed(type));
   }
 
+  /** Returns a set in which an addition wins over a concurrent removal. */
   getORSet<E = string>(key: K, type?: ElementType<E>): ORSet<E> {
     return new ORSet(this.place(key, Type.OR_SET), typed(type));
   }
 
+  /** Returns a set in which a removal wins over a concurrent addition. */
   getRWSet<E = string>(key: K, type?: ElementType<E>): RWSet<E> {
     return new RWSet(this.place(key, Type.RW_SET), typed(type));
   }
 
+  /** Returns a register that keeps all concurrently assigned values. */
   getMVRegister<E = string>(key: K, type?: ElementType<E>): MVRegister<E> {
     return new MVRegister(this.place(key, Type.MV_REGISTER), typed(type));
   }
 
+  /** Returns a register in which the last writer wins. */
   getLWWRegister<E = string>(key: K, type?: ElementType<E>): LWWRegister<E> {
     return new LWWRegister(this.place(key, Type.LWW_REGISTER), typed(type));
   }
 
+  /** Returns a register that keeps the greatest value. */
   getMaxRegister<E = number>(key: K, type?: ElementType<E>): MaxRegister<E> {
     return new MaxRegister(this.place(key, Type.MAX_REGISTER), typed(type));
   }
 
+  /** Returns a register that keeps the smallest value. */
   getMinRegister<E = number>(key: K, type?: ElementType<E>): MinRegister<E> {
     return new MinRegister(this.place(key, Type.MIN_REGISTER), typed(type));
   }
 
+  /** Returns a flag in which enabling wins over concurrent disabling. */
   getEWFlag(key: K): EWFlag {
     return new EWFlag(this.place(key, Type.EW_FLAG));
   }
 
+  /** Returns a flag in which disabling wins over concurrent enabling. */
   getDWFlag(key: K): DWFlag {
     return new DWFlag(this.place(key, Type.DW_FLAG));
   }
 
+  /** Returns a map of CRDTs. */
   getORMap<J = string>(key: K, keys?: ElementType<J>): ORMap<J> {
     return new ORMap(this.place(key, Type.OR_MAP), typed(keys));
   }
@@ -75,17 +88,18 @@ function typed<E>(type: ElementType<E> | undefined): ElementType<E> {
   return type ?? (untyped as ElementType<E>);
 }
 
-/** The CRDTs of an object: those that a map can have, and counters with a bound. */
+/** The CRDTs of an object: all types that a map can hold, and bounded counters. */
 export class ObjectCrdts extends Crdts<string> {
   /** @internal */
   constructor(
     private readonly way: Way,
-    /** The id of the object; empty for the default one. */
+    /** The id of the object. */
     protected readonly objectId: string,
   ) {
     super();
   }
 
+  /** Returns a counter that never becomes negative. */
   getBoundedCounter(name: string): BoundedCounter {
     return new BoundedCounter(this.place(name, Type.BOUNDED_COUNTER));
   }
@@ -96,11 +110,11 @@ export class ObjectCrdts extends Crdts<string> {
 }
 
 /**
- * A map from keys to CRDTs of any type but `BoundedCounter`, maps among them. What is under a key is got as from an object, and used in the same way:
+ * A map from keys to CRDTs of any type except `BoundedCounter`. Maps can be nested. A map has the same getters as an object:
  * `cart.getPNCounter("milk").add(2)`.
  *
- * A key is in the map while something under it has content. Values of two types under one key are two values that do not touch each other. Removing a
- * key takes away what this node has seen under it; what others write there at the same time survives.
+ * A key exists as long as a CRDT under it has content. CRDTs of different types under the same key are independent. Removing a
+ * key removes the writes that this node has seen; concurrent writes on other nodes survive.
  */
 export class ORMap<K> extends Crdts<K> implements Expiring {
   /** @internal */
@@ -116,52 +130,58 @@ export class ORMap<K> extends Crdts<K> implements Expiring {
   }
 
   /**
-   * What is in this map, each value of which lasts so long after each change that is made through this, and is over before the map is:
+   * Returns a view of this map in which every write also sets the TTL of the field that it changes. When the field expires, the
+   * rest of the map remains. A field cannot outlive its map.
    *
    * ```ts
-   * await visits.lasting(60_000).getPNCounter(address).add(1);
+   * await visits.withTtl(60_000).getPNCounter(address).add(1);
    * ```
    */
-  lasting(timeMs: number): Crdts<K> {
-    return new ORMap(this.map.lasting(after(timeMs)), this.keyType);
+  withTtl(ttlMs: number): Crdts<K> {
+    return new ORMap(this.map.lasting(after(ttlMs)), this.keyType);
   }
 
-  /** Removes what this node has seen under a key, of whatever type; changes nothing if there is nothing. */
+  /** Alias of {@link withTtl}. */
+  lasting(timeMs: number): Crdts<K> {
+    return this.withTtl(timeMs);
+  }
+
+  /** Removes the CRDTs of all types under a key, as far as this node has seen them. Does nothing if the key is absent. */
   remove(key: K): Promise<void> {
     return this.map.apply(() => ({ $case: "removeKey", value: toWire(this.keyType.encode(key)) }));
   }
 
-  /** Whether something under the key has content on this node. */
+  /** Returns whether the key exists on this node. */
   has(key: K): Promise<boolean> {
     return this.map.ask(() => ({ $case: "contains", value: toWire(this.keyType.encode(key)) }), flagOf);
   }
 
-  /** How many keys the map has on this node; they are not sent. */
+  /** Returns the number of keys on this node, without transferring them. */
   size(): Promise<number> {
     return this.map.ask(() => ({ $case: "count", value: {} }), (result) => Number(countOf(result)));
   }
 
-  /** The keys on this node, in their order. The values are read as well: this costs as much as {@link getValue}. */
+  /** Returns the sorted keys on this node. This costs as much as {@link getValue}; use {@link scanKeys} for a large map. */
   keys(): Promise<K[]> {
     return this.map.read((result) => mapKeys(result).map((key) => this.map.decode(this.keyType, key)));
   }
 
-  /** The keys on this node, read in parts and without the values, as {@link GSet.scan} reads elements. */
+  /** Iterates over the keys on this node page by page, without the values. See {@link GSet.scan}. */
   scanKeys(range: ScanRange<K> = {}): AsyncIterableIterator<K> {
     return scan(this.map, this.keyType, range);
   }
 
-  /** All that is in the map on this node, of one moment. */
+  /** Returns a snapshot of all entries on this node. */
   getValue(): Promise<MapEntry<K>[]> {
     return this.map.read((result) => this.entries(result));
   }
 
-  /** Tells all that is in the map, and from then on tells it again when something changes. */
+  /** Yields all entries now, and again after each change. */
   watch(): Watch<MapEntry<K>[]> {
     return this.map.watchContent(new ToldMap(), (_change, map) => this.entries(map.answer()));
   }
 
-  /** Tells only the keys under which something changes, with all that is there, and those that are gone; it begins with the whole map. */
+  /** Yields the entries under the keys that changed, and the removed keys. The first change lists the whole map. */
   watchChanges(): Watch<MapChange<K>> {
     return this.map.watchContent(new ToldMap(), ({ added, removed }, map) => {
       const { entries, gone } = map.under([...added, ...removed]);

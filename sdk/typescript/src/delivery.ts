@@ -5,15 +5,18 @@ import type { CrdtRef } from "./types";
 import type { Lens, Watch } from "./watch";
 import { type Direct, type Doing, type Reader, type Way, changes } from "./way";
 
-/** Who has the changes that were made through a {@link Delivery}. */
+/** Lists the nodes that have received the writes made through a {@link Delivery}. */
 export interface DeliveryReport extends Holders {
-  /** Whether as many nodes as were asked for have each change; of all that run the function, none is missing or unreachable. */
+  /**
+   * True if the requested number of nodes has each write. If no number was requested, true if no node is missing or unreachable.
+   */
   readonly enough: boolean;
 }
 
 /**
- * The CRDTs of an object, for changes of which it matters who else has them. Calls are answered as ever, by this node alone; but what they change leaves at
- * once, and {@link report} waits until others have it. One report covers all changes that were made through this before.
+ * The CRDTs of an object, for writes that must reach other nodes. A call still returns as soon as this node has applied it, but
+ * the write is replicated immediately, and {@link report} waits for other nodes to acknowledge it. A report covers all earlier
+ * writes through this delivery.
  */
 export class Delivery extends ObjectCrdts {
   /** @internal */
@@ -24,7 +27,7 @@ export class Delivery extends ObjectCrdts {
     super(delivering, objectId);
   }
 
-  /** Waits until it is known who has the changes. Does not fail where others do not answer in time: the report names them. */
+  /** Waits for the acknowledgements. A node that does not respond in time causes no error: the report lists it as `missing`. */
   report(): Promise<DeliveryReport> {
     return this.delivering.report();
   }
@@ -56,13 +59,17 @@ export class Delivering implements Way {
     return answer;
   }
 
+  reject(error: unknown): Promise<never> {
+    return this.direct.reject(error);
+  }
+
   watch<T>(request: Omit<WatchRequest, "watch">, lens: Lens<T>): Watch<T> {
     return this.direct.watch(request, lens);
   }
 
   async report(): Promise<DeliveryReport> {
     if (this.reports.length === 0) {
-      throw new Error("nothing was changed through this delivery");
+      throw new Error("there is nothing to report: no write was made through this delivery");
     }
     return (await Promise.all(this.reports)).reduce(both);
   }

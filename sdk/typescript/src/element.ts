@@ -1,17 +1,19 @@
+import { types } from "node:util";
 import { InvalidRequest, WrongType } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
-import { requireText } from "./names";
+import { describe, requireText } from "./names";
 
 /**
- * What sets and registers hold, and what maps have for keys. Equal values are one element, whatever order the members of an object have. A whole number
- * is a `bigint` where a `number` would lose digits.
+ * An element of a set, a value of a register, or a key of a map. Values are compared by content, and the order of object
+ * properties does not matter. An integer is returned as a `bigint` if a `number` cannot represent it exactly.
  */
 export type Value = string | number | bigint | boolean | Uint8Array | Value[] | { [name: string]: Value | null } | null;
 
-/** How values of yours look in a node. Equal values have to become equal ones, or they are not found again. */
+/** Converts between your type and stored values. Equal values must encode to equal stored values, or lookups will miss them. */
 export interface ElementType<E> {
+  /** Converts a value for storage. */
   encode(value: E): Value;
-  /** Throws {@link WrongType} where something else is stored. */
+  /** Converts a stored value. Must throw {@link WrongType} if the value has another type. */
   decode(value: Value): E;
 }
 
@@ -24,12 +26,12 @@ const FIRST_BEYOND = 2 ** 63;
 /** Any value, as it is: what it is called in TypeScript is taken on trust. */
 export const untyped: ElementType<unknown> = { encode: (value) => value as Value, decode: (value) => value };
 
-/** Types that are checked, when written and when read. */
+/** Element types that are checked at run time, on every write and read. */
 export const elements = {
   string: checked("a string", (value) => typeof value === "string"),
-  /** Any number that a `number` holds exactly. */
+  /** Any number that a `number` represents exactly. */
   number: checked("a number", (value) => typeof value === "number"),
-  /** Whole numbers of up to 64 bits. */
+  /** Signed 64-bit integers, always returned as `bigint`. */
   bigint: {
     encode: (value: bigint) => demand(value, "a bigint", typeof value === "bigint", invalid),
     decode: (value: Value) =>
@@ -38,7 +40,7 @@ export const elements = {
         : demand(value as bigint, "a bigint", typeof value === "bigint", wrongType),
   } satisfies ElementType<bigint>,
   boolean: checked("a boolean", (value) => typeof value === "boolean"),
-  bytes: checked("bytes", (value) => value instanceof Uint8Array),
+  bytes: checked("a Uint8Array", (value) => types.isUint8Array(value)),
   array: checked("an array", (value) => Array.isArray(value)),
   object: checked("an object", isObject),
 } as const;
@@ -52,32 +54,34 @@ function checked<E extends Value>(what: string, is: (value: Value) => value is E
 
 function demand<E>(value: E, what: string, is: boolean, failure: (message: string) => Error): E {
   if (!is) {
-    throw failure(`${kindOf(value)} where ${what} is asked for`);
+    throw failure(`expected ${what}, but got ${describe(value)}`);
   }
   return value;
 }
 
+/** A `Date` does not count: it would be stored as a string, which `elements.object` could not read back. */
 function isObject(value: Value): value is { [name: string]: Value | null } {
-  return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
+  const json: unknown = hasToJson(value) && !types.isUint8Array(value) ? value.toJSON() : value;
+  return typeof json === "object" && json !== null && !Array.isArray(json) && !types.isUint8Array(json);
 }
 
-/** What a value is, for messages. */
-function kindOf(value: unknown): string {
-  if (value === null || typeof value !== "object") {
-    return value === undefined || value === null ? String(value) : `a ${typeof value}`;
-  }
-  return value instanceof Uint8Array ? "bytes" : Array.isArray(value) ? "an array" : "an object";
+function hasToJson(value: unknown): value is { toJSON(): unknown } {
+  return typeof (value as { toJSON?: unknown } | null | undefined)?.toJSON === "function";
 }
 
-/** The form that an element has on its way to the node. */
+/** The property names and array indexes that lead to a part of a value. */
+type Path = (string | number)[];
+
+/** Converts an element for the node. Throws {@link InvalidRequest} if the conversion would lose its content. */
 export function toWire(value: unknown): WireValue {
-  if (value === null) {
-    throw invalid("null stands inside arrays and objects alone");
+  const wire = wireOf(value, 0, []);
+  if (wire.kind?.$case === "null") {
+    throw invalid("null is allowed only inside an array or an object");
   }
-  return wireOf(value, 0);
+  return wire;
 }
 
-function wireOf(value: unknown, depth: number): WireValue {
+function wireOf(value: unknown, depth: number, path: Path): WireValue {
   switch (typeof value) {
     case "string":
       return { kind: { $case: "text", value: requireText("value", value) } };
@@ -90,39 +94,90 @@ function wireOf(value: unknown, depth: number): WireValue {
         : { kind: { $case: "real", value } };
     case "bigint":
       if (value < -FIRST_BEYOND || value >= FIRST_BEYOND) {
-        throw invalid(`${value} does not fit 64 bits`);
+        throw unstorable(value, path, "It does not fit in a signed 64-bit integer; convert it to a string");
       }
       return { kind: { $case: "whole", value } };
     case "object":
-      return value === null ? { kind: { $case: "null", value: {} } } : wireOfObject(value, depth + 1);
-    default:
-      throw invalid(`elements have no form for ${kindOf(value)}`);
+      return value === null ? { kind: { $case: "null", value: {} } } : wireOfObject(value, depth + 1, path);
+    case "undefined":
+    case "function":
+    case "symbol":
+      throw unstorable(value, path, "Use a string, a number, a boolean, a Uint8Array, an array or a plain object");
   }
 }
 
-function wireOfObject(value: object, depth: number): WireValue {
-  if (value instanceof Uint8Array) {
+// Types are tested with node:util, because instanceof fails for objects of another realm, for example under Jest.
+function wireOfObject(value: object, depth: number, path: Path): WireValue {
+  if (types.isUint8Array(value)) {
     return { kind: { $case: "bytes", value: new Uint8Array(value) } };
   }
   if (depth > MAX_DEPTH) {
-    throw invalid(`nested deeper than ${MAX_DEPTH} levels`);
+    throw invalid(`is nested deeper than ${MAX_DEPTH} levels, or contains itself`);
   }
+  if (!Array.isArray(value) && hasToJson(value)) {
+    if (types.isDate(value) && Number.isNaN(value.getTime())) {
+      throw unstorable(value, path, "The date is invalid");
+    }
+    return wireOf(value.toJSON(), depth, path); // as in JSON, a Date becomes a string
+  }
+  const advice = adviceIfLossy(value);
+  if (advice) {
+    throw unstorable(value, path, advice);
+  }
+  const part = (content: unknown, key: string | number): WireValue => {
+    path.push(key);
+    const wire = wireOf(content, depth, path);
+    path.pop();
+    return wire;
+  };
   if (Array.isArray(value)) {
-    return { kind: { $case: "array", value: { elements: Array.from(value, (item) => wireOf(item, depth)) } } };
-  }
-  if ("toJSON" in value && typeof value.toJSON === "function") {
-    return wireOf((value as { toJSON(): unknown }).toJSON(), depth); // as in all JSON: a Date is its text
-  }
-  if (value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || value instanceof ArrayBuffer) {
-    throw invalid(`elements have no form for a ${value.constructor.name}; make an array, an object or a Uint8Array of it`);
+    return { kind: { $case: "array", value: { elements: Array.from(value, part) } } };
   }
   const members = new Map<string, WireValue>();
   for (const [name, member] of Object.entries(value)) {
     if (member !== undefined) {
-      members.set(requireText("value", name), wireOf(member, depth));
+      members.set(requireText("value", name), part(member, name));
     }
   }
   return { kind: { $case: "object", value: { members } } };
+}
+
+/** Objects whose content is not in their enumerable properties, even if they have some, and what to store instead. */
+const LOSSY: [(value: object) => boolean, string][] = [
+  [(value) => typeof (value as { then?: unknown }).then === "function", "Await it first"],
+  [(value) => types.isNativeError(value) || value instanceof Error, "Store its message, or copy it to a plain object"],
+  [(value) => types.isMap(value) || types.isSet(value), "Convert it to an array or a plain object"],
+  [(value) => types.isAnyArrayBuffer(value) || ArrayBuffer.isView(value), "Convert it to a Uint8Array or an array"],
+  [(value) => types.isRegExp(value) || types.isBoxedPrimitive(value), "Convert it to a string or another primitive value"],
+];
+
+/** Returns advice if storing the items of an array, or the properties of an object, would lose the content. */
+function adviceIfLossy(value: object): string | undefined {
+  if (Array.isArray(value)) {
+    return value.length === 0 && Object.keys(value).length > 0 ? "It has only named properties; use a plain object" : undefined;
+  }
+  const lossy = Object.getPrototypeOf(value) === Object.prototype ? undefined : LOSSY.find(([is]) => is(value));
+  if (lossy) {
+    return lossy[1];
+  }
+  return Object.keys(value).length > 0 || isEmptyDictionary(value)
+    ? undefined
+    : "It has no enumerable properties and would be stored as {}; convert it to a plain object, or give it a toJSON method";
+}
+
+/** True for `{}` of any realm, `Object.create(null)`, and the empty dictionaries that query string parsers derive from them. */
+function isEmptyDictionary(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return Reflect.ownKeys(value).length === 0 && (!prototype || isObjectPrototype(prototype) || isEmptyDictionary(prototype));
+}
+
+function isObjectPrototype(prototype: object): boolean {
+  return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, "isPrototypeOf");
+}
+
+function unstorable(value: unknown, path: Path, advice: string): InvalidRequest {
+  const steps = path.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("");
+  return invalid(`cannot store ${describe(value)}${steps && ` at value${steps}`}. ${advice}`);
 }
 
 /** An element that came from the node. */
@@ -146,8 +201,10 @@ export function fromWire({ kind }: WireValue): Value {
       }
       return object;
     }
-    default:
+    case "null":
       return null;
+    case undefined:
+      throw new WrongType("the stored value has a type that this SDK does not know. Upgrade @miso/sdk");
   }
 }
 
@@ -162,5 +219,5 @@ function invalid(message: string): InvalidRequest {
 }
 
 function wrongType(message: string): WrongType {
-  return new WrongType(`stored is ${message}`);
+  return new WrongType(`the stored value has another type: ${message}`);
 }

@@ -1,12 +1,12 @@
 /**
- * Why an operation has no answer. The class says what to do next, and so does `name`, where `instanceof` does not reach; each message is one
- * sentence for a person. Nothing was applied, unless it is {@link Unconfirmed}, or `applied` says so.
+ * The base class of the SDK's errors. The subclass says what happened; `name` identifies it if `instanceof` is not usable. The
+ * operation was not applied, unless the error is {@link Unconfirmed} or `applied` is true.
  *
- * Using a `Miso` that is closed is a mistake in the program, and a plain `Error`.
+ * Using a closed `Miso` is a programming error, and throws a plain `Error`.
  */
 export abstract class MisoError extends Error {
   abstract override readonly name: ErrorName;
-  /** Whether the change was applied although it has no answer. */
+  /** True if the write was applied, and only its result could not be returned. */
   readonly applied: boolean = false;
 }
 
@@ -20,12 +20,12 @@ export type ErrorName =
   | "Unavailable"
   | "Unconfirmed";
 
-/** A value that is never accepted: an empty name, an amount of 0. Change the program; do not repeat. */
+/** An argument or option is invalid, such as an empty name or an amount of 0. Fix the program; a retry will fail again. */
 export class InvalidRequest extends MisoError {
   override readonly name = "InvalidRequest";
 
   constructor(
-    /** The parameter, option or variable at fault, such as `value` or `MISO_FUNCTION_NAME`; empty where the node did not say. */
+    /** The invalid parameter, option or variable, such as `value` or `MISO_FUNCTION_NAME`. Empty if the node named none. */
     readonly field: string,
     message: string,
   ) {
@@ -34,30 +34,30 @@ export class InvalidRequest extends MisoError {
 }
 
 /**
- * The name belongs to a CRDT of another type, or it holds elements of another type than asked for. Use the type that the message names, take
- * another name, or delete the CRDT first.
+ * The name belongs to a CRDT of another type, or the stored elements have another type than requested. Use the type that the
+ * message names, choose another name, or delete the CRDT first.
  */
 export class WrongType extends MisoError {
   override readonly name = "WrongType";
 }
 
 /**
- * This node, and those that it reaches, have not the rights to count a `BoundedCounter` down that far. Nothing was applied. Ask for less, or again
- * once the other nodes can be reached.
+ * This node and the nodes that it can reach have too few rights for this subtraction from a `BoundedCounter`. The operation was
+ * not applied. Subtract less, or retry when the other nodes are reachable.
  */
 export class InsufficientRights extends MisoError {
   override readonly name = "InsufficientRights";
 }
 
 /**
- * This program has no token, or one that does not grant what it asks for; the message says which. Nothing was applied. Have `MISO_TOKEN_FILE` name the file with the
- * function's token, or have the operator grant more.
+ * The client has no token, or its token does not permit the operation. The operation was not applied. Set `MISO_TOKEN_FILE` to
+ * the function's token file, or ask the operator for a token with more permissions.
  */
 export class NotAllowed extends MisoError {
   override readonly name = "NotAllowed";
 }
 
-/** A limit of the node is reached, which the message names. Store less, or have the operator raise the limit. */
+/** The operation exceeds a limit of the node, which the message names. Store less, or ask the operator to raise the limit. */
 export class LimitExceeded extends MisoError {
   override readonly name = "LimitExceeded";
 
@@ -70,8 +70,8 @@ export class LimitExceeded extends MisoError {
 }
 
 /**
- * A number cannot be told exactly: it does not fit 64 bits, or not a `number` where no `bigint` was asked for. What is stored is intact. `applied` says
- * whether an addition was applied. Do not repeat it.
+ * A result does not fit in 64 bits, or does not fit in a `number` and no `bigint` was requested. The stored value is intact. If
+ * `applied` is true, the addition was applied and must not be retried.
  */
 export class OutOfRange extends MisoError {
   override readonly name = "OutOfRange";
@@ -85,17 +85,19 @@ export class OutOfRange extends MisoError {
 }
 
 /**
- * The node could not be reached, or is starting or leaving. Nothing was applied, so the call may be repeated, better after a pause. The
- * connection comes back by itself.
+ * The node is unreachable, starting or shutting down. The operation was not applied, so it is safe to retry, preferably with
+ * backoff. The SDK reconnects automatically.
  */
 export class Unavailable extends MisoError {
   override readonly name = "Unavailable";
 }
 
 /**
- * A change was sent and no answer came: the deadline passed, or the daemon lost the session (it was restarted, or away for too long). It **may or may not
- * have been applied**. Adding to a set, assigning and deleting may be repeated without harm; before repeating an addition to a counter, decide
- * whether counting twice or not at all is worse.
+ * A write was sent, but its outcome is unknown: the call timed out, the daemon lost the session (after a restart or a long
+ * disconnection), or the response could not be read. The write **may or may not have been applied**.
+ *
+ * Adding to a set, assigning and deleting are safe to retry. Before you retry a counter operation, decide whether counting twice
+ * or not at all is worse.
  */
 export class Unconfirmed extends MisoError {
   override readonly name = "Unconfirmed";

@@ -1,27 +1,31 @@
+import { types } from "node:util";
+import { InvalidRequest } from "./errors";
 import type { Expire, Result } from "./generated/miso/session/v1/session";
-import { requirePositive } from "./names";
+import { describe, requirePositive } from "./names";
 import type { Place } from "./place";
 import { countOf, flagOf } from "./reading";
 
 /**
- * What can be over at some time. From then on it is on every node as though nobody had written it. Whoever writes afterwards begins anew, without an end.
+ * A CRDT that can expire. After its expiry time, every node treats it as if it had never been written. The next write creates it
+ * again, without an expiry time.
  *
- * The end is a part of the value: changes made until then, on whatever node, are over with it. Of ends set at the same time on several nodes the latest
- * counts. A deletion takes the end with it. What is under a key of a map is over with the map, or earlier where it has an end of its own; what is in a map in a
- * map has none.
+ * The expiry time is replicated with the value, and all writes made before it expire with the CRDT, on whichever node they were
+ * made. If several nodes set an expiry time concurrently, the latest time wins. Deleting a CRDT also removes its expiry time.
+ *
+ * A field of a map expires with the map, or earlier if it has its own expiry time. A field of a nested map cannot have its own.
  */
 export interface Expiring {
-  /** Has it be over so long after the node is asked. Answers whether there was anything: what is over already stays so. */
+  /** Sets a TTL, counted from when the node applies the call. Returns false if the CRDT is absent or has already expired. */
   expireAfter(timeMs: number): Promise<boolean>;
-  /** Has it be over at a time, at once where that has passed. Answers as {@link expireAfter}. */
+  /** Sets the expiry time. A time in the past expires the CRDT immediately. Returns the same as {@link expireAfter}. */
   expireAt(moment: Date): Promise<boolean>;
-  /** Takes the end away: it stays. Answers as {@link expireAfter}. */
+  /** Removes the expiry time. Returns the same as {@link expireAfter}. */
   persist(): Promise<boolean>;
-  /** When it is over, by the clocks of the nodes; `undefined` where it stays, or there is nothing. */
+  /** Returns the expiry time by the nodes' clocks, or `undefined` if the CRDT has none or is absent. */
   expiresAt(): Promise<Date | undefined>;
 }
 
-/** A CRDT at a place, which can be over at some time. */
+/** Base class of the CRDT handles. */
 export abstract class Placed implements Expiring {
   /** @internal */
   constructor(protected readonly place: Place) {}
@@ -60,6 +64,9 @@ export function after(timeMs: number): Expire {
 }
 
 export function at(moment: Date): Expire {
+  if (!types.isDate(moment)) {
+    throw new InvalidRequest("at_ms", `at_ms: must be a Date, not ${describe(moment)}`);
+  }
   return { afterMs: 0n, atMs: BigInt(requirePositive("at_ms", moment.getTime())) };
 }
 

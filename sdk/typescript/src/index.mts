@@ -1,2 +1,2 @@
-/** The same for ES modules. There is one copy of the classes, however they are imported. */
+/** Types of the ES module entry point. It exports the same classes as the CommonJS one. */
 export * from "./index.js";

@@ -1,4 +1,4 @@
-/** The SDK of MISO for Node.js: shared state for serverless functions, on the machine they run on. */
+/** The MISO SDK for Node.js: shared state for serverless functions, held on the machine that runs them. */
 export { DWFlag, EWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister, ORSet, RWSet } from "./collections";
 export { BoundedCounter, type Count, type Exact, GCounter, PNCounter } from "./counters";
 export { Crdts, ORMap, ObjectCrdts } from "./crdts";

@@ -18,6 +18,10 @@ export class Renewing implements Way {
     return this.direct.perform(crdt, lasting(doing, this.end), read);
   }
 
+  reject(error: unknown): Promise<never> {
+    return this.direct.reject(error);
+  }
+
   watch<T>(request: Omit<WatchRequest, "watch">, lens: Lens<T>): Watch<T> {
     return this.direct.watch(request, lens);
   }

@@ -6,11 +6,11 @@ import { type MapEntry, entriesOf } from "./reading";
 import { Differences, keyOf, keyOfField } from "./session/differences";
 import { Told } from "./told";
 
-/** What changed in a map since its watcher was told last. No key is in both. */
+/** The changes to a map since the watch last yielded. No key appears in both lists. */
 export interface MapChange<K> {
-  /** All that is now under the keys that are new, or under which something changed. */
+  /** The current entries under the keys that were added or changed. */
   readonly changed: MapEntry<K>[];
-  /** Keys that are gone. */
+  /** The keys that were removed. */
   readonly removed: K[];
 }
 

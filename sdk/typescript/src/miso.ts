@@ -6,8 +6,8 @@ import { type MisoOptions, settingsFrom } from "./settings";
 import { Direct } from "./way";
 
 /**
- * The connection of a function to the node of its machine. Open one per process and share it: what many callers do at a time travels together, and a lone
- * call leaves at once. `await using miso = await Miso.connect()` closes it at the end of the block.
+ * A function's connection to the node on its machine. Open one per process and share it: concurrent calls are pipelined, and a
+ * single call is sent without delay. `await using miso = await Miso.connect()` closes it at the end of the block.
  */
 export class Miso implements AsyncDisposable {
   private constructor(
@@ -17,7 +17,7 @@ export class Miso implements AsyncDisposable {
     readonly functionName: string,
   ) {}
 
-  /** Connects, repeating attempts until a node answers; `Unavailable` where none does within `connectTimeoutMs`. */
+  /** Connects to the node, retrying with backoff. Fails with `Unavailable` if no node responds within `connectTimeoutMs`. */
   static async connect(options: MisoOptions = {}): Promise<Miso> {
     const miso = Miso.open(options);
     try {
@@ -29,21 +29,21 @@ export class Miso implements AsyncDisposable {
     return miso;
   }
 
-  /** Starts connecting and does not wait: calls do, as `whileAway` says. */
+  /** Returns immediately, and connects in the background. The option `whileAway` determines how long calls wait. */
   static open(options: MisoOptions = {}): Miso {
     const settings = settingsFrom(options);
-    return new Miso(new Direct(new Session(settings.address, settings.tokenFile, settings)), settings.callTimeoutMs, settings.function);
+    return new Miso(new Direct(new Session(settings, settings.tokenFile, settings)), settings.callTimeoutMs, settings.function);
   }
 
-  /** An object of the function: the default one, unless an id is given. */
+  /** Returns the object with the given id, or the function's default object. */
   statefulObject(id?: string): StatefulObject {
     const objectId = id === undefined ? defaultObjectId(this.functionName) : requireName("object_id", id);
     return new StatefulObject(this.direct, this.callTimeoutMs, this.functionName, objectId);
   }
 
   /**
-   * Ends the session, and with it the registration of this instance: what is under way is answered first, for a moment. Whoever does not call it is
-   * still let go: the process ends when it has nothing else to do.
+   * Closes the session and unregisters this instance. Operations in flight get up to one second to complete. Calling this is
+   * optional: an idle connection does not keep the process running.
    */
   close(): Promise<void> {
     return this.direct.close();

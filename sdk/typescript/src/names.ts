@@ -1,25 +1,44 @@
 import { InvalidRequest } from "./errors";
 
-/** Passes a name on; the empty one means something else to the node. */
+/** Returns the name if it is valid. The empty name has a special meaning for the node. */
 export function requireName(field: string, name: string): string {
-  if (typeof name !== "string" || name === "") {
-    throw new InvalidRequest(field, `${field}: must be text, and not empty`);
+  if (requireText(field, name) === "") {
+    throw new InvalidRequest(field, `${field}: must not be empty`);
   }
-  return requireText(field, name);
+  return name;
 }
 
-/** Passes text on that has an encoding; half a character has none. */
+/** Returns the text if it is a string that UTF-8 can encode. */
 export function requireText(field: string, text: string): string {
+  if (typeof text !== "string") {
+    throw new InvalidRequest(field, `${field}: must be a string, not ${describe(text)}`);
+  }
   if (!text.isWellFormed()) {
-    throw new InvalidRequest(field, `${field}: half of a character (a lone surrogate), which has no encoding`);
+    throw new InvalidRequest(field, `${field}: contains a lone surrogate (half of a character), which UTF-8 cannot encode`);
   }
   return text;
 }
 
-/** Passes a number on that counts something. */
+/** Returns the number if it is a positive integer. */
 export function requirePositive(field: string, number: number): number {
   if (!Number.isSafeInteger(number) || number < 1) {
-    throw new InvalidRequest(field, `${field}: must be a whole number above 0, not ${String(number)}`);
+    const given = typeof number === "number" ? number : describe(number);
+    throw new InvalidRequest(field, `${field}: must be a positive integer, not ${given}`);
   }
   return number;
+}
+
+/** Names the type of a value for a message, without quoting the value. */
+export function describe(value: unknown): string {
+  if (value === undefined || value === null) {
+    return String(value);
+  }
+  if (typeof value !== "object") {
+    return `a ${typeof value}`;
+  }
+  if (Array.isArray(value)) {
+    return "an array";
+  }
+  const name = (Object.getPrototypeOf(value) as { constructor?: { name?: string } } | null)?.constructor?.name;
+  return !name || name === "Object" ? "an object" : `an instance of ${name}`;
 }

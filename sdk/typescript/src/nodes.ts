@@ -1,21 +1,21 @@
 import type { NodeLabel } from "./generated/miso/node/v1/node";
 
-/** A node as others know it. */
+/** Identifies a node. */
 export interface NodeInfo {
-  /** 32 hex digits, unique. */
+  /** The unique id of the node: 32 hex digits. */
   readonly nodeId: string;
   readonly name: string;
   /** `host:port` */
   readonly address: string;
 }
 
-/** Which nodes that run the function have something. */
+/** The replication status of the other nodes that run the function. */
 export interface Holders {
-  /** Have all of it. */
+  /** Nodes that have received all the writes. */
   readonly acknowledged: NodeInfo[];
-  /** Are connected and did not answer in time, or have no room for it. */
+  /** Nodes that are connected, but did not respond in time or have no capacity for the writes. */
   readonly missing: NodeInfo[];
-  /** Could not be reached; nobody waited for them, and they get it once they are back. */
+  /** Nodes that could not be reached and were not waited for. They receive the writes when they reconnect. */
   readonly unreachable: NodeInfo[];
 }
 

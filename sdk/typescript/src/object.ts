@@ -3,31 +3,31 @@ import { ObjectCrdts } from "./crdts";
 import { Delivering, Delivery } from "./delivery";
 import { InvalidRequest } from "./errors";
 import { after, at, endOf, expire, never } from "./expiry";
-import type { Expire, Response } from "./generated/miso/session/v1/session";
+import { CrdtType, type Expire, type ListedCrdt, type Response } from "./generated/miso/session/v1/session";
 import { Renewing } from "./lasting";
 import { requireName, requirePositive, requireText } from "./names";
 import { type Holders, holdersOf } from "./nodes";
 import { Place } from "./place";
-import { type CrdtChange, changeOf } from "./reading";
+import { type CrdtChange, changeOf, unexpected } from "./reading";
 import { Question, type RequestKind } from "./session/requests";
-import { TYPES, type TypeName, typeName } from "./types";
+import { type TypeName, typeName } from "./types";
 import { ObjectLens, type Watch } from "./watch";
 import type { Direct } from "./way";
 
-/** One CRDT of an object. A newer node may have types that this SDK does not know. */
+/** The name and type of a CRDT. The type is `"unknown"` if a newer node has a type that this SDK does not know. */
 export interface CrdtEntry {
   readonly name: string;
   readonly type: TypeName | "unknown";
 }
 
-/** The answers to what a batch was made of. */
+/** The results of the operations of a batch. */
 export type Answers<T extends readonly unknown[]> = { -readonly [I in keyof T]: Awaited<T[I]> };
 
 const LONGEST_WAIT_MS = 600_000;
 
 /**
- * A named group of CRDTs of one function. A name belongs to one type at a time; operations of another type are `WrongType`. Names are any text but the
- * empty one.
+ * A named group of CRDTs that belongs to one function. A CRDT name is any non-empty string. Each name has one type at a time, and
+ * operations of another type fail with `WrongType`.
  */
 export class StatefulObject extends ObjectCrdts {
   /** @internal */
@@ -41,101 +41,112 @@ export class StatefulObject extends ObjectCrdts {
     super(direct, id);
   }
 
-  /** The CRDTs that carry content on this node, by name. */
-  list(): Promise<CrdtEntry[]> {
-    return this.ask({ $case: "list", value: { objectId: this.id } }, false, ({ kind }) =>
-      kind?.$case === "list"
-        ? kind.value.crdts.map(({ name, type }) => ({ name, type: typeName(type) ?? "unknown" }))
-        : unexpected(kind),
-    );
+  /** Returns the CRDTs that have content on this node, sorted by name. */
+  async list(): Promise<CrdtEntry[]> {
+    return (await this.listed()).map(({ name, type }) => ({ name, type: typeName(type) ?? "unknown" }));
   }
 
-  /** Deletes what the node has seen under a name, on all nodes; changes made elsewhere at the same time survive. Answers whether there was anything. */
+  /**
+   * Deletes a CRDT on all nodes. Only the writes that this node has seen are deleted; concurrent writes on other nodes survive.
+   * Returns whether the CRDT existed.
+   */
   async deleteCrdt(name: string): Promise<boolean> {
     const value = { objectId: this.id, name: requireName("name", name) };
     return this.ask({ $case: "deleteName", value }, true, ({ kind }) =>
-      kind?.$case === "deleted" ? kind.value : unexpected(kind),
+      kind?.$case === "deleted" ? kind.value : unexpected("deleted", kind),
     );
   }
 
-  /** Deletes every CRDT of this object as {@link deleteCrdt} does, one after the other, and answers how many there were. */
+  /** Deletes every CRDT of this object like {@link deleteCrdt}, and returns their number. The deletion is not atomic. */
   delete(): Promise<number> {
     return this.ask({ $case: "deleteObject", value: { objectId: this.id } }, true, ({ kind }) =>
-      kind?.$case === "deletedCount" ? kind.value : unexpected(kind),
+      kind?.$case === "deletedCount" ? kind.value : unexpected("deletedCount", kind),
     );
   }
 
   /**
-   * The CRDTs of this object, each of which lasts so long after each change that is made through this:
+   * Returns a view of this object in which every write also sets the TTL of the CRDT that it changes.
    *
    * ```ts
-   * const requests = await object.lasting(60_000).getPNCounter("12:05").add(1);
+   * const requests = await object.withTtl(60_000).getPNCounter("12:05").add(1);
    * ```
    *
-   * No node ever has such a change without its end. A `BoundedCounter` does not expire: its changes are `InvalidRequest` here.
+   * The write and the TTL are atomic: no node has one without the other. A `BoundedCounter` cannot expire, so writing to one
+   * through this view fails with `InvalidRequest`.
    */
+  withTtl(ttlMs: number): ObjectCrdts {
+    return new ObjectCrdts(new Renewing(this.direct, after(ttlMs)), this.id);
+  }
+
+  /** Alias of {@link withTtl}. */
   lasting(timeMs: number): ObjectCrdts {
-    return new ObjectCrdts(new Renewing(this.direct, after(timeMs)), this.id);
+    return this.withTtl(timeMs);
   }
 
   /**
-   * Has every CRDT that there is in this object be over after a time, but BoundedCounters, and answers how many there were. Those that come into being
-   * later are not over with them.
+   * Sets a TTL on every existing CRDT of this object except bounded counters, and returns their number. CRDTs created later are
+   * not affected.
    */
   async expireAfter(timeMs: number): Promise<number> {
     return this.expireAll(after(timeMs));
   }
 
-  /** As {@link expireAfter}, at a time; at once where that has passed. */
+  /** Like {@link expireAfter}, but sets an expiry time. A time in the past expires the CRDTs immediately. */
   async expireAt(moment: Date): Promise<number> {
     return this.expireAll(at(moment));
   }
 
-  /** Takes the end of every CRDT of this object away; fields of maps keep their own. Answers as {@link expireAfter}. */
+  /** Removes the expiry time of every CRDT, and returns their number. Fields of maps keep their own expiry times. */
   persist(): Promise<number> {
     return this.expireAll(never());
   }
 
-  /** When the last CRDT of this object is over; `undefined` where there is none, or one of them stays, as a `BoundedCounter` always does. */
+  /**
+   * Returns the latest expiry time of the CRDTs in this object. Returns `undefined` if the object is empty, or if one of its
+   * CRDTs has no expiry time, which is always true of a `BoundedCounter`.
+   */
   async expiresAt(): Promise<Date | undefined> {
-    const crdts = await this.list();
+    const crdts = await this.listed();
     const ends = (await Promise.all(this.expiring(crdts).map(endOf))).filter((end) => end !== undefined);
     return ends.length === 0 || ends.length < crdts.length ? undefined : ends.reduce((latest, end) => (end > latest ? end : latest));
   }
 
   /**
-   * Waits until every node that runs the function and can be reached has what this node held when it was asked. Does not fail when some do not answer
-   * in time: the result names them.
+   * Waits until every reachable node that runs the function has received the state that this node had at the time of the call. A
+   * node that does not respond in time causes no error: the result lists it as `missing`.
    */
   async sync(timeoutMs: number = 5_000): Promise<Holders> {
     const value = { objectId: this.id, timeoutMs: waitMs(timeoutMs) };
     return this.ask(
       { $case: "sync", value },
       false,
-      ({ kind }) => (kind?.$case === "sync" ? holdersOf(kind.value) : unexpected(kind)),
+      ({ kind }) => (kind?.$case === "sync" ? holdersOf(kind.value) : unexpected("sync", kind)),
       timeoutMs,
     );
   }
 
   /**
-   * Registers this instance of the function with the node, which then receives what other nodes write for the function. An instance is registered from
-   * connecting to `close()`, so this is for those that unregistered; any operation does the same. Answers whether it is new to the node.
+   * Registers this function instance, so that the node receives the writes that other nodes make for the function. Connecting and
+   * every operation do this too, so it is needed only after {@link unregister}. Returns true if the instance was not registered.
    */
   register(): Promise<boolean> {
     return this.ask({ $case: "register", value: {} }, true, ({ kind }) =>
-      kind?.$case === "registered" ? kind.value : unexpected(kind),
-    );
-  }
-
-  /** Takes this instance from the node, which first sends what is pending where it was the last one. Answers whether the node knew it. */
-  unregister(): Promise<boolean> {
-    return this.ask({ $case: "unregister", value: {} }, true, ({ kind }) =>
-      kind?.$case === "unregistered" ? kind.value : unexpected(kind),
+      kind?.$case === "registered" ? kind.value : unexpected("registered", kind),
     );
   }
 
   /**
-   * Applies several operations on CRDTs of this object, all of them, or none where one is refused:
+   * Unregisters this function instance. If it was the last one, the node first replicates its pending writes. Returns true if the
+   * instance was registered.
+   */
+  unregister(): Promise<boolean> {
+    return this.ask({ $case: "unregister", value: {} }, true, ({ kind }) =>
+      kind?.$case === "unregistered" ? kind.value : unexpected("unregistered", kind),
+    );
+  }
+
+  /**
+   * Applies several operations on this object atomically. If one is invalid or rejected, none is applied.
    *
    * ```ts
    * const [left] = await object.batch((batch) => [
@@ -144,7 +155,7 @@ export class StatefulObject extends ObjectCrdts {
    * ]);
    * ```
    *
-   * @param gather asks for the operations and does not wait for them; nothing is sent before it returns
+   * @param gather adds the operations, and must not await them: the batch is sent when it returns
    */
   batch<T extends readonly unknown[] | []>(gather: (batch: ObjectCrdts) => T): Promise<Answers<T>>;
   batch(gather: (batch: ObjectCrdts) => void): Promise<void>;
@@ -158,9 +169,10 @@ export class StatefulObject extends ObjectCrdts {
   }
 
   /**
-   * The CRDTs of this object, for changes that other nodes should have.
+   * Returns a view of this object whose writes are replicated immediately, with a report of the nodes that received them.
    *
-   * @param options `nodes`: so many others are enough; all that run the function, if left out. `timeoutMs`: how long to wait for them after each change
+   * @param options `nodes` is the number of other nodes to wait for (default: all that run the function). `timeoutMs` is how long
+   *   to wait after each write.
    */
   delivery(options: { nodes?: number; timeoutMs: number }): Delivery {
     const nodes = options.nodes === undefined ? 0 : requirePositive("nodes", options.nodes);
@@ -168,10 +180,10 @@ export class StatefulObject extends ObjectCrdts {
   }
 
   /**
-   * Tells what every CRDT of this object holds on this node, then each change: `for await (const change of object.watch())`. CRDTs without content are told
-   * where they lose it.
+   * Yields the value of every CRDT of this object on this node, and then each change: `for await (const change of
+   * object.watch())`. A CRDT that loses its content is yielded with `isDeleted` set.
    *
-   * @param prefix those whose names begin so
+   * @param prefix restricts the watch to names that start with it
    */
   watch(prefix: string = ""): Watch<CrdtChange> {
     const value = requireText("prefix", prefix);
@@ -182,15 +194,21 @@ export class StatefulObject extends ObjectCrdts {
   }
 
   private async expireAll(end: Expire): Promise<number> {
-    const answers = this.expiring(await this.list()).map((place) => expire(place, () => end));
+    const answers = this.expiring(await this.listed()).map((place) => expire(place, () => end));
     return (await Promise.all(answers)).filter(Boolean).length;
   }
 
-  /** Those that can have an end. */
-  private expiring(crdts: CrdtEntry[]): Place[] {
-    return crdts.flatMap(({ name, type }) =>
-      type === "unknown" || type === "BoundedCounter" ? [] : [Place.of(this.direct, this.id, name, TYPES[type])],
+  private listed(): Promise<ListedCrdt[]> {
+    return this.ask({ $case: "list", value: { objectId: this.id } }, false, ({ kind }) =>
+      kind?.$case === "list" ? kind.value.crdts : unexpected("list", kind),
     );
+  }
+
+  /** Returns the CRDTs that can expire. Types that this SDK does not know are included: the node decides about them. */
+  private expiring(crdts: ListedCrdt[]): Place[] {
+    return crdts
+      .filter(({ type }) => type !== CrdtType.BOUNDED_COUNTER)
+      .map(({ name, type }) => Place.of(this.direct, this.id, name, type));
   }
 
   /** @param moreMs how long it may take beyond what calls may */
@@ -205,7 +223,7 @@ export class StatefulObject extends ObjectCrdts {
         try {
           resolve(read(told));
         } catch (unread) {
-          reject(unread);
+          reject(this.direct.endings.unreadable(unread, changes));
         }
       };
       this.direct.session.ask(new Question(kind, changes, this.callTimeoutMs + moreMs, { response, failed: reject }));
@@ -218,8 +236,4 @@ function waitMs(timeoutMs: number): number {
     throw new InvalidRequest("timeoutMs", `timeoutMs: must be from 1 to ${LONGEST_WAIT_MS}, not ${timeoutMs}`);
   }
   return timeoutMs;
-}
-
-function unexpected(kind: Response["kind"]): never {
-  throw new Error(`the node answered with '${kind?.$case}'`);
 }

@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import type { Value } from "./element";
 
 /** The order in which nodes have elements: null, booleans, numbers, text by UTF-16 code units, bytes, arrays, objects by their sorted members. */
@@ -6,7 +7,7 @@ export function compare(one: Value, other: Value): number {
   if (kinds !== 0 || one === null || other === null) {
     return kinds;
   }
-  if (one instanceof Uint8Array) {
+  if (types.isUint8Array(one)) {
     return Buffer.compare(one, other as Uint8Array);
   }
   if (typeof one === "object") {
@@ -18,7 +19,7 @@ export function compare(one: Value, other: Value): number {
 
 function kindOf(value: Value): number {
   if (typeof value === "object") {
-    return value === null ? 0 : value instanceof Uint8Array ? 4 : Array.isArray(value) ? 5 : 6;
+    return value === null ? 0 : types.isUint8Array(value) ? 4 : Array.isArray(value) ? 5 : 6;
   }
   return typeof value === "boolean" ? 1 : typeof value === "string" ? 3 : 2;
 }

@@ -3,7 +3,7 @@ import { type ElementType, type Value, fromWire } from "./element";
 import { WrongType } from "./errors";
 import type { CrdtType, Expire, Field, Read, Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
-import { absent } from "./reading";
+import { absent, requireDone } from "./reading";
 import { type CrdtRef, crdtRef, typeName } from "./types";
 import type { Told } from "./told";
 import { ContentLens, type ContentReader, type Lens, ValueLens, type Watch } from "./watch";
@@ -59,7 +59,7 @@ export class Place {
 
   /** A change that is answered by nothing but that it is done. */
   apply(make: () => Doing): Promise<void> {
-    return this.change(make, () => {});
+    return this.change(make, requireDone);
   }
 
   ask<T>(what: () => Read["what"], read: Reader<T>): Promise<T> {
@@ -105,7 +105,7 @@ export class Place {
     try {
       doing = make();
     } catch (invalid) {
-      return Promise.reject(invalid);
+      return this.way.reject(invalid);
     }
     return this.way.perform(this.root, doing, read);
   }

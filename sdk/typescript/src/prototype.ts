@@ -4,7 +4,7 @@ import type { GCounter, PNCounter } from "./counters";
 import { Miso } from "./miso";
 import type { StatefulObject } from "./object";
 
-// What functions import that were written for the published prototype: they run as they are. New ones use Miso.
+// The legacy API. Functions written for the published prototype run on it unchanged.
 
 export const CRDTSetType = { MVREGISTER: 0, ORSET: 1, GSET: 2, GCOUNTER: 3, PNCOUNTER: 4, EWFLAG: 5, ORMAP: 6 } as const;
 export const SetGenericType = { STRING: 0, NUMBER: 1, OBJECT: 2 } as const;
@@ -17,7 +17,7 @@ export interface StatefulObjectConfiguration {
   functionName: string;
 }
 
-/** The configuration that the environment gives. */
+/** Returns the configuration from the environment variables. */
 export function getConfig(): StatefulObjectConfiguration {
   const { env } = process;
   const isInDocker = env.NODE_ENV === "development-local";
@@ -32,7 +32,7 @@ export function getConfig(): StatefulObjectConfiguration {
 
 export { getConfig as createOpenfaasConfig };
 
-/** What one CRDT is called, by whom. */
+/** A CRDT handle of the legacy API. `config` identifies the CRDT and the function instance. */
 export interface ICrdtProxy {
   readonly type: string;
   readonly config: {
@@ -167,7 +167,7 @@ async function afterwards<T>(change: Promise<void>, changed: { getValue(): Promi
   return value;
 }
 
-/** For `JSON.stringify`, which leaves out what is in maps and sets. */
+/** A replacer for `JSON.stringify` that serializes the contents of a `Map` or a `Set`. */
 export function jsonMapReplacer(_key: string, value: unknown): unknown {
   if (value instanceof Map) {
     return { dataType: "Map", value: [...value] };
@@ -206,7 +206,10 @@ export interface IStatefulObjectProxy {
   getChannel(): undefined;
 }
 
-/** An object of the function. It connects by itself, and lets the process end. */
+/**
+ * A Stateful Object in the legacy API. It connects automatically, and does not keep the process running. New code uses
+ * {@link Miso}.
+ */
 export class StatefulObjectProxy implements IStatefulObjectProxy {
   readonly config: StatefulObjectConfiguration;
   private readonly object: StatefulObject;
@@ -214,7 +217,7 @@ export class StatefulObjectProxy implements IStatefulObjectProxy {
   /** The instance is registered from connecting on; who asks for it is told so once. */
   private isRegistered = false;
 
-  /** @param options `protoFilePath` is not needed */
+  /** @param options `protoFilePath` is ignored */
   constructor({ id, config = getConfig() }: { id?: string; config?: StatefulObjectConfiguration; protoFilePath?: string } = {}) {
     this.config = config;
     this.object = connectionOf(config).statefulObject(id);
@@ -232,7 +235,7 @@ export class StatefulObjectProxy implements IStatefulObjectProxy {
     return this.crdts;
   }
 
-  /** There is none to watch: a broken connection comes back, and the registration with it. */
+  /** Returns `undefined`. There is no channel to monitor, because the SDK reconnects and registers again automatically. */
   getChannel(): undefined {
     return undefined;
   }

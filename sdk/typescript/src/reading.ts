@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import { type Value, fromWire, shortest } from "./element";
 import { OutOfRange, WrongType } from "./errors";
 import type { Change, Entry, Result, Value as WireValue } from "./generated/miso/session/v1/session";
-import type { Endings } from "./session/endings";
+import { type Endings, UnexpectedResult } from "./session/endings";
 import { CrdtType } from "./generated/miso/session/v1/session";
 import { type TypeName, typeName } from "./types";
 
-/** A value with its data type, which tells what the value is in TypeScript. Where it cannot be told, reading `value` throws why. */
+/** A value with its data type, as a discriminated union. If the value is unreadable, accessing `value` throws the reason. */
 export type Reading =
   | { readonly type: "GCounter" | "PNCounter" | "BoundedCounter"; readonly value: number | bigint }
   | { readonly type: "GSet" | "ORSet" | "RWSet" | "MVRegister"; readonly value: Value[] }
@@ -14,14 +14,21 @@ export type Reading =
   | { readonly type: "EWFlag" | "DWFlag"; readonly value: boolean }
   | { readonly type: "ORMap"; readonly value: MapEntry<Value>[] };
 
-/** What is under a key of a map. There may be values of several types under one key. */
+/** An entry of a map. One key can have several entries of different types. */
 export type MapEntry<K> = { readonly key: K } & Reading;
 
-/** What a CRDT of a watched object holds now. Where it was deleted, its value is that of what was never written. */
+/** The current value of a CRDT in a watched object. A deleted CRDT has the empty value of its type. */
 export type CrdtChange = { readonly name: string; readonly isDeleted: boolean } & Reading;
 
+/** Checks the result of a write that returns nothing. */
+export function requireDone({ kind }: Result): void {
+  if (kind?.$case !== "done") {
+    unexpected("done", kind);
+  }
+}
+
 export function countOf({ kind }: Result): bigint {
-  return kind?.$case === "count" ? kind.value : unexpected("a count", kind);
+  return kind?.$case === "count" ? kind.value : unexpected("count", kind);
 }
 
 /**
@@ -33,14 +40,14 @@ export function numberOf(result: Result, applied: boolean): number {
   const count = countOf(result);
   const number = Number(count);
   if (!Number.isSafeInteger(number)) {
-    const what = applied ? "the change was applied, and the value" : "the value";
-    throw new OutOfRange(`${what} is ${count}, of which a number would lose digits; use a bigint`, applied);
+    const what = applied ? "the write was applied, but the new value" : "the value";
+    throw new OutOfRange(`${what} ${count} is too large for a number. Use a bigint`, applied);
   }
   return number;
 }
 
 export function flagOf({ kind }: Result): boolean {
-  return kind?.$case === "flag" ? kind.value : unexpected("a flag", kind);
+  return kind?.$case === "flag" ? kind.value : unexpected("flag", kind);
 }
 
 export function valuesOf(result: Result): Value[] {
@@ -53,11 +60,11 @@ export function elementsOf({ kind }: Result): WireValue[] {
 }
 
 export function entriesOf({ kind }: Result): Entry[] {
-  return kind?.$case === "map" ? kind.value.entries : unexpected("entries", kind);
+  return kind?.$case === "map" ? kind.value.entries : unexpected("map", kind);
 }
 
-function unexpected(due: string, kind: Result["kind"]): never {
-  throw new Error(`the node answered with '${kind?.$case}' where ${due} was due`);
+export function unexpected(expected: string, kind: UnexpectedResult["kind"]): never {
+  throw new UnexpectedResult(expected, kind);
 }
 
 /** What a CRDT answers that was never written. */
@@ -72,8 +79,16 @@ export function absent(type: CrdtType): Result {
       return { kind: { $case: "flag", value: false } };
     case CrdtType.OR_MAP:
       return { kind: { $case: "map", value: { entries: [] } } };
-    default:
+    case CrdtType.GSET:
+    case CrdtType.OR_SET:
+    case CrdtType.RW_SET:
+    case CrdtType.MV_REGISTER:
+    case CrdtType.LWW_REGISTER:
+    case CrdtType.MAX_REGISTER:
+    case CrdtType.MIN_REGISTER:
       return { kind: { $case: "values", value: { elements: [] } } };
+    default:
+      throw unknownType(type);
   }
 }
 
@@ -93,17 +108,21 @@ export function mapKeys(result: Result): Value[] {
 
 export function changeOf({ name, type, value }: Change, endings: Endings): CrdtChange {
   const isDeleted = value!.kind?.$case === "done";
-  return Object.assign(readingOf(type, isDeleted ? absent(type) : value!, endings), { name, isDeleted });
+  return Object.assign(readingOf(type, isDeleted && typeName(type) ? absent(type) : value!, endings), { name, isDeleted });
 }
 
 function readingOf(type: CrdtType, result: Result, endings: Endings): Reading {
   const name = typeName(type);
   if (!name) {
-    return untold(type, new WrongType(`a data type that this SDK does not know, number ${type}`));
+    return untold(type, unknownType(type));
   }
   return result.kind?.$case === "refusal"
     ? untold(type, endings.refused(result.kind.value, false))
     : ({ type: name, value: valueOf(name, result, endings) } as Reading);
+}
+
+function unknownType(type: CrdtType): WrongType {
+  return new WrongType(`this SDK does not know the data type with number ${type}. Upgrade @miso/sdk`);
 }
 
 function untold(type: CrdtType, why: Error): Reading {
@@ -129,7 +148,10 @@ function valueOf(type: TypeName, result: Result, endings: Endings): Reading["val
     case "MaxRegister":
     case "MinRegister":
       return valuesOf(result)[0];
-    default:
+    case "GSet":
+    case "ORSet":
+    case "RWSet":
+    case "MVRegister":
       return valuesOf(result);
   }
 }

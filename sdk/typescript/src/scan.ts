@@ -5,13 +5,13 @@ import { compare } from "./order";
 import type { Place } from "./place";
 import { mapKeys, valuesOf } from "./reading";
 
-/** Which elements of a set, or keys of a map, to read; all where nothing is said. */
+/** Restricts a scan of set elements or map keys. By default a scan returns all of them. */
 export interface ScanRange<E> {
-  /** Only from this one on, whether it is there or not. */
+  /** The inclusive lower bound. It does not have to exist. */
   readonly from?: E | undefined;
-  /** Only what comes before this one. */
+  /** The exclusive upper bound. */
   readonly until?: E | undefined;
-  /** Only text that begins so. */
+  /** Returns only strings with this prefix. */
   readonly startingWith?: string | undefined;
 }
 

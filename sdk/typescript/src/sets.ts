@@ -3,11 +3,11 @@ import { elementsOf } from "./reading";
 import { Differences } from "./session/differences";
 import { Told } from "./told";
 
-/** What changed in a set since its watcher was told last. No element is in both. */
+/** The changes to a set since the watch last yielded. No element appears in both lists. */
 export interface SetChange<E> {
-  /** Elements that are new. */
+  /** The elements that were added. */
   readonly added: E[];
-  /** Elements that are gone. */
+  /** The elements that were removed. */
   readonly removed: E[];
 }
 

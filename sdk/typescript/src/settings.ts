@@ -1,49 +1,56 @@
 import { hostname } from "node:os";
 import { isIPv6 } from "node:net";
 import { InvalidRequest } from "./errors";
-import { requireName, requirePositive, requireText } from "./names";
+import { describe, requireName, requirePositive, requireText } from "./names";
 import { TOKEN_FILE, readToken } from "./token";
 import type { CoreOptions } from "./session/core";
 import type { Patience } from "./session/link";
+import type { Endpoint } from "./session/stream";
 
-/** Settings of a connection to a daemon. What is left out comes from the environment; a variable that is blank counts as not set. */
+/** Options of a connection to a daemon. An omitted option is read from the environment. A blank variable counts as unset. */
 export interface MisoOptions {
-  /** Name or address of the daemon's host; `MISO_HOST_IP`, else `127.0.0.1`. */
+  /** Host name or IP address of the daemon. Default: `MISO_HOST_IP`, or `127.0.0.1`. */
   host?: string;
-  /** `MISO_HOST_PORT`, else 5001. */
+  /** Port of the daemon. Default: `MISO_HOST_PORT`, or 5001. */
   port?: number;
-  /** Name of the function that owns the objects; `MISO_FUNCTION_NAME`, and required. */
+  /** Name of the function that owns the objects. Required, unless `MISO_FUNCTION_NAME` is set. */
   function?: string;
-  /** Label of the node, for registrations; `MISO_NODE_NAME`. */
+  /** Label of the node in this instance's registration. Default: `MISO_NODE_NAME`. */
   nodeName?: string;
-  /** Names this instance of the function, for registrations and nothing more; `MISO_REPLICA_ID`, else the host name. */
+  /** Label of this instance in its registration. It has no other effect. Default: `MISO_REPLICA_ID`, or the host name. */
   replicaId?: string;
-  /** File with the token that proves which function this is, where the node asks for one; `MISO_TOKEN_FILE`. It is read at each attempt to connect. */
+  /** Path of the function's token, if the node requires one. Read at each connection attempt. Default: `MISO_TOKEN_FILE`. */
   tokenFile?: string;
-  /** How long `connect()` tries, and how long a call waits for a connection; 5,000. */
+  /** How long `connect()` retries, and how long a call waits for a connection. Default: 5,000. */
   connectTimeoutMs?: number;
-  /** How long a call may take; 10,000. A `sync` takes its own timeout on top. */
+  /** How long a call may take. `sync` adds its own timeout to this. Default: 10,000. */
   callTimeoutMs?: number;
   /**
-   * What becomes of operations without a connection. If left out, they wait for an attempt to connect that is under way, and end `Unavailable` at once
-   * after one has failed, until the daemon is back. With `"fail"` they never wait. With `waitMs`, so many (10,000) wait for so long, through failed
-   * attempts, and are then sent in order.
+   * What happens to operations while the client is disconnected.
+   *
+   * - Omitted: they wait for the connection attempt in progress. Once an attempt has failed, they fail immediately with
+   *   `Unavailable` until the daemon is back.
+   * - `"fail"`: they fail immediately.
+   * - `{ waitMs, operations }`: up to `operations` (default: 10,000) are queued for `waitMs`, even if attempts fail, and are
+   *   sent in order after reconnecting.
    */
   whileAway?: "fail" | { waitMs: number; operations?: number };
-  /** Whether the session goes on after a broken connection; true. Else what was sent and not answered is `Unconfirmed` at once. */
+  /** Whether to resume the session after a lost connection. If false, writes in flight are `Unconfirmed`. Default: true. */
   resume?: boolean;
-  /** How many operations are sent without an answer; 4,096, and never more than the node allows. */
+  /** Maximum number of operations that were sent and have no response yet. The node may allow fewer. Default: 4,096. */
+  maxInFlight?: number;
+  /** Maximum number of operations waiting to be sent. Further ones fail immediately with `Unavailable`. Default: 100,000. */
+  maxQueued?: number;
+  /** Alias of {@link maxInFlight}. */
   unanswered?: number;
-  /** How many operations wait to be sent; 100,000. Those beyond are `Unavailable` at once. */
+  /** Alias of {@link maxQueued}. */
   waiting?: number;
-  /** Variables to use in place of those of the process. */
+  /** Variables to read instead of `process.env`. */
   environment?: Record<string, string | undefined>;
 }
 
-export interface Settings extends CoreOptions {
-  /** `host:port` */
-  readonly address: string;
-  /** Empty where there is none. */
+export interface Settings extends CoreOptions, Endpoint {
+  /** Empty if there is none. */
   readonly tokenFile: string;
 }
 
@@ -54,13 +61,19 @@ export function settingsFrom(options: MisoOptions): Settings {
   const variable = (name: string): string => (variables[name] ?? "").trim();
   /** What was chosen, and where, for messages. */
   const chosen = (option: keyof MisoOptions, name: string, otherwise = ""): [string, string] => {
-    const value = options[option] as string | number | undefined;
-    return value === undefined ? [name, variable(name) || otherwise] : [option, String(value)];
+    const value: unknown = options[option];
+    if (value === undefined || value === null) {
+      return [name, variable(name) || otherwise];
+    }
+    if (typeof value !== "string" && typeof value !== "number") {
+      throw new InvalidRequest(option, `${option}: must be ${option === "port" ? "a number" : "a string"}, not ${describe(value)}`);
+    }
+    return [option, String(value)];
   };
   const connectTimeoutMs = requirePositive("connectTimeoutMs", options.connectTimeoutMs ?? 5_000);
-  const waiting = requirePositive("waiting", options.waiting ?? 100_000);
+  const waiting = limit(options, "maxQueued", "waiting") ?? 100_000;
   return {
-    address: address(chosen("host", "MISO_HOST_IP", "127.0.0.1"), chosen("port", "MISO_HOST_PORT", "5001")),
+    ...endpoint(chosen("host", "MISO_HOST_IP", "127.0.0.1"), chosen("port", "MISO_HOST_PORT", "5001")),
     function: requireName(...chosen("function", "MISO_FUNCTION_NAME")),
     nodeName: requireText(...chosen("nodeName", "MISO_NODE_NAME")),
     replica: requireText(...chosen("replicaId", "MISO_REPLICA_ID", variable("HOSTNAME") || hostname())),
@@ -69,9 +82,21 @@ export function settingsFrom(options: MisoOptions): Settings {
     callTimeoutMs: requirePositive("callTimeoutMs", options.callTimeoutMs ?? 10_000),
     patience: patience(options.whileAway, waiting, connectTimeoutMs),
     resume: options.resume ?? true,
-    unanswered: requirePositive("unanswered", options.unanswered ?? 4_096),
+    unanswered: limit(options, "maxInFlight", "unanswered") ?? 4_096,
     waiting,
   };
+}
+
+/** Reads a limit that has two names. An error uses the name that the caller used. */
+function limit(options: MisoOptions, name: "maxQueued" | "maxInFlight", alias: "waiting" | "unanswered"): number | undefined {
+  const [value, aliased] = [name, alias].map((each) => {
+    const given = options[each] ?? undefined;
+    return given === undefined ? undefined : requirePositive(each, given);
+  });
+  if (value !== undefined && aliased !== undefined && value !== aliased) {
+    throw new InvalidRequest(name, `${name}: is ${value}, but its alias ${alias} is ${aliased}. Set only ${name}`);
+  }
+  return value ?? aliased;
 }
 
 function tokenFile(file: string): string {
@@ -95,18 +120,14 @@ function patience(whileAway: MisoOptions["whileAway"], waiting: number, connectT
   };
 }
 
-/** `host:port`. Blanks around a host do not matter, and an IPv6 address may stand in brackets. */
-function address([hostField, givenHost]: [string, string], [portField, port]: [string, string]): string {
+/** Ignores spaces around the host, and brackets around an IPv6 address. */
+function endpoint([hostField, givenHost]: [string, string], [portField, port]: [string, string]): Endpoint {
   const host = givenHost.trim().replace(/^\[(.*)\]$/, "$1").trim();
-  if (isIPv6(host) && host.includes("%")) {
-    // gRPC makes a URL of it, and waits for ever.
-    throw new InvalidRequest(hostField, `${hostField}: gRPC for Node.js cannot dial an address with a zone, as '${host}' is`);
-  }
   if (!isIPv6(host) && !/^[^\s:/?#@,%[\]]+$/.test(host)) {
-    throw new InvalidRequest(hostField, `${hostField}: '${host}' is neither the name nor the address of a host (without a port)`);
+    throw new InvalidRequest(hostField, `${hostField}: '${host}' is not a host name or an IP address. Do not include a port`);
   }
   if (!/^[0-9]{1,5}$/.test(port) || Number(port) < 1 || Number(port) > 65_535) {
     throw new InvalidRequest(portField, `${portField} must be from 1 to 65535, not '${port}'`);
   }
-  return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+  return { host, port: Number(port), address: `${isIPv6(host) ? `[${host}]` : host}:${port}` };
 }

@@ -1,2 +1,2 @@
-/** The same for ES modules. */
+/** Types of the ES module entry point. */
 export * from "./testing.js";

@@ -12,20 +12,23 @@ const READY = /is ready: gRPC (\S+):(\d+)/;
 const PATIENCE_MS = 30_000;
 
 export interface TestNodeOptions {
-  /** What starts the daemon when it is followed by `node`; `MISO_COMMAND`, else `miso`, as the package installs it. */
+  /** The launcher, which is run with the argument `node`. Default: `MISO_COMMAND`, or `miso` from the `PATH`. */
   command?: string;
-  /** Variables of the daemon beside those that have it alone on a free port, with nothing kept: `MISO_SEEDS` to join another one, for example. */
+  /**
+   * Additional environment variables for the daemon, such as `MISO_SEEDS` to join another node. By default the daemon runs alone
+   * on a free port, without storage.
+   */
   environment?: Record<string, string>;
 }
 
-/** What `node:test` hands to a test, or the module itself in a `before` hook. */
+/** Registers cleanup: the context of a `node:test` test, or any object with an `after` function. */
 export interface TestHooks {
   after(clean: () => Promise<void>): void;
 }
 
 /**
- * Starts a daemon for tests, on a free port of 127.0.0.1. It takes a few seconds, so start one for many tests, and give each a function or an object of its
- * own.
+ * Starts a daemon for tests on a free port of 127.0.0.1. This takes a few seconds, so share one daemon between tests, and give
+ * each test its own function name or object.
  *
  * ```ts
  * test("counts visits", async (t) => {
@@ -35,7 +38,7 @@ export interface TestHooks {
  * });
  * ```
  *
- * @param hooks where it is removed again; without, call `stop()`
+ * @param hooks stops the daemon after the test. If you omit it, call `stop()` yourself.
  */
 export async function startNode(hooks?: TestHooks, options: TestNodeOptions = {}): Promise<TestNode> {
   const node = await TestNode.start(options);
@@ -43,10 +46,10 @@ export async function startNode(hooks?: TestHooks, options: TestNodeOptions = {}
   return node;
 }
 
-/** A daemon of its own process. Its data go with it. */
+/** A daemon in a child process, with a temporary data directory. */
 export class TestNode implements AsyncDisposable {
   readonly host = "127.0.0.1";
-  /** Stays the same when the daemon is restarted. */
+  /** The gRPC port. It stays the same after a restart. */
   port = 0;
   private process: ChildProcess | undefined;
   private log = "";
@@ -75,12 +78,12 @@ export class TestNode implements AsyncDisposable {
     return node;
   }
 
-  /** The variables by which a function finds the daemon. */
+  /** The environment variables that point a function to this daemon. */
   get environment(): { MISO_HOST_IP: string; MISO_HOST_PORT: string } {
     return { MISO_HOST_IP: this.host, MISO_HOST_PORT: String(this.port) };
   }
 
-  /** Connects as an instance of a function, until the daemon is removed. */
+  /** Connects as an instance of a function. {@link stop} closes the connection. */
   async connect(functionName: string, options: MisoOptions = {}): Promise<Miso> {
     const address = { host: this.host, port: this.port, function: functionName };
     const miso = await Miso.connect({ ...address, connectTimeoutMs: PATIENCE_MS, callTimeoutMs: PATIENCE_MS, ...options });
@@ -88,13 +91,13 @@ export class TestNode implements AsyncDisposable {
     return miso;
   }
 
-  /** Kills the daemon without a word, and starts another one in its place. */
+  /** Kills the daemon with SIGKILL, and starts it again with the same port and data directory. */
   async restart(): Promise<void> {
     await this.end();
     await this.run();
   }
 
-  /** Removes the daemon and what it kept. */
+  /** Stops the daemon and deletes its data. */
   async stop(): Promise<void> {
     await Promise.all(this.connections.splice(0).map((miso) => miso.close()));
     await this.end();
@@ -134,10 +137,10 @@ export class TestNode implements AsyncDisposable {
       started.stdout.on("data", hear);
       started.stderr.on("data", hear);
       started.once("error", ({ message }) => {
-        const help = "set MISO_COMMAND to what starts MISO, such as the path of its launcher";
-        reject(new Error(`no daemon: ${message}; ${help}`));
+        const help = "Install MISO, or set MISO_COMMAND to the path of its launcher";
+        reject(new Error(`cannot start the daemon: ${message}. ${help}`));
       });
-      started.once("exit", () => reject(new Error(`the daemon did not start:\n${this.log}`)));
+      started.once("exit", () => reject(new Error(`the daemon exited before it was ready:\n${this.log}`)));
     });
     // Tests may end without removing it: it must not keep them.
     started.unref();

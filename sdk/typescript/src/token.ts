@@ -3,32 +3,39 @@ import { InvalidRequest } from "./errors";
 
 export const TOKEN_FILE = "MISO_TOKEN_FILE";
 
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 const OTHERS_READ = 0o004;
 
-/** The token in a file. Throws where there is none, or others can read it. */
+/** Returns the token in a file. Throws {@link InvalidRequest} if there is none, or if other users can read the file. */
 export function readToken(file: string): string {
   if (file.startsWith("eyJ")) {
-    throw noToken("it is a token itself, and has to name the file with it");
+    throw invalid("the value is a token, not a path. Save the token in a file, and pass the path of that file");
   }
-  let data: Buffer;
-  try {
-    data = readFileSync(file);
-  } catch (error) {
-    throw noToken(`${file} cannot be read: ${String(error)}`);
+  const { size, mode } = reading(file, () => statSync(file));
+  if (size > MAX_BYTES) {
+    throw invalid(`${file} is larger than ${MAX_BYTES} bytes, so it is not a token file`);
   }
-  // A token is ASCII, which has a zero beside each letter in UTF-16; an editor may have put marks around it.
-  const token = data.toString("latin1").replace(/[^!-~]/g, "");
-  if (!token || data.length > MOST_BYTES) {
-    throw noToken(`${file} has no token`);
+  // A token consists of printable ASCII. Dropping all other bytes removes byte order marks, the zero bytes of UTF-16, line
+  // breaks and spaces, so the file may be saved by any editor.
+  const token = reading(file, () => readFileSync(file, "latin1")).replace(/[^!-~]/g, "");
+  if (!token) {
+    throw invalid(`${file} contains no token. Create one with 'miso ca function'`);
   }
-  if (process.platform !== "win32" && statSync(file).mode & OTHERS_READ && isWritable(file)) {
-    throw noToken(`${file} can be read by everybody on this machine: run 'chmod 600 ${file}'`);
+  if (process.platform !== "win32" && mode & OTHERS_READ && isWritable(file)) {
+    throw invalid(`${file} is readable by all users of this machine. Run 'chmod 600 ${file}'`);
   }
   return token;
 }
 
-/** Whoever placed it where this program cannot write decided who reads it, as with secrets that are mounted. */
+function reading<T>(file: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw invalid(`cannot read ${file}: ${(error as Error).message}`);
+  }
+}
+
+/** The permissions of a read-only file, such as a mounted secret, are the platform's decision. */
 function isWritable(file: string): boolean {
   try {
     accessSync(file, constants.W_OK);
@@ -38,6 +45,6 @@ function isWritable(file: string): boolean {
   }
 }
 
-function noToken(message: string): InvalidRequest {
+function invalid(message: string): InvalidRequest {
   return new InvalidRequest(TOKEN_FILE, `${TOKEN_FILE}: ${message}`);
 }

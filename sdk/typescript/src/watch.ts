@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Change, CrdtType, type Field, type Result } from "./generated/miso/session/v1/session";
 import { ToldMap } from "./maps";
+import { entriesOf } from "./reading";
 import type { Differences } from "./session/differences";
 import type { Endings } from "./session/endings";
 import type { Watcher } from "./session/watching";
@@ -25,8 +26,11 @@ interface Taker<T> {
 }
 
 /**
- * Tells values as they come: `for await (const value of watch)`. Who is slow is told the latest value of everything, and not those between. It goes on until
- * the loop is left, or {@link close} is called, and through broken connections: afterwards only what differs is told.
+ * An async iterator over changing values: `for await (const value of watch)`. A slow consumer gets the latest value and skips the
+ * intermediate ones.
+ *
+ * The watch runs until the loop exits or {@link close} is called. It survives a lost connection: after reconnecting, it yields
+ * only values that differ from the last ones.
  */
 export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> {
   /** @internal */
@@ -43,7 +47,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
   /** @internal */
   constructor(
     lens: Lens<T>,
-    endings: Endings,
+    private readonly endings: Endings,
     private readonly unwatch: () => void,
   ) {
     const put = (key: string, tell: () => T | typeof NOTHING): void => {
@@ -88,7 +92,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
     };
   }
 
-  /** The next value, once there is one that differs from what was told last. */
+  /** Waits for the next value that differs from the previous one. */
   next(): Promise<IteratorResult<T, undefined>> {
     return new Promise((resolve, reject) => {
       this.takers.push({ resolve, reject });
@@ -105,7 +109,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
     return this;
   }
 
-  /** Nothing more is told: a loop over this ends. */
+  /** Stops the watch. A loop over it ends. */
   close(): void {
     if (!this.isOver) {
       this.isOver = true;
@@ -116,7 +120,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
     }
   }
 
-  /** Resolves once everything that there was at the beginning has been taken, or the watch is over. */
+  /** Resolves when all initial values have been consumed, or when the watch is closed. */
   completed(): Promise<void> {
     return new Promise((resolve) => {
       this.completers.push(resolve);
@@ -148,7 +152,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
         this.takers.shift()!.resolve({ done: false, value });
       }
     } catch (error) {
-      this.takers.shift()!.reject(error); // a loop ends with that, and does not say so
+      this.takers.shift()!.reject(this.endings.unreadable(error, false)); // a loop ends with that, and does not say so
       this.close();
     }
   }
@@ -164,8 +168,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined, undefined> 
 function inside(value: Result | undefined, path: readonly Field[]): Result | undefined {
   let here = value?.kind?.$case === "done" ? undefined : value;
   for (const field of path) {
-    const entries = here?.kind?.$case === "map" ? here.kind.value.entries : [];
-    here = entries.find((entry) => isDeepStrictEqual(entry.field, field))?.value;
+    here = here && entriesOf(here).find((entry) => isDeepStrictEqual(entry.field, field))?.value;
   }
   return here;
 }

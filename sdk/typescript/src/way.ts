@@ -17,6 +17,8 @@ export interface Way {
   readonly endings: Endings;
   /** Does one operation. Those on one CRDT are applied in the order in which they are asked for. */
   perform<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T>;
+  /** Fails an operation that is invalid and will not be sent. */
+  reject(error: unknown): Promise<never>;
   watch<T>(request: Omit<WatchRequest, "watch">, lens: Lens<T>): Watch<T>;
 }
 
@@ -50,7 +52,7 @@ class Answer<T> implements Reply {
     try {
       this.resolve(this.read(result));
     } catch (unread) {
-      this.reject(unread);
+      this.reject(this.endings.unreadable(unread, this.changes));
     }
   }
 
@@ -78,6 +80,10 @@ export class Direct implements Way {
           : { amount: doing, changes: true };
       this.session.submit(new Call(crdt, asked, new Answer(this.endings, asked.changes, read, resolve, reject)));
     });
+  }
+
+  reject(error: unknown): Promise<never> {
+    return Promise.reject(error);
   }
 
   /**

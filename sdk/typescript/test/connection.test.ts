@@ -7,7 +7,8 @@ import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
 import { promisify } from "node:util";
 import { Miso, type MisoOptions, type PNCounter, Unavailable, Unconfirmed } from "@miso/sdk";
-import { type TestNode, startNode } from "@miso/sdk/testing";
+import type { TestNode } from "@miso/sdk/testing";
+import { LONG, sharedNode } from "./daemon";
 import { Line } from "./line";
 
 const PATIENT: MisoOptions = { callTimeoutMs: 60_000, whileAway: { waitMs: 60_000 } };
@@ -16,14 +17,11 @@ let node: TestNode;
 let line: Line;
 
 before(async () => {
-  node = await startNode(undefined, { environment: { MISO_STORAGE_MODE: "sync" } });
+  node = await sharedNode();
   line = await Line.to(node.port);
 });
 
-after(async () => {
-  line.close();
-  await node.stop();
-});
+after(() => line.close());
 
 /** Many callers, each of which waits for its answer; tells how many calls had one, and how many may have counted. */
 async function addAll(counter: PNCounter, callers: number, each: number, done: () => void): Promise<[number, number]> {
@@ -74,7 +72,7 @@ function callerOf(child: ChildProcess): () => Promise<unknown> {
   };
 }
 
-test("a process that was frozen goes on over a new connection, though its old one died without a word", async (t) => {
+test("a process that was frozen goes on over a new connection, though its old one died without a word", LONG, async (t) => {
   const env = { ...process.env, ...node.environment, MISO_HOST_PORT: String(line.port), MISO_FUNCTION_NAME: "frozen" };
   const child = spawn(process.execPath, [join(__dirname, "frozen.js")], { env, stdio: ["pipe", "pipe", "inherit"] });
   t.after(() => child.kill("SIGKILL"));
@@ -88,19 +86,6 @@ test("a process that was frozen goes on over a new connection, though its old on
   assert.equal(await next, "2");
   child.stdin.end();
   assert.deepEqual(await once(child, "exit"), [0, null]);
-});
-
-test("a process that was frozen hears that the daemon was restarted before it sends the call that came first", async (t) => {
-  const env = { ...process.env, ...node.environment, MISO_FUNCTION_NAME: "woken" };
-  const child = spawn(process.execPath, [join(__dirname, "frozen.js")], { env, stdio: ["pipe", "pipe", "inherit"] });
-  t.after(() => child.kill("SIGKILL"));
-  const call = callerOf(child);
-  assert.equal(await call(), "1");
-  child.kill("SIGSTOP");
-  const next = call();
-  await node.restart();
-  child.kill("SIGCONT");
-  assert.equal(await next, "2");
 });
 
 test("a process that has nothing left to do ends, though nobody closed Miso, and a proxy variable leads no call astray", async () => {
@@ -122,20 +107,30 @@ test("where nothing listens, connecting fails in time and says what to check", a
   const connecting = Miso.connect({ host: "127.0.0.1", port, function: "f", connectTimeoutMs: 300 });
   await assert.rejects(connecting, (error: Error) => {
     assert.ok(error instanceof Unavailable);
-    assert.match(error.message, new RegExp(`127.0.0.1:${port} .*nothing listens there; tried for 300 ms.*MISO_HOST_PORT`));
+    assert.match(error.message, new RegExp(`127.0.0.1:${port} .*connection refused; tried for 300 ms.*MISO_HOST_PORT`));
     return true;
   });
   assert.ok(performance.now() - began < 5_000);
 });
 
-test("a restart of the daemon leaves each call counted or unconfirmed, and watches go on", async () => {
+test("after a restart of the daemon each call is counted or unconfirmed, and watches and frozen processes continue", async (t) => {
   const miso = await node.connect("restarts", PATIENT);
   const counter = miso.statefulObject().getPNCounter("sum");
   const watch = counter.watch();
   assert.equal((await watch.next()).value, 0);
+  const env = { ...process.env, ...node.environment, MISO_FUNCTION_NAME: "woken" };
+  const frozen = spawn(process.execPath, [join(__dirname, "frozen.js")], { env, stdio: ["pipe", "pipe", "inherit"] });
+  t.after(() => frozen.kill("SIGKILL"));
+  const call = callerOf(frozen);
+  assert.equal(await call(), "1");
+  frozen.kill("SIGSTOP");
+  const next = call();
+
   let restarted: Promise<void> | undefined;
   const [answered, unconfirmed] = await addAll(counter, 16, 200, () => void (restarted ??= node.restart()));
   await restarted;
+  frozen.kill("SIGCONT");
+  assert.equal(await next, "2", "the frozen process must notice the restart before it sends its call");
   const value = await counter.getValue();
   assert.equal(answered + unconfirmed, 3_200);
   assert.ok(value >= answered && value <= 3_200, `${value} of ${answered} and ${unconfirmed}`);

@@ -1,13 +1,14 @@
 // Runs the examples of docs/sdk-typescript.md. What a line logs stands behind it in a comment; that of a loop is divided by |.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, after, before, test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { format } from "node:util";
+import { format, promisify } from "node:util";
 import type { Miso, StatefulObject } from "@miso/sdk";
-import { type TestNode, startNode } from "@miso/sdk/testing";
+import type { TestNode } from "@miso/sdk/testing";
+import { setEnvironment, sharedNode } from "./daemon";
 
 const root = join(__dirname, "../..");
 const work = join(root, "build/examples");
@@ -40,16 +41,24 @@ const examples = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(({ 1: code = ""
 const IMPORTS = `import { type ElementType, InsufficientRights, InvalidRequest, Miso, type StatefulObject, elements } from "@miso/sdk";\n`;
 const FUNCTION = "export async function example(miso: Miso, object: StatefulObject, console: { log(...values: unknown[]): void }): Promise<void> {\n";
 
-function compile(): void {
+/** Runs Node.js. The error contains the standard output, where tsc and node:test report failures. */
+async function runNode(args: string[]): Promise<void> {
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
+  await promisify(execFile)(process.execPath, args, { cwd: root, env, timeout: 180_000 }).catch((error: unknown) =>
+    assert.fail(`${String(error)}${(error as { stdout: string }).stdout}`),
+  );
+}
+
+async function compile(): Promise<void> {
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });
   for (const { code, isModule, file } of examples) {
     const imports = code.includes('from "@miso/sdk"') ? "" : IMPORTS;
     writeFileSync(file, isModule ? imports + code : `${imports}${FUNCTION}${code}}\n`);
   }
-  const options = ["--strict", "--target", "es2022", "--module", "nodenext", "--skipLibCheck", "--types", "node"];
+  const options = ["--strict", "--target", "es2022", "--lib", "es2022,esnext.disposable", "--module", "nodenext", "--skipLibCheck", "--types", "node"];
   const tsc = require.resolve("typescript/bin/tsc");
-  execFileSync(process.execPath, [tsc, ...options, ...examples.map(({ file }) => file)], { cwd: root, stdio: "inherit" });
+  await runNode([tsc, ...options, ...examples.map(({ file }) => file)]);
 }
 
 /** What the comments of an example say that it logs. */
@@ -58,12 +67,13 @@ function expected(code: string): string[] {
 }
 
 let node: TestNode;
+let restoreEnvironment: () => void;
 
 async function run(context: TestContext, example: Example, logged: string[]): Promise<void> {
   const compiled = example.file.replace(/mts$/, "mjs");
   if (example.code.includes('"node:test"')) {
     // A test of its own process, which fails where the test does.
-    execFileSync(process.execPath, [compiled], { env: { ...process.env, NODE_TEST_CONTEXT: undefined }, timeout: 120_000 });
+    await runNode([compiled]);
     return;
   }
   const log = (...values: unknown[]): void => void logged.push(format(...values));
@@ -76,12 +86,11 @@ async function run(context: TestContext, example: Example, logged: string[]): Pr
 }
 
 before(async () => {
-  compile();
-  node = await startNode();
-  Object.assign(process.env, node.environment, { MISO_FUNCTION_NAME: "documentation" });
+  [node] = await Promise.all([sharedNode(), compile()]);
+  restoreEnvironment = setEnvironment({ ...node.environment, MISO_FUNCTION_NAME: "documentation" });
 });
 
-after(() => node.stop());
+after(() => restoreEnvironment());
 
 test("the page has an example for each data type", () => {
   const types = ["GCounter", "PNCounter", "BoundedCounter", "GSet", "ORSet", "RWSet", "ORMap", "EWFlag", "DWFlag"];

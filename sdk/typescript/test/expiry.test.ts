@@ -18,6 +18,7 @@ function objectWith(answer: Result["kind"], wayTo: (direct: Way) => Way = (direc
       asked.push(doing);
       return Promise.resolve({ kind: answer }).then(read);
     },
+    reject: (error) => Promise.reject(error),
     watch: () => assert.fail("watched"),
   };
   return { object: new ObjectCrdts(wayTo(direct), "o"), asked };
@@ -50,7 +51,7 @@ for (const [count, expected] of [
 test("a field of a map has an end of its own", async () => {
   const { object, asked } = objectWith({ $case: "count", value: 7n });
   const visits = object.getORMap("visits");
-  await visits.lasting(500).getPNCounter("ann").add(1);
+  await visits.withTtl(500).getPNCounter("ann").add(1);
   await visits.getPNCounter("ann").expiresAt();
   const [change, read] = asked.map(operationOf).map(({ kind }) => kind);
   assert.ok(change?.$case === "updateField" && read?.$case === "readEnd");
@@ -67,6 +68,7 @@ test("times that cannot be are refused, and not sent", async () => {
   for (const moment of [0, -1, NaN]) {
     await assert.rejects(object.getEWFlag("n").expireAt(new Date(moment)), refused("at_ms"));
   }
+  await assert.rejects(object.getEWFlag("n").expireAt(Date.now() as unknown as Date), refused("at_ms"));
   assert.deepEqual(asked, []);
 });
 

@@ -9,21 +9,17 @@ import { type CrdtChange, InsufficientRights, InvalidRequest, type Miso, NotAllo
 import { type TestNode, startNode } from "@miso/sdk/testing";
 import { compare } from "../src/order";
 import { all } from "./all";
+import { LONG, sharedNode } from "./daemon";
 
 let node: TestNode;
-let other: TestNode;
 let miso: Miso;
 
 before(async () => {
-  node = await startNode();
-  other = await startNode(undefined, { environment: { MISO_SEEDS: `${node.host}:${node.port}` } });
+  node = await sharedNode();
   miso = await node.connect("tests");
 });
 
-after(async () => {
-  await other.stop();
-  await node.stop();
-});
+after(() => miso.close());
 
 test("a watched object tells each CRDT by its name and type, and deletions", async () => {
   const object = miso.statefulObject("watched");
@@ -61,7 +57,8 @@ test("a loop over a watch ends with what cannot be told", async () => {
   assert.equal((await watch.next()).done, true);
 });
 
-test("a delivery says who has the changes", async () => {
+test("a delivery says who has the changes", async (t) => {
+  const other = await startNode(t, { environment: { MISO_SEEDS: `${node.host}:${node.port}` } });
   const beside = await other.connect("tests");
   await beside.statefulObject("delivered").getPNCounter("sum").getValue();
   const delivery = miso.statefulObject("delivered").delivery({ nodes: 1, timeoutMs: 10_000 });
@@ -71,11 +68,18 @@ test("a delivery says who has the changes", async () => {
   assert.deepEqual([report.enough, report.acknowledged.length, report.missing, report.unreachable], [true, 1, [], []]);
   assert.equal(await beside.statefulObject("delivered").getPNCounter("sum").getValue(), 5);
   assert.deepEqual((await miso.statefulObject("delivered").sync()).acknowledged, report.acknowledged);
+
+  await beside.statefulObject("delivered").getBoundedCounter("seats").add(1);
+  await beside.statefulObject("delivered").sync();
+  const seats = miso.statefulObject("delivered").getBoundedCounter("seats");
+  await seats.add(5);
+  await seats.transfer(report.acknowledged[0]!.nodeId, 2);
+  assert.equal(await seats.getRights(), 3);
 });
 
 test("a report fails with the change that it is about", async () => {
   const delivery = miso.statefulObject("refused").delivery({ timeoutMs: 1_000 });
-  await assert.rejects(delivery.report(), /nothing was changed/);
+  await assert.rejects(delivery.report(), /no write was made/);
   await assert.rejects(delivery.getBoundedCounter("seats").subtract(1), InsufficientRights);
   await assert.rejects(delivery.report(), InsufficientRights);
 });
@@ -100,6 +104,32 @@ test("a batch is applied as a whole, or not at all", async () => {
   await assert.rejects(object.batch((batch) => [batch.getPNCounter("n").add(0)]), InvalidRequest);
 });
 
+test("an invalid operation fails its whole batch, even if the caller ignores the results", async () => {
+  const object = miso.statefulObject("invalid batch");
+  await assert.rejects(
+    object.batch((batch) => [batch.getPNCounter("sum").add(1), batch.getLWWRegister<unknown>("status").assign(Promise.resolve())]),
+    InvalidRequest,
+  );
+  await assert.rejects(
+    object.batch((batch) => {
+      void batch.getPNCounter("sum").add(0);
+      void batch.getORSet("tags").add("new");
+    }),
+    InvalidRequest,
+  );
+  assert.deepEqual(await object.list(), []);
+});
+
+test("lasting is an alias of withTtl", async () => {
+  const object = miso.statefulObject("aliases");
+  await object.lasting(60_000).getPNCounter("sum").add(1);
+  await object.getORMap("map").lasting(60_000).getPNCounter("sum").add(1);
+  for (const crdt of [object.getPNCounter("sum"), object.getORMap("map").getPNCounter("sum")]) {
+    const remainingMs = (await crdt.expiresAt())!.getTime() - Date.now();
+    assert.ok(remainingMs > 30_000 && remainingMs <= 60_000, `${remainingMs} ms`);
+  }
+});
+
 test("what expires is over for watches as well, and whoever writes begins anew", async () => {
   const object = miso.statefulObject("expiring");
   const cart = object.getORMap("cart");
@@ -120,13 +150,13 @@ test("what expires is over for watches as well, and whoever writes begins anew",
   await object.getORSet("tags").add("new");
   const watch = object.getPNCounter("sum").watch();
   assert.equal((await watch.next()).value, 0);
-  assert.equal(await object.lasting(60_000).getPNCounter("sum").add(5n), 5n);
+  assert.equal(await object.withTtl(60_000).getPNCounter("sum").add(5n), 5n);
   assert.equal((await watch.next()).value, 5);
   assert.equal(await object.expireAfter(100), 3);
   assert.equal((await watch.next()).value, 0);
   watch.close();
-  assert.equal(await object.lasting(60_000).getPNCounter("sum").add(1), 1);
-  await assert.rejects(object.lasting(60_000).getBoundedCounter("seats").add(1), InvalidRequest);
+  assert.equal(await object.withTtl(60_000).getPNCounter("sum").add(1), 1);
+  await assert.rejects(object.withTtl(60_000).getBoundedCounter("seats").add(1), InvalidRequest);
 });
 
 test("an object ends with its last CRDT, and not where one stays", async () => {
@@ -164,7 +194,7 @@ test("values come back as they were, deep ones and large ones as well", async ()
   for (let level = 0; level < 32; level++) {
     deep = { in: deep };
   }
-  const value = { deep: 1, ["__proto__"]: [1e17, 2n ** 60n + 1n, -0.5, null, true, "", new Uint8Array([0, 255])] };
+  const value = { deep: 1, ["__proto__"]: [1e17, 2n ** 60n + 1n, -0.5, null, true, "", "\ufeffa", new Uint8Array([0, 255])] };
   for (const each of [deep, JSON.parse('{"__proto__": {"a": 1}}'), value, "x".repeat(1_000_000)]) {
     await register.assign(each);
     assert.deepEqual(await register.getValue(), [each]);
@@ -293,7 +323,7 @@ test("a set in a map tells its changes as well, and at first nothing where nothi
   watch.close();
 });
 
-test("a function proves which it is by a token", async (t) => {
+test("a function proves which it is by a token", LONG, async (t) => {
   const directory = await mkdtemp(join(tmpdir(), "miso-tokens-"));
   t.after(() => rm(directory, { recursive: true }));
   const ca = (...args: string[]): string =>

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { StatefulObjectProxy, getConfig } from "@miso/sdk";
-import { type TestNode, startNode } from "@miso/sdk/testing";
+import { setEnvironment, sharedNode } from "./daemon";
 
 interface Event {
   operation: "reduce" | "result";
@@ -20,14 +20,14 @@ async function handler({ operation, crdtName, values = [] }: Event, statefulObje
   return { partialSum: sum };
 }
 
-let node: TestNode;
+let restoreEnvironment: () => void;
 
 before(async () => {
-  node = await startNode();
-  Object.assign(process.env, node.environment, { MISO_FUNCTION_NAME: "allreduce", MISO_NODE_NAME: "here" });
+  const node = await sharedNode();
+  restoreEnvironment = setEnvironment({ ...node.environment, MISO_FUNCTION_NAME: "allreduce", MISO_NODE_NAME: "here" });
 });
 
-after(() => node.stop());
+after(() => restoreEnvironment());
 
 test("its counter sums what instances add, and its names and results are those of the prototype", async () => {
   const object = new StatefulObjectProxy();

@@ -25,6 +25,7 @@ function placeOf(type: keyof typeof TYPES, answer: Result): Place {
   const way: Way = {
     endings: new Endings("node:1"),
     perform: (_crdt, _doing, read) => Promise.resolve(read(answer)),
+    reject: (error) => Promise.reject(error),
     watch: () => assert.fail("watched"),
   };
   return Place.of(way, "o", "n", TYPES[type]);

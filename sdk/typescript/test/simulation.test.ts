@@ -10,8 +10,9 @@ import { TYPES, crdtRef } from "../src/types";
 import { ModelNode, type ModelStream } from "./model.js";
 import { randomFrom } from "./random";
 
+const RUNS = process.env.MISO_TEST_LONG ? 1_000 : 50;
 /** Runs of one seed each; `MISO_SEED=17` repeats one of them. */
-const SEEDS = process.env.MISO_SEED ? [Number(process.env.MISO_SEED)] : Array.from({ length: 300 }, (_, i) => i + 1);
+const SEEDS = process.env.MISO_SEED ? [Number(process.env.MISO_SEED)] : Array.from({ length: RUNS }, (_, i) => i + 1);
 const STEPS = 400;
 const COUNTERS = ["a", "b", "c", "d", "e"]; // more than the node takes references
 

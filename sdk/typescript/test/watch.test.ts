@@ -100,6 +100,7 @@ class WatchedMap {
   private readonly direct = {
     endings: new Endings("node:1"),
     perform: () => assert.fail("an operation"),
+    reject: () => assert.fail("an invalid operation"),
     watch: <T>(request: object, lens: Lens<T>): Watch<T> => {
       const number = ++this.begun;
       const watch = new Watch(lens, this.direct.endings, () => this.watches.remove(number));

@@ -1,4 +1,5 @@
 import { performance } from "node:perf_hooks";
+import { setImmediate } from "./timers";
 
 /** What may come late on a busy machine. */
 const SLACK_MS = 500;
@@ -29,13 +30,9 @@ export class Clock {
     return this.time;
   }
 
-  /** Runs the step in this turn of the event loop or, where the process stood still until just now, once all news is heard. */
+  /** Runs the step at the end of this turn of the event loop or, if the process was just frozen, after pending input was read. */
   whenAwake(step: () => void): void {
-    if (this.turnsOfNews > 0) {
-      setImmediate(() => this.whenAwake(step));
-    } else {
-      process.nextTick(step);
-    }
+    setImmediate(this.turnsOfNews > 0 ? () => this.whenAwake(step) : step);
   }
 
   /** It is read again within so many milliseconds, unless the process stands still. */

@@ -132,7 +132,7 @@ export class SessionCore {
 
   private take(frame: ServerFrame["frame"], now: number): void {
     if ((frame?.$case === "welcome") === this.isUp) {
-      throw new ProtocolFault(`a frame '${frame?.$case}' where it has no place`);
+      throw new ProtocolFault(`unexpected frame '${frame?.$case ?? "unknown"}'`);
     }
     switch (frame?.$case) {
       case "welcome":
@@ -149,7 +149,7 @@ export class SessionCore {
         this.isMoving = true;
         return;
       default:
-        throw new ProtocolFault("an empty frame");
+        throw new ProtocolFault("received a frame that is empty or unknown to this SDK");
     }
   }
 
@@ -174,7 +174,7 @@ export class SessionCore {
       this.requests.lost();
       this.watches.lost();
       if (!this.options.resume) {
-        this.restart(`the connection broke (${reason})`);
+        this.restart(`the connection was lost (${reason})`);
       }
       this.newDeadlines(now);
     }
@@ -277,10 +277,10 @@ export class SessionCore {
   private welcome({ token, resumed, limits }: Welcome, now: number): void {
     const told = limitsFrom(limits);
     if (token.length === 0 || (resumed && this.token.length === 0)) {
-      throw new ProtocolFault("a welcome to no session");
+      throw new ProtocolFault("the handshake does not identify a session");
     }
     if (!resumed) {
-      this.restart("the node was restarted, or gave up the session");
+      this.restart("the node restarted, or the session expired");
     }
     this.token = token.slice();
     this.limits = told;

@@ -136,7 +136,7 @@ export class Lane {
   /** The first operation, which is answered next. */
   awaited(): Call {
     if (this.taken === 0) {
-      throw new ProtocolFault(`a result of operation ${this.first}, which was not sent`);
+      throw new ProtocolFault(`received a result for operation ${this.first}, which was not sent`);
     }
     return this.at(0);
   }

@@ -167,7 +167,7 @@ export class Lanes {
 
   private refuseTooLarge(lane: Lane, bytes: number, limits: Limits): void {
     if (!lane.isNextFresh) {
-      throw new ProtocolFault("what fit a frame of this session does so no more");
+      throw new ProtocolFault("the frame limit shrank, so an operation cannot be resent");
     }
     for (const call of lane.dropUnsent(1)) {
       this.unsent--;
@@ -201,7 +201,7 @@ export class Lanes {
     const { counts, results } = told;
     if (Number(told.first) !== lane.firstNumber || (counts.length === 0) === (results.length === 0)) {
       throw new ProtocolFault(
-        `results from ${told.first} on, ${counts.length} and ${results.length}, where ${lane.firstNumber} comes next`,
+        `expected results from operation ${lane.firstNumber}, but received ${counts.length} counts and ${results.length} results from ${told.first}`,
       );
     }
     for (const value of counts) {
@@ -245,7 +245,7 @@ export class Lanes {
   expire(now: number, why: () => MisoError): void {
     for (const lane of this.busy) {
       const { sent, unsent } = lane.expire(now);
-      sent.forEach((call) => call.failed(this.endings.noAnswer(call.asked.changes, "the deadline passed")));
+      sent.forEach((call) => call.failed(this.endings.noAnswer(call.asked.changes, "the call timed out")));
       this.dropped(unsent, why);
       lane.giveUpDeliveries(now, () => this.endings.notReported());
       this.settle(lane);

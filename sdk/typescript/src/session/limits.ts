@@ -6,7 +6,7 @@ export type Limits = Omit<Told, "resumeMs">;
 
 export function limitsFrom(told: Told | undefined): Limits {
   if (!told?.unanswered || !told.frameBytes || !told.references) {
-    throw new ProtocolFault("a limit of 0");
+    throw new ProtocolFault("the handshake announces a limit of 0");
   }
   return told;
 }

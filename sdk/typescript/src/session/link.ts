@@ -30,7 +30,7 @@ const MOST_DOUBLINGS = 10;
 /** Whether there is a stream, when the next one is opened, and what becomes of operations meanwhile. */
 export class Link {
   private state: State = "connecting";
-  private reason = "no answer yet";
+  private reason = "no response yet";
   /** When to open the next stream; `undefined` while there is one. */
   private nextAt: number | undefined = 0;
   /** When a stream without a welcome is given up. */
@@ -109,15 +109,15 @@ export class Link {
     if (!this.isUp) {
       return waiting < this.patience.operations
         ? undefined
-        : this.endings.notConnected(`${this.reason}; ${waiting} operations wait already`);
+        : this.endings.notConnected(`${this.reason}; the queue is full with ${waiting} operations`);
     }
-    return waiting < this.mostWaiting ? undefined : this.endings.notSent(`${waiting} operations wait already`);
+    return waiting < this.mostWaiting ? undefined : this.endings.notSent(`the queue is full with ${waiting} operations`);
   }
 
   /** Why something that was never sent ends. */
   unsent(): MisoError {
     return this.isUp
-      ? this.endings.notSent("the deadline passed; more is unanswered than the session allows")
+      ? this.endings.notSent("the call timed out in the queue, because too many operations are in flight")
       : this.endings.notConnected(this.reason);
   }
 

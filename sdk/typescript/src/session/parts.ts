@@ -30,18 +30,18 @@ function join(parts: Result[]): Result {
   if (parts.length === 1) {
     return last;
   }
-  switch (last.kind?.$case) {
-    case "values": {
-      const elements = parts.flatMap(({ kind }) => (kind?.$case === "values" ? kind.value.elements : []));
-      return { kind: { $case: "values", value: { elements } } };
-    }
-    case "map": {
-      const entries = parts.flatMap(({ kind }) => (kind?.$case === "map" ? kind.value.entries : []));
-      return { kind: { $case: "map", value: { entries: joinFields(entries) } } };
-    }
-    default:
-      return last; // a refusal in place of the rest
+  if (last.kind?.$case === "refusal") {
+    return last; // replaces the rest of the value
   }
+  const values = parts.flatMap(({ kind }) => (kind?.$case === "values" ? [kind.value.elements] : []));
+  if (values.length === parts.length) {
+    return { kind: { $case: "values", value: { elements: values.flat() } } };
+  }
+  const maps = parts.flatMap(({ kind }) => (kind?.$case === "map" ? [kind.value.entries] : []));
+  if (maps.length === parts.length) {
+    return { kind: { $case: "map", value: { entries: joinFields(maps.flat()) } } };
+  }
+  return { kind: undefined }; // an unknown result, which every reader rejects
 }
 
 /** A field that comes again at once goes on. */

@@ -175,7 +175,7 @@ export class Requests {
 
   private refuseTooLarge(question: Question, bytes: number, limits: Limits): void {
     if (question.number > 0) {
-      throw new ProtocolFault("what fit a frame of this session does so no more");
+      throw new ProtocolFault("the frame limit shrank, so a request cannot be resent");
     }
     question.failed(this.endings.tooLarge(bytes, limits.frameBytes - FRAME_BYTES));
   }
@@ -184,7 +184,7 @@ export class Requests {
     const number = Number(response.number);
     const question = this.numbered.get(number);
     if (!question?.isUnderWay) {
-      throw new ProtocolFault(`a response to request ${number}, which was not sent`);
+      throw new ProtocolFault(`received a response to request ${number}, which was not sent`);
     }
     this.numbered.delete(number);
     this.changing.delete(number);
@@ -201,7 +201,7 @@ export class Requests {
   expire(now: number, why: () => MisoError): void {
     for (const question of this.numbered.values()) {
       if (question.deadline <= now) {
-        question.failed(this.endings.noAnswer(question.changes, "the deadline passed"));
+        question.failed(this.endings.noAnswer(question.changes, "the call timed out"));
       }
     }
     this.drop(({ deadline }) => deadline <= now, why);

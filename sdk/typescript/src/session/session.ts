@@ -7,10 +7,11 @@ import { type CoreOptions, SessionCore } from "./core";
 import { Endings, ProtocolFault } from "./endings";
 import { decodeFrame } from "./frames";
 import type { Question } from "./requests";
-import { SessionStream, type StreamOwner } from "./stream";
+import { type Endpoint, SessionStream, type StreamOwner } from "./stream";
+import { clearInterval, clearTimeout, setInterval, setTimeout } from "./timers";
 import type { Watcher } from "./watching";
 
-const CLOSED = "this Miso is closed";
+const CLOSED = "this Miso client is closed";
 
 /** As long as timers go. */
 const LONGEST_INTERVAL_MS = 2 ** 31 - 1;
@@ -37,16 +38,13 @@ export class Session implements StreamOwner {
   private onEnd: () => void = () => {};
   private hasEnded = false;
 
-  /**
-   * @param address `host:port`
-   * @param tokenFile empty where there is none
-   */
+  /** @param tokenFile empty if there is none */
   constructor(
-    private readonly address: string,
+    private readonly endpoint: Endpoint,
     private readonly tokenFile: string,
     options: CoreOptions,
   ) {
-    this.endings = new Endings(address);
+    this.endings = new Endings(endpoint.address);
     this.core = new SessionCore(options, this.endings, Math.random);
     if (open.size === 0) {
       process.on("beforeExit", leaveAll);
@@ -137,7 +135,7 @@ export class Session implements StreamOwner {
     const hello = this.core.hello(now);
     try {
       const token = this.tokenFile && readToken(this.tokenFile);
-      this.stream = new SessionStream(this.address, token, hello, this);
+      this.stream = new SessionStream(this.endpoint, token, hello, this);
     } catch (fault) {
       if (!(fault instanceof InvalidRequest)) {
         throw fault;
@@ -171,7 +169,7 @@ export class Session implements StreamOwner {
       return;
     }
     if (this.core.isStreamOverdue(now)) {
-      this.stream?.cancel("no answer within the connect timeout"); // comes back here
+      this.stream?.close("no response within the connect timeout"); // comes back here
       return;
     }
     if (this.core.isStreamWanted(now)) {
@@ -202,9 +200,9 @@ export class Session implements StreamOwner {
   private faulted(fault: unknown): void {
     const stream = this.stream;
     this.stream = undefined;
-    const reason = fault instanceof ProtocolFault ? fault.message : `a frame that cannot be read: ${String(fault)}`;
-    stream?.cancel(reason);
-    this.core.faulted(`the node broke the protocol: ${reason}`, this.clock.now());
+    const reason = fault instanceof ProtocolFault ? fault.message : `cannot decode a frame: ${String(fault)}`;
+    stream?.close(reason);
+    this.core.faulted(`protocol error: ${reason}`, this.clock.now());
     this.step();
   }
 
@@ -241,7 +239,7 @@ export class Session implements StreamOwner {
     this.hasEnded = true;
     const stream = this.stream;
     this.stream = undefined;
-    stream?.cancel(CLOSED);
+    stream?.close(CLOSED);
     this.core.end(CLOSED, now);
     clearTimeout(this.timer);
     clearInterval(this.holder);

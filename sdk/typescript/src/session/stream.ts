@@ -1,148 +1,208 @@
-import type { Socket } from "node:net";
-import {
-  ChannelCredentials,
-  type ChannelOptions,
-  Client,
-  type ClientDuplexStream,
-  Metadata,
-  type StatusObject,
-  status,
-} from "@grpc/grpc-js";
+// The session's one gRPC call, made directly on node:http2. @grpc/grpc-js is not used, because it cannot be loaded from an
+// ESM bundle, stalls under fake timers, and has no public way to let the process exit while a call is open.
+import { type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders, connect } from "node:http2";
+import { type Socket, createConnection } from "node:net";
+import { unescape } from "node:querystring";
+import { MessageReader, prefixed } from "./messages";
+import { clearTimeout, setImmediate, setTimeout } from "./timers";
 
 const OPEN = "/miso.session.v1.SessionService/Open";
+const CONTENT_TYPE = "application/grpc";
 
-const OPTIONS: ChannelOptions = {
-  // A node is on this machine or near it: gRPC would ask the proxy of http_proxy for it, and the name server for settings.
-  "grpc.enable_http_proxy": 0,
-  "grpc.service_config_disable_resolution": 1,
-  "grpc.use_local_subchannel_pool": 1,
-  // A connection that is dead without a word is found before calls that wait for it are given up.
-  "grpc.keepalive_time_ms": 5_000,
-  "grpc.keepalive_timeout_ms": 4_000,
-  // Above what a node accepts of one value; a bound nevertheless.
-  "grpc.max_receive_message_length": 128 * 1024 * 1024,
-  "grpc.max_send_message_length": -1,
-};
+/** How often to ping the node, and how long to wait for the acknowledgement. */
+export interface Keepalive {
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+}
 
-/** The node does not serve this program. */
-const REFUSED = [status.PERMISSION_DENIED, status.UNAUTHENTICATED];
+/** Together less than the default call timeout, so that calls survive a connection that died silently. */
+const KEEPALIVE: Keepalive = { intervalMs: 5_000, timeoutMs: 4_000 };
 
-/** Who keeps the session; told nothing after `closed`. */
+/** Node.js resets streams once a connection buffers this much. The default of 10 MB is less than a frame may have. */
+const MAX_BUFFERED_MB = 512;
+
+/** The values of `grpc-status` that the SDK distinguishes. */
+const Status = { OK: "0", PERMISSION_DENIED: "7", UNIMPLEMENTED: "12", UNAUTHENTICATED: "16" } as const;
+
+const NOT_A_NODE = "the server there does not offer MISO sessions";
+
+export interface Endpoint {
+  /** A name or an IP address, without brackets. */
+  readonly host: string;
+  readonly port: number;
+  /** `host:port`, with an IPv6 address in brackets. */
+  readonly address: string;
+}
+
+/** Receives the events of a stream. No method is called after `closed`. */
 export interface StreamOwner {
   received(stream: SessionStream, frame: Uint8Array): void;
-  /** What was sent has left. */
+  /** The last frame has been written. */
   writable(stream: SessionStream): void;
+  /** @param isRefused true if the node rejected the token, or requires one */
   closed(stream: SessionStream, reason: string, isRefused: boolean): void;
 }
 
-/** One stream, over a connection of its own. */
+/** One stream on a connection of its own. It never uses a proxy. */
 export class SessionStream {
-  private readonly client: Client;
-  private readonly call: ClientDuplexStream<Uint8Array, Uint8Array>;
-  private socket: Socket | undefined;
+  private readonly socket: Socket;
+  private readonly connection: ClientHttp2Session;
+  private readonly call: ClientHttp2Stream;
+  private readonly reader = new MessageReader();
+  /** The latest headers or trailers of the response. The last ones contain the status. */
+  private headers: IncomingHttpHeaders = {};
+  private pingTimer: NodeJS.Timeout | undefined;
   private isSending = false;
   private isHalfClosed = false;
-  private isOver = false;
+  private isClosed = false;
 
-  /**
-   * @param address `host:port`
-   * @param token empty where there is none
-   */
+  /** @param token empty if there is none */
   constructor(
-    address: string,
+    { host, port, address }: Endpoint,
     token: string,
     hello: Uint8Array,
     private readonly owner: StreamOwner,
+    private readonly keepalive = KEEPALIVE,
   ) {
-    const credentials = plainly((socket) => (this.socket = socket));
-    this.client = new Client(`dns:${address}`, credentials, OPTIONS);
-    const headers = new Metadata();
-    if (token) {
-      headers.set("authorization", `Bearer ${token}`);
-    }
-    this.call = this.client.makeBidiStreamRequest(OPEN, toBuffer, (frame: Uint8Array) => frame, headers);
-    this.call.on("data", (frame: Uint8Array) => this.isOver || this.owner.received(this, frame));
-    this.call.on("error", () => {}); // its status follows
-    this.call.on("status", (ended: StatusObject) => this.over(reasonOf(ended), REFUSED.includes(ended.code)));
+    this.socket = createConnection({ host, port, noDelay: true });
+    // The URL is a placeholder: the socket is given, and a URL cannot hold an IPv6 zone.
+    this.connection = connect("http://miso", { createConnection: () => this.socket, maxSessionMemory: MAX_BUFFERED_MB });
+    this.connection.on("error", (error: Error) => this.close(reasonOf(error)));
+    this.call = this.connection.request({
+      ":method": "POST",
+      ":path": OPEN,
+      ":authority": address.replace(/%.*]/, "]"),
+      "content-type": CONTENT_TYPE,
+      te: "trailers",
+      ...(token && { authorization: `Bearer ${token}` }),
+    });
+    this.call.on("response", (headers) => this.responded(headers));
+    this.call.on("data", (chunk: Buffer) => this.read(chunk));
+    this.call.on("trailers", (trailers: IncomingHttpHeaders) => (this.headers = trailers));
+    this.call.on("error", (error: Error) => this.ended(reasonOf(error)));
+    this.call.on("end", () => this.ended());
+    this.call.on("close", () => this.ended());
     this.send(hello);
   }
 
-  /** Whether a frame would leave soon. While one is on its way, the next one gathers. */
+  /** False while a frame is being written. Operations accumulate meanwhile, and share the next frame. */
   get isWritable(): boolean {
-    return !this.isOver && !this.isSending && !this.isHalfClosed;
+    return !this.isClosed && !this.isSending && !this.isHalfClosed;
   }
 
   send(frame: Uint8Array): void {
     this.isSending = true;
-    this.call.write(frame, () => {
-      this.isSending = false;
-      if (!this.isOver) {
+    this.call.write(prefixed(frame), (error) => {
+      // After an error the stream stays unwritable, and one of its events reports the reason.
+      if (!error && !this.isClosed) {
+        this.isSending = false;
         this.owner.writable(this);
       }
     });
   }
 
-  /** The connection alone does not keep the process running. */
+  /** Lets the process exit although the connection is open. */
   letProcessEnd(): void {
-    this.socket?.unref();
+    this.connection.unref();
   }
 
-  /** This side sends no more. */
+  /** Tells the node that this side will send nothing more. */
   halfClose(): void {
-    if (!this.isOver && !this.isHalfClosed) {
+    if (!this.isClosed && !this.isHalfClosed) {
       this.isHalfClosed = true;
       this.call.end();
     }
   }
 
-  /** Ends it at once; its owner hears of it as if it broke. */
-  cancel(reason: string): void {
-    this.call.cancel();
-    this.over(reason);
-  }
-
-  private over(reason: string, isRefused = false): void {
-    if (!this.isOver) {
-      this.isOver = true;
-      this.client.close();
+  /** Closes the connection immediately, and notifies the owner unless it was closed already. */
+  close(reason: string, isRefused = false): void {
+    if (!this.isClosed) {
+      this.isClosed = true;
+      clearTimeout(this.pingTimer);
+      this.connection.destroy();
+      this.socket.destroy();
       this.owner.closed(this, reason, isRefused);
     }
   }
-}
 
-/** Without encryption. gRPC does not show its socket, but hands it to the credentials. */
-function plainly(connected: (socket: Socket) => void): ChannelCredentials {
-  const credentials = ChannelCredentials.createInsecure();
-  const create = credentials._createSecureConnector.bind(credentials);
-  credentials._createSecureConnector = (...target) => {
-    const connector = create(...target);
-    const connect = connector.connect.bind(connector);
-    connector.connect = (socket) => {
-      connected(socket);
-      return connect(socket);
+  private responded(headers: IncomingHttpHeaders): void {
+    this.headers = headers;
+    if (headers["content-type"]?.startsWith(CONTENT_TYPE)) {
+      this.schedulePing();
+    } else {
+      this.close(`${NOT_A_NODE}: HTTP status ${String(headers[":status"])}`);
+    }
+  }
+
+  private read(chunk: Buffer): void {
+    let frames: Buffer[];
+    try {
+      frames = this.reader.read(chunk);
+    } catch (fault) {
+      this.close((fault as Error).message);
+      return;
+    }
+    for (const frame of frames) {
+      if (!this.isClosed) {
+        this.owner.received(this, frame);
+      }
+    }
+  }
+
+  /** @param withoutStatus the reason if the node sent no status */
+  private ended(withoutStatus = "the connection was closed"): void {
+    const { "grpc-status": status, "grpc-message": message } = this.headers;
+    if (status === undefined) {
+      this.close(withoutStatus);
+    } else if (status === Status.OK) {
+      this.close("the node closed the stream");
+    } else if (status === Status.UNIMPLEMENTED) {
+      this.close(NOT_A_NODE);
+    } else {
+      const isRefused = status === Status.PERMISSION_DENIED || status === Status.UNAUTHENTICATED;
+      this.close(message ? unescape(String(message)) : `gRPC status ${String(status)}`, isRefused);
+    }
+  }
+
+  private schedulePing(): void {
+    clearTimeout(this.pingTimer);
+    this.pingTimer = setTimeout(() => this.ping(), this.keepalive.intervalMs).unref();
+  }
+
+  private ping(): void {
+    // After a GOAWAY, Node.js sends no pings. Call timeouts still apply until the node closes the stream.
+    if (this.connection.closed || this.connection.destroyed) {
+      return;
+    }
+    let isAcknowledged = false;
+    const check = (): void => {
+      if (!isAcknowledged) {
+        this.close(`the node did not respond to a ping within ${this.keepalive.timeoutMs} ms`);
+      }
     };
-    return connector;
-  };
-  return credentials;
+    // If the process was frozen, the acknowledgement may be unread. setImmediate runs after pending input has been read.
+    this.pingTimer = setTimeout(() => setImmediate(check), this.keepalive.timeoutMs).unref();
+    this.connection.ping((error) => {
+      if (!error && !this.isClosed) {
+        isAcknowledged = true;
+        this.schedulePing();
+      }
+    });
+  }
 }
 
-function toBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {
-  return Buffer.from(buffer, byteOffset, length);
-}
-
-const REASONS: [RegExp, string][] = [
-  [/ECONNREFUSED/, "the connection was refused: nothing listens there"],
-  [/Name resolution failed|ENOTFOUND|EAI_AGAIN/, "the name does not resolve"],
-];
-
-/** Why there is no stream, in words for a person. */
-function reasonOf({ code, details }: StatusObject): string {
-  if (code === status.OK) {
-    return "the node ended the stream";
+/** Explains a network error. Node.js wraps a failure to connect in an error about the canceled stream. */
+function reasonOf(error: Error): string {
+  const { code, message } = (error.cause ?? error) as NodeJS.ErrnoException;
+  switch (code) {
+    case "ECONNREFUSED":
+      return "connection refused";
+    case "ENOTFOUND":
+    case "EAI_AGAIN":
+      return "the host name cannot be resolved";
+    case "ERR_HTTP2_ERROR":
+      return `${NOT_A_NODE}: HTTP/2 protocol error`;
+    default:
+      return message || String(code);
   }
-  if (code === status.UNIMPLEMENTED) {
-    return "what listens there does not offer sessions; it has to be a MISO node of this version";
-  }
-  const known = REASONS.find(([pattern]) => pattern.test(details));
-  return known?.[1] ?? (details || status[code]);
 }
