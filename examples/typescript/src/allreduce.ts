@@ -2,11 +2,11 @@ import { Miso } from "@miso/sdk";
 
 interface Event {
   name: string;
-  /** What this instance has to add; without, it tells the sum of all. */
+  /** The numbers to add. If omitted, the handler returns the total. */
   values?: number[];
 }
 
-// Once for all calls: the session outlives the freezes between them.
+// Connect once, outside the handler. The session survives while the process is frozen between invocations.
 const object = Miso.open().statefulObject();
 
 export async function handler({ name, values }: Event): Promise<{ partialSum: number } | { totalSum: number }> {

@@ -17,7 +17,7 @@ function fileOf(name: string): string {
   return fileURLToPath(new URL(name, import.meta.url));
 }
 
-test("the handler goes on after a freeze, though the daemon was restarted meanwhile", async (t) => {
+test("the handler works after a freeze during which the daemon restarted", async (t) => {
   const env = { ...process.env, ...node.environment, MISO_FUNCTION_NAME: "allreduce" };
   const platform = fork(fileOf("platform.js"), { env });
   t.after(() => platform.kill("SIGKILL"));
@@ -35,7 +35,7 @@ test("the handler goes on after a freeze, though the daemon was restarted meanwh
   assert.deepEqual(await call({ name: "sum" }), { totalSum: 10 });
 });
 
-test("the server counts visits, and ends when it is asked to", async (t) => {
+test("the server counts visits, and exits on SIGTERM", async (t) => {
   const env = { ...process.env, ...node.environment, MISO_FUNCTION_NAME: "visits", PORT: "0" };
   const server = spawn(process.execPath, [fileOf("../src/server.js")], { env, stdio: ["ignore", "pipe", "inherit"] });
   t.after(() => server.kill("SIGKILL"));

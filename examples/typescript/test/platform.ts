@@ -1,4 +1,4 @@
-// What a platform does with a function in the style of AWS Lambda: it loads the handler once, and has it answer one event after the other.
+// Simulates a platform such as AWS Lambda: loads the handler once, and invokes it for each event.
 import { handler } from "../src/allreduce.js";
 
 process.on("message", (event: Parameters<typeof handler>[0]) => {

@@ -1,7 +1,7 @@
 import { CrdtType, Operation } from "./generated/miso/session/v1/session.js";
 import { Session } from "./session.js";
 
-/** A counter that goes up and down: what an SDK puts over a session, for one type. */
+/** A counter that can be incremented and decremented. An SDK has such a class for each data type. */
 export class PNCounter {
   constructor(
     private readonly session: Session,
@@ -10,7 +10,7 @@ export class PNCounter {
     private readonly objectId = "",
   ) {}
 
-  /** Adds an amount, below 0 to subtract, and answers with the value on this node. */
+  /** Adds an amount, or subtracts a negative one, and returns the new value on this node. */
   add(amount: bigint): Promise<bigint> {
     return this.perform({ $case: "add", value: amount });
   }
@@ -23,7 +23,7 @@ export class PNCounter {
     const crdt = { objectId: this.objectId, name: this.name, type: CrdtType.PNCOUNTER };
     const result = await this.session.perform(crdt, { kind, delivery: undefined });
     if (result.kind?.$case !== "count") {
-      throw new Error(`a counter answered with ${result.kind?.$case}`);
+      throw new Error(`expected a count, but the node returned ${result.kind?.$case}`);
     }
     return result.kind.value;
   }

@@ -1,11 +1,12 @@
 import { Refusal, Refusal_Reason } from "./generated/miso/session/v1/session.js";
 
-/** Why an operation has no answer; the names are those of the exceptions of the Java SDK, whose documentation says what to do about each. */
+/** The kinds of errors that all SDKs share. docs/sessions.md explains how to handle each. */
 export type Kind =
   | "InvalidRequest"
   | "WrongType"
   | "InsufficientRights"
   | "LimitExceeded"
+  | "NotAllowed"
   | "OutOfRange"
   | "Unavailable"
   | "Unconfirmed";
@@ -14,7 +15,7 @@ export class MisoError extends Error {
   constructor(
     readonly kind: Kind,
     message: string,
-    /** The field at fault, where there is one. */
+    /** The invalid field, if the node named one. */
     readonly field = "",
   ) {
     super(message);
@@ -28,11 +29,12 @@ const KINDS: Partial<Record<Refusal_Reason, Kind>> = {
   [Refusal_Reason.RIGHTS]: "InsufficientRights",
   [Refusal_Reason.LIMIT]: "LimitExceeded",
   [Refusal_Reason.TOO_LARGE]: "LimitExceeded",
+  [Refusal_Reason.NOT_ALLOWED]: "NotAllowed",
   [Refusal_Reason.OUT_OF_RANGE]: "OutOfRange",
   [Refusal_Reason.UNAVAILABLE]: "Unavailable",
 };
 
-/** What the node refused. A fault of the node leaves open whether a change was applied. */
+/** Converts a rejection. After an internal or unknown error, a write may or may not have been applied. */
 export function refused(refusal: Refusal, changes: boolean): MisoError {
   const kind = KINDS[refusal.reason] ?? (changes ? "Unconfirmed" : "Unavailable");
   return new MisoError(kind, refusal.message, refusal.field);

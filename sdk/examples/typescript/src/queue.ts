@@ -1,29 +1,29 @@
 import { MisoError } from "./errors.js";
 
-/** Something that a caller waits for. */
+/** An operation that has no result yet. */
 export interface Pending<T, A> {
   readonly what: T;
-  /** Whether it may change something: only the caller can decide to repeat that. */
+  /** True for a write. Only the caller can decide to retry a write in a new session. */
   readonly changes: boolean;
   readonly bytes: number;
   readonly resolve: (answer: A) => void;
   readonly reject: (error: MisoError) => void;
-  /** Whether any stream of the session took it. */
+  /** True if it was sent on any stream of the session. */
   sent: boolean;
 }
 
-/** What becomes of a queue when its stream ends. */
+/** The part of a queue that is needed to resume a session. */
 export type Resumable = Pick<Queue<never, never>, "underWay" | "rewind" | "restart">;
 
 /**
- * What has no answer yet, in the order in which it is numbered. The node counts with us: the first thing we ever ask is number 1, and
- * there are no gaps. So a number says what the node has seen, and what is sent again under its old number is applied once.
+ * The operations without a result, in the order of their sequence numbers. The numbers start at 1 and have no gaps, so the node
+ * recognizes an operation that is resent with its old number, and applies it only once.
  */
 export class Queue<T, A> {
   private pending: Pending<T, A>[] = [];
-  /** The number of the first one. */
+  /** The sequence number of the first pending operation. */
   private first = 1n;
-  /** How many of them this stream took. */
+  /** How many pending operations were sent on the current stream. */
   private taken = 0;
 
   add(what: T, changes: boolean, bytes = 0): Promise<A> {
@@ -32,22 +32,22 @@ export class Queue<T, A> {
     });
   }
 
-  /** How many have yet to be sent on the present stream. */
+  /** The number of operations not yet sent on the current stream. */
   get waiting(): number {
     return this.pending.length - this.taken;
   }
 
-  /** How many the present stream took. */
+  /** The number of operations in flight on the current stream. */
   get underWay(): number {
     return this.taken;
   }
 
-  /** All up to this number are answered. */
+  /** All operations up to this number have results. */
   get confirmed(): bigint {
     return this.first - 1n;
   }
 
-  /** Takes the next ones for the present stream, as many as fit, and says the number of the first of them. */
+  /** Takes as many unsent operations as fit, and returns them with the sequence number of the first. */
   take(most: number, room = Infinity): { first: bigint; whats: T[]; bytes: number } {
     const first = this.first + BigInt(this.taken);
     const whats: T[] = [];
@@ -64,25 +64,22 @@ export class Queue<T, A> {
     return { first, whats, bytes };
   }
 
-  /** The oldest ones are answered, in order. */
+  /** Removes and returns the oldest operations, whose results have arrived. */
   answered(count: number): Pending<T, A>[] {
     if (count > this.taken) {
-      throw new Error("the node answered what it was not asked");
+      throw new Error("the node returned more results than there are operations in flight");
     }
     this.first += BigInt(count);
     this.taken -= count;
     return this.pending.splice(0, count);
   }
 
-  /** The stream broke. Where the next one resumes the session, everything goes out again as it was. */
+  /** Prepares to resend everything with the same numbers after a lost connection. */
   rewind(): void {
     this.taken = 0;
   }
 
-  /**
-   * The node does not know the session any more, and nobody knows what it applied: what may have changed something is over. Reads are asked
-   * again, and what was never sent goes out for the first time, counted from 1.
-   */
+  /** Starts a new session. Writes in flight fail as unconfirmed. Reads and unsent operations remain, and are numbered from 1. */
   restart(): void {
     const lost = this.pending.filter((each) => each.sent && each.changes);
     this.pending = this.pending.filter((each) => !(each.sent && each.changes));
@@ -90,7 +87,7 @@ export class Queue<T, A> {
     this.first = 1n;
     this.taken = 0;
     lost.forEach((each) =>
-      each.reject(new MisoError("Unconfirmed", "the node lost the session: it may have been applied or not")),
+      each.reject(new MisoError("Unconfirmed", "the node lost the session; the write may or may not have been applied")),
     );
   }
 }

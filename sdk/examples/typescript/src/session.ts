@@ -21,7 +21,7 @@ import { Queue, Resumable } from "./queue.js";
 const PROTOCOL_VERSION = 1;
 const PAUSE_MS = 50;
 
-/** Of an operation in a frame, with its share of the group and of the name that goes along the first time, at most. */
+/** An upper bound for the bytes that an operation adds to a frame, including its group and the CRDT's name. */
 const OVERHEAD_BYTES = 1_024;
 
 export interface Options {
@@ -47,20 +47,20 @@ export function fromEnvironment(env: NodeJS.ProcessEnv = process.env): Options {
   };
 }
 
-/** A request, but for what the session adds to it. */
+/** A request without its sequence numbers. */
 export type RequestKind = NonNullable<Request["kind"]>;
 
 /** One CRDT in this session. */
 interface Lane {
-  /** Stands for the name in frames. */
+  /** Replaces the name in frames. */
   readonly reference: number;
   readonly name: CrdtName;
   readonly operations: Queue<Operation, Result>;
-  /** Whether the present stream was told what the reference stands for. */
+  /** True once the reference has been sent on the current stream. */
   introduced: boolean;
 }
 
-/** What an instance of a function says to its node and hears from it, over one stream after the other. */
+/** A function instance's session with its node. It continues on a new stream after a lost connection. */
 export class Session {
   private readonly client: SessionServiceClient;
   private readonly lanes = new Map<string, Lane>();
@@ -68,10 +68,10 @@ export class Session {
   private readonly requests = new Queue<RequestKind, Response>();
   private stream: ClientDuplexStream<ClientFrame, ServerFrame> | undefined;
   private token: Buffer = Buffer.alloc(0);
-  /** The latest that the node told of. */
+  /** The latest commit that the node reported. */
   private commit = 0n;
   private limits: Limits = { unanswered: 0, frameBytes: 0, references: 0, watches: 0, resumeMs: 0 };
-  /** Whether the node has welcomed the present stream: nothing but the greeting may be sent before. */
+  /** True after the handshake on the current stream. Only the `Hello` may be sent before. */
   private up = false;
   private flushing = false;
   private closed = false;
@@ -85,7 +85,7 @@ export class Session {
     });
   }
 
-  /** Resolves when the node has welcomed the session. */
+  /** Resolves after the handshake. */
   static connect(options: Options): Promise<Session> {
     const session = new Session(options);
     return new Promise((resolve) => {
@@ -94,12 +94,12 @@ export class Session {
     });
   }
 
-  /** Has one operation done; the node applies it once, whatever becomes of the connection. */
+  /** Performs one operation. The node applies it at most once, even if it is resent. */
   async perform(name: CrdtName, operation: Operation): Promise<Result> {
     const changes = operation.kind?.$case !== "read";
     const bytes = Operation.encode(operation).finish().length + OVERHEAD_BYTES;
     if (bytes > this.limits.frameBytes) {
-      throw new MisoError("LimitExceeded", `${bytes} bytes are more than the node takes`);
+      throw new MisoError("LimitExceeded", `the operation has ${bytes} bytes, but the node accepts at most ${this.limits.frameBytes}`);
     }
     const answer = this.lane(name).operations.add(operation, changes, bytes);
     this.flushSoon();
@@ -110,7 +110,7 @@ export class Session {
     return result;
   }
 
-  /** Asks what concerns more than one CRDT. */
+  /** Sends a request that concerns the object rather than one CRDT. */
   async request(kind: RequestKind): Promise<Response> {
     const changes = kind.$case !== "list" && kind.$case !== "sync";
     const answer = this.requests.add(kind, changes);
@@ -122,14 +122,14 @@ export class Session {
     return response;
   }
 
-  /** Ends the session for good, and with it the registration of this instance. */
+  /** Closes the session permanently, and unregisters this instance. */
   close(): void {
     this.closed = true;
     if (this.up) {
       this.send({ $case: "farewell", value: {} });
       this.stream?.end();
     } else {
-      this.stream?.cancel(); // nobody is there to hear it
+      this.stream?.cancel(); // there is no connection for a farewell
     }
     this.client.close();
   }
@@ -143,7 +143,7 @@ export class Session {
     stream.on("error", () => {}); // its status follows
     stream.on("status", (status: StatusObject) => this.lost(status));
     const { function: name, replica, nodeName } = this.options;
-    const usual = Hello.decode(new Uint8Array()); // every field at its default, those of later versions too
+    const usual = Hello.decode(new Uint8Array()); // defaults for all fields, including ones added later
     const session = { resume: this.token, commit: this.commit };
     const hello = { ...usual, protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, ...session };
     this.send({ $case: "hello", value: hello });
@@ -165,7 +165,7 @@ export class Session {
       case "response":
         return this.response(frame.value);
       default:
-        throw new Error(`this client did not ask for ${frame?.$case}`);
+        throw new Error(`unexpected frame: ${frame?.$case}`);
     }
   }
 
@@ -182,12 +182,12 @@ export class Session {
 
   private results({ groups }: Results): void {
     for (const { crdt, counts, results } of groups) {
-      // Counters are answered in packed numbers.
+      // Counter results are packed.
       const answers = counts.length > 0 ? counts.map(count) : results;
       const answered = this.byReference[crdt]!.operations.answered(answers.length);
       answered.forEach((operation, i) => operation.resolve(answers[i]!));
     }
-    this.flushSoon(); // there is room for more
+    this.flushSoon(); // more operations may be in flight now
   }
 
   private response(response: Response): void {
@@ -195,7 +195,7 @@ export class Session {
     this.flushSoon();
   }
 
-  /** Opens the next stream, which goes on with the session if the node still knows it. */
+  /** Opens a new stream, which resumes the session if the node still has it. */
   private lost(status: StatusObject): void {
     this.up = false;
     this.queues().forEach((queue) => queue.rewind());
@@ -210,9 +210,9 @@ export class Session {
     return [this.requests, ...this.byReference.map((lane) => lane.operations)];
   }
 
-  // What goes out.
+  // Sending.
 
-  /** What is asked for in one turn of the event loop travels in one frame. */
+  /** Sends all operations from this turn of the event loop in one frame. */
   private flushSoon(): void {
     if (!this.flushing) {
       this.flushing = true;
@@ -234,7 +234,7 @@ export class Session {
     const frame = this.nextOperations();
     if (frame.groups.length > 0) {
       this.send({ $case: "operations", value: frame });
-      this.flushSoon(); // for what did not fit
+      this.flushSoon(); // for the operations that did not fit
     }
   }
 
@@ -263,7 +263,7 @@ export class Session {
     let lane = this.lanes.get(key);
     if (!lane) {
       if (this.byReference.length === this.limits.references) {
-        throw new MisoError("LimitExceeded", "this client uses no more CRDTs than a session has references");
+        throw new MisoError("LimitExceeded", "too many CRDTs: this client does not reuse references");
       }
       lane = { reference: this.byReference.length, name, operations: new Queue(), introduced: false };
       this.lanes.set(key, lane);
@@ -277,7 +277,7 @@ function count(value: bigint): Result {
   return { kind: { $case: "count", value } };
 }
 
-/** Additions alone have a shorter form. */
+/** Uses the packed encoding if all operations are additions. */
 function packed(operations: Operation[]): { additions: bigint[]; operations: Operation[] } {
   const additions = operations.flatMap(({ kind }) => (kind?.$case === "add" ? [kind.value] : []));
   return additions.length === operations.length ? { additions, operations: [] } : { additions: [], operations };

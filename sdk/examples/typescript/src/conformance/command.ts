@@ -119,7 +119,9 @@ export function answerOf(command: Command, { kind }: Result): Json {
       const keys = kind.value.entries.map(({ field }) => JSON.stringify(toJson(field!.key!)));
       return [...new Set(keys)].map((key) => JSON.parse(key) as Json); // two types may be under one key
     }
-    default:
+    case "done":
       return null;
+    default:
+      throw new Error(`unexpected result: ${kind?.$case}`);
   }
 }

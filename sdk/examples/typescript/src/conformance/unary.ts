@@ -92,8 +92,10 @@ function perform(command: Command): Promise<Json> {
       return register(command, base);
     case "EWFlag":
       return flag(command, base);
-    default:
+    case undefined:
       return object(command, base);
+    default:
+      throw new Error(`the legacy services have no ${command.type}`);
   }
 }
 
@@ -123,8 +125,10 @@ async function set(command: Command, base: Base, crdtType: CRDTSetType): Promise
       return elements.includes(command.value as string);
     case "size":
       return elements.length;
-    default:
+    case "read":
       return elements;
+    default:
+      throw new Error(`sets have no '${command.do}'`);
   }
 }
 
@@ -139,7 +143,10 @@ async function register(command: Command, base: Base): Promise<Json> {
 }
 
 function texts({ val }: SetOrRegisterValueResponse): string[] {
-  return val?.$case === "valuesString" ? val.value.values : [];
+  if (val && val.$case !== "valuesString") {
+    throw new Error(`expected strings, but the node returned ${val.$case}`);
+  }
+  return val?.value.values ?? [];
 }
 
 async function flag(command: Command, base: Base): Promise<Json> {

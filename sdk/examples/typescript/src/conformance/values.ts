@@ -55,8 +55,10 @@ export function toJson({ kind }: Value): Json {
     case "text":
     case "boolean":
       return kind.value;
-    default:
+    case "null":
       return null;
+    case undefined:
+      throw new Error("the node returned a value of an unknown kind");
   }
 }
 
