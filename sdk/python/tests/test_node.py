@@ -257,7 +257,7 @@ def test_an_end(node: miso.Miso) -> None:
     assert cart.lasting(60).pn_counter("bread").add() == 1
     assert cart.pn_counter("bread").expires_at() is not None
     assert cart.expires_at() is None
-    with pytest.raises(miso.InvalidRequest, match="over with that"):
+    with pytest.raises(miso.InvalidRequest, match="cannot have its own expiry"):
         cart.or_map("more").pn_counter("milk").expire_after(1)
     with target.batch() as batch:
         batch.or_set("tags").add("new")
@@ -295,7 +295,7 @@ def test_what_is_over_begins_anew(node: miso.Miso) -> None:
         assert target.expire_after(0.1) == 1
         assert values.next(10) == 0
     assert target.lasting(60).pn_counter("sum").add() == 1
-    with pytest.raises(miso.InvalidRequest, match="does not expire"):
+    with pytest.raises(miso.InvalidRequest, match="cannot expire"):
         target.lasting(60).bounded_counter("seats").add()
 
 

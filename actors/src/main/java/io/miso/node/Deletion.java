@@ -54,6 +54,8 @@ record Deletion(
       }
     }
     int deleted = live;
-    return change.done("deleted in part, delete it again for the rest").thenApply(done -> deleted);
+    return change
+        .done("the object was only partly deleted; repeat the deletion")
+        .thenApply(done -> deleted);
   }
 }

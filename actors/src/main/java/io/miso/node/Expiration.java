@@ -32,7 +32,7 @@ record Expiration(
       ObjectChange change = new ObjectChange(life, operations);
       expiring.forEach(handle -> change.add(handle.key(), end, null));
       return change
-          .done("set in part, set it again for the rest")
+          .done("the expiry time was set on only some CRDTs of the object; repeat the call")
           .thenApply(done -> expiring.size());
     });
   }

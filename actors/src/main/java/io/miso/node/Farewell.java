@@ -75,9 +75,10 @@ final class Farewell {
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(failure -> {
           if (failure instanceof TimeoutException) {
-            log.warn("{} took longer than {} ms; going on", what, timeout.toMillis());
+            log.warn(
+                "shutdown step '{}' timed out after {} ms; continuing", what, timeout.toMillis());
           } else {
-            log.warn("{} failed", what, failure);
+            log.warn("shutdown step '{}' failed", what, failure);
           }
           return Done.getInstance();
         });

@@ -58,7 +58,7 @@ final class HandOver {
     try {
       return turns.isEmpty() ? Optional.empty() : turns.get().wantedBy();
     } catch (IOException | IllegalArgumentException e) {
-      LOG.debug("whether another node asks for the data cannot be told: {}", e.toString());
+      LOG.debug("cannot check for a handover request in the data directory: {}", e.toString());
       return Optional.empty();
     }
   }
@@ -68,7 +68,7 @@ final class HandOver {
     try {
       return turns.isPresent() && turns.get().isFree();
     } catch (IOException e) {
-      LOG.debug("whether somebody has the data cannot be told: {}", e.toString());
+      LOG.debug("cannot check whether the data directory is locked: {}", e.toString());
       return false;
     }
   }
@@ -105,7 +105,7 @@ final class HandOver {
       passesOn = failure == null;
       if (failure != null) {
         LOG.warn(
-            "callers who come here are not led to the node at {}: {}",
+            "cannot forward connections to the successor node at {}: {}",
             successor,
             failure.toString());
       }

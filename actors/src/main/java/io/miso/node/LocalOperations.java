@@ -180,7 +180,7 @@ public final class LocalOperations implements NodeOperations {
 
   private void submit(CrdtKey key, Operation operation) {
     if (leaving) {
-      operation.answer(new Refused(Reason.UNAVAILABLE, "", "this node is leaving"));
+      operation.answer(new Refused(Reason.UNAVAILABLE, "", "this node is shutting down"));
       return;
     }
     operations.increment();

@@ -264,7 +264,7 @@ public final class MisoNode implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the node did not stop in order", e);
+      throw new IllegalStateException("the node did not shut down cleanly", e);
     }
   }
 
@@ -319,7 +319,7 @@ public final class MisoNode implements AutoCloseable {
       boolean isUsed = services.sessions() > 0;
       services.leave();
       Farewell.within(
-              "answering functions",
+              "finishing client requests",
               MOVE_TIMEOUT,
               listening
                   .unbind()
@@ -330,11 +330,11 @@ public final class MisoNode implements AutoCloseable {
           .thenCompose(moved -> {
             operations.leave();
             return Farewell.within(
-                "handing over what is pending", DRAIN_TIMEOUT, farewell.drained());
+                "replicating pending changes", DRAIN_TIMEOUT, farewell.drained());
           })
           .thenCompose(done ->
-              Farewell.within("exporting what nobody else has", EXPORT_TIMEOUT, lives.leave()))
-          .thenCompose(done -> Farewell.within("saying goodbye", LEAVE_TIMEOUT, farewell.said()))
+              Farewell.within("exporting state that no peer has", EXPORT_TIMEOUT, lives.leave()))
+          .thenCompose(done -> Farewell.within("notifying peers", LEAVE_TIMEOUT, farewell.said()))
           .thenRun(() -> left.complete(Done.getInstance()));
     }
     return left;
@@ -378,7 +378,8 @@ public final class MisoNode implements AutoCloseable {
       stopping.set(true);
       end();
     } else {
-      log.error("the node at {}:{} stops, since it failed: see above", host, port());
+      log.error(
+          "the node at {}:{} is stopping after a failure; see the errors above", host, port());
       stop();
     }
   }

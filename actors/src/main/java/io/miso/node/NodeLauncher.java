@@ -152,8 +152,8 @@ final class NodeLauncher {
         settings.security().isOn() && !settings.security().isOpenTo(OpenTo.PEERS)
             ? request -> CompletableFuture.failedFuture(
                 new GrpcServiceException(Status.PERMISSION_DENIED.withDescription(
-                    "nodes of this cluster have certificates, and meet at port "
-                        + listening.peerPort() + " (docs/security.md)")))
+                    "this cluster requires node certificates; peers must connect to port "
+                        + listening.peerPort() + " (see docs/security.md)")))
             : peerRequests(transport, false),
         node.clock(),
         system.streams(),
@@ -255,7 +255,7 @@ final class NodeLauncher {
         server(place.host(), place.port())
             .enableHttps(ConnectionContext.httpsServer(tls::ofCaller))
             .bind(new PeerDoor(peerRequests(transport, true), tls)),
-        "cannot listen for other nodes",
+        "cannot listen for peers",
         place);
   }
 
@@ -315,8 +315,8 @@ final class NodeLauncher {
         innermost = each;
         if (each instanceof BindException) {
           return " on " + address + " (" + each.getMessage()
-              + "): another process has the port, or the address is not of this machine; set "
-              + portSetting + " (0 takes a free one) or " + hostSetting;
+              + "): the port is in use, or the address does not belong to this machine; set "
+              + portSetting + " (0 selects a free port) or " + hostSetting;
         }
         if (each instanceof UnresolvedAddressException) {
           return " on " + address + ": the name does not resolve; set " + hostSetting;

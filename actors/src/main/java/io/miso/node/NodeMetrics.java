@@ -88,7 +88,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   public void bindTo(MeterRegistry into) {
     synchronized (this) {
       if (registry != null) {
-        throw new IllegalStateException("these metrics are bound already");
+        throw new IllegalStateException("these metrics are already bound to a registry");
       }
       registry = into;
       bindFixed(into);
@@ -129,29 +129,24 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     gauge(
         into,
         "miso.functions",
-        "Functions that run here or are kept here",
+        "Functions that run on this node or whose replicas it keeps",
         Tags.empty(),
         seen -> seen.status().getFunctionsCount());
     gauge(
         into,
         "miso.objects",
-        "Stateful Objects with content on this node",
+        "Non-empty Stateful Objects on this node",
         Tags.empty(),
         Figures::objects);
     for (CrdtType type : CrdtType.values()) {
       gauge(
           into,
           "miso.crdts",
-          "CRDTs with content on this node",
+          "Non-empty CRDTs on this node",
           Tags.of("type", type.label()),
           seen -> seen.crdts().getOrDefault(type, 0));
     }
-    gauge(
-        into,
-        "miso.sessions",
-        "Sessions of functions with this node",
-        Tags.empty(),
-        Figures::sessions);
+    gauge(into, "miso.sessions", "Client sessions on this node", Tags.empty(), Figures::sessions);
     for (Reachability state : List.of(
         Reachability.CONNECTING,
         Reachability.REACHABLE,
@@ -160,7 +155,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
       gauge(
           into,
           "miso.peers",
-          "Other nodes that this one knows",
+          "Known peers, by reachability",
           Tags.of("state", lower(state)),
           seen -> seen.status().getPeersList().stream()
               .filter(peer -> peer.getReachability() == state)
@@ -170,24 +165,24 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
       // From the start, since what Prometheus sees for the first time is no increase to it.
       fixed.add(FunctionCounter.builder(
               "miso.refusals", this, metrics -> metrics.refusedBy(limit.setting()))
-          .description("What was refused by a limit of the settings")
+          .description("Requests rejected because a configured limit was reached")
           .tags("limit", limit.setting())
           .register(into));
     }
     bytes(
         into,
         "miso.heap.live",
-        "What lasts on the heap, after the last collection",
+        "Live heap after the last garbage collection",
         seen -> seen.status().getHeap().getLiveBytes());
     bytes(
         into,
         "miso.heap.most",
-        "What the part of the heap may hold in which things last",
+        "Maximum size of the heap area for long-lived objects",
         seen -> seen.status().getHeap().getMostBytes());
     gauge(
         into,
         "miso.heap.full",
-        "1 while what would make the heap grow is refused",
+        "1 while the heap limit is exceeded and writes that need more memory are rejected",
         Tags.empty(),
         seen -> seen.status().getHeap().getFull() ? 1 : 0);
     fixed.add(TimeGauge.builder(
@@ -195,13 +190,13 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
             this,
             TimeUnit.MILLISECONDS,
             metrics -> metrics.certificateLeftMs(into))
-        .description("Until the certificate of the node ends; NaN where it has none")
+        .description("Time until the node's certificate expires; NaN without a certificate")
         .register(into));
-    bytes(into, "miso.storage.size", "Files in which the node keeps its data", Figures::diskBytes);
+    bytes(into, "miso.storage.size", "Size of the node's data files", Figures::diskBytes);
     gauge(
         into,
         "miso.storage.failing",
-        "1 while the node cannot write to its disk, and changes nothing",
+        "1 while the node cannot write to its disk and rejects writes",
         Tags.empty(),
         seen -> seen.status().getStorage().getFault().isEmpty() ? 0 : 1);
     fixed.add(FunctionTimer.builder(
@@ -210,7 +205,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
             metrics -> metrics.latest.commits().count(),
             metrics -> metrics.latest.commits().sumMs(),
             TimeUnit.MILLISECONDS)
-        .description("Commits to disk")
+        .description("Disk commits")
         .register(into));
   }
 
@@ -287,7 +282,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
               "miso.peer.reachable",
               this,
               of -> of.latest.getReachability() == Reachability.REACHABLE ? 1 : 0)
-          .description("1 while the other node answers")
+          .description("1 while the peer is reachable")
           .tags(peer)
           .register(into));
       meters.add(TimeGauge.builder(
@@ -295,12 +290,12 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
               this,
               TimeUnit.MILLISECONDS,
               of -> of.latest.getOldestUnacknowledgedMs())
-          .description("Age of the oldest change here that the other node has not acknowledged")
+          .description("Age of the oldest local change that the peer has not acknowledged")
           .tags(peer)
           .register(into));
       meters.add(
           Gauge.builder("miso.replication.waiting", this, of -> of.latest.getUnacknowledged())
-              .description("CRDTs with something that the other node has not acknowledged")
+              .description("CRDTs with changes that the peer has not acknowledged")
               .tags(peer)
               .register(into));
       count(
@@ -308,21 +303,21 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
           peer,
           "miso.replication.batches",
           null,
-          "Batches of states sent to the other node",
+          "Replication batches sent to the peer",
           PeerStatus::getBatchesSent);
       count(
           into,
           peer,
           "miso.replication.repairs",
           null,
-          "CRDTs that a comparison with the other node found to differ",
+          "CRDTs that anti-entropy found to differ from the peer's replica",
           PeerStatus::getCrdtsRepaired);
       count(
           into,
           peer,
           "miso.replication.received",
           "bytes",
-          "States received from the other node",
+          "Bytes of CRDT state received from the peer",
           PeerStatus::getStateBytesReceived);
       sent(into, peer, "delta", StateTraffic::getDeltaBytes);
       sent(into, peer, "full", StateTraffic::getFullStateBytes);
@@ -337,7 +332,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
           peer.and("kind", kind),
           "miso.replication.sent",
           "bytes",
-          "States sent to the other node: what changed, whole ones, parts that it lacks, and what had gone out before",
+          "Bytes of CRDT state sent to the peer, by kind: deltas, full states, differences and retransmissions",
           status -> bytes.applyAsDouble(status.getSent()));
     }
 
@@ -370,7 +365,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     /** Before anything is told. */
     void bindTo(MeterRegistry into) {
       Timer timer = Timer.builder("miso.replication.lag")
-          .description("From a change here to its acknowledgement by another node")
+          .description("Time from a local change to its acknowledgement by a peer")
           .serviceLevelObjectives(LAGS)
           .register(into);
       lag = timer;
@@ -380,7 +375,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
             result,
             Counter.builder("miso.restores")
                 .description(
-                    "Questions to other nodes for what they have of a name, before its first use here")
+                    "Initial fetches of a CRDT from peers before its first use on this node")
                 .tags("result", lower(result))
                 .register(into));
       }
@@ -496,7 +491,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         if (known == null) {
           known = Timer.builder("miso.operation.duration")
               .description(
-                  "From a call to its answer; operations that came together count as one, reads that are answered on the spot not at all, and of more than 1,000 a second one in eight")
+                  "Operation latency. Operations that arrive together count once, reads served immediately are not timed, and above 1,000 per second one in eight is sampled")
               .tags(tags)
               .serviceLevelObjectives(LATENCIES)
               .register(registry());
@@ -507,7 +502,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
 
       private Counter newCounter(String result) {
         return Counter.builder("miso.operations")
-            .description("Operations on CRDTs by functions of this node")
+            .description("CRDT operations by the clients of this node")
             .tags(tags.and("result", result))
             .register(registry());
       }

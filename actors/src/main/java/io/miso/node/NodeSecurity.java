@@ -90,7 +90,7 @@ final class NodeSecurity {
   void warn() {
     if (isExposed) {
       LOG.warn(
-          "whoever reaches {} can read and change everything: have MISO_SECURITY_DIR name files of 'miso ca node', or say with MISO_OPEN_TO=peers,functions that the network is trusted",
+          "security is off: any client that can reach {} can read and change all data. Set MISO_SECURITY_DIR to the files from 'miso ca node', or set MISO_OPEN_TO=peers,functions if the network is trusted.",
           settings.grpcHost());
     }
   }

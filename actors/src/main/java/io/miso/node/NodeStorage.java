@@ -56,7 +56,7 @@ final class NodeStorage {
       }
     } catch (IOException e) {
       throw new NodeStartException(
-          "cannot keep data in " + settings.directory() + ": " + e.getMessage(), e);
+          "cannot use the data directory " + settings.directory() + ": " + e.getMessage(), e);
     }
   }
 }

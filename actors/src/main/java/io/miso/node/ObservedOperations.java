@@ -121,7 +121,7 @@ final class ObservedOperations {
           telling.tell(told, answer);
         } catch (RuntimeException e) {
           if (HAS_FAILED.compareAndSet(false, true)) {
-            LOG.warn("operations are not measured, as the registry of metrics fails", e);
+            LOG.warn("cannot record operation metrics: the meter registry failed", e);
           }
         }
       }

@@ -54,7 +54,8 @@ class ForgottenNodesClusterSimTest {
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(30));
 
-      assertThat(log.await("the other nodes forgot this one (" + before + ")")).startsWith("WARN");
+      assertThat(log.await("this node (" + before + ") was removed from the cluster"))
+          .startsWith("WARN");
       assertThat(log.await("of what this node held as " + before))
           .contains("1 CRDTs that others have are joined, 0 that nobody else has are exported");
       assertThat(away.id()).isNotEqualTo(before);
@@ -115,7 +116,7 @@ class ForgottenNodesClusterSimTest {
       forgets(cluster);
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(5));
-      log.await("the other nodes forgot this one");
+      log.await("was removed from the cluster");
 
       done(cluster, away, SHARED, new Update.CounterAdd(10));
       cluster.advance(Duration.ofSeconds(1));
@@ -127,7 +128,7 @@ class ForgottenNodesClusterSimTest {
       assertThat(cluster.await(away.operations().unregister("f", "pod"))).isTrue();
       cluster.advance(Duration.ofSeconds(60));
       cluster.nodes().forEach(node -> assertThat(node.functions().rows()).hasSize(3));
-      assertThat(log.about("the other nodes forgot this one")).hasSize(1);
+      assertThat(log.about("was removed from the cluster")).hasSize(1);
       assertThat(cluster.await(away.operations().status()).getNode().getNodeId())
           .isEqualTo(away.nodeId());
     }
@@ -170,7 +171,7 @@ class ForgottenNodesClusterSimTest {
       forgets(cluster);
       cluster.network().heal();
       cluster.awaitTrue(
-          "it starts over", () -> !log.about("the other nodes forgot this one").isEmpty());
+          "it starts over", () -> !log.about("was removed from the cluster").isEmpty());
 
       cluster.await(away.export());
 
@@ -187,7 +188,7 @@ class ForgottenNodesClusterSimTest {
       everybodyAdds(cluster);
       partsForgetEachOther(cluster, 3);
 
-      assertThat(log.about("the other nodes forgot this one")).hasSize(2);
+      assertThat(log.about("was removed from the cluster")).hasSize(2);
       assertThat(log.about("of what this node held"))
           .hasSize(2)
           .allMatch(line -> line.contains("1 CRDTs that others have are joined, 0 that"));
@@ -201,7 +202,7 @@ class ForgottenNodesClusterSimTest {
       everybodyAdds(cluster);
       partsForgetEachOther(cluster, 2);
 
-      assertThat(log.about("the other nodes forgot this one")).hasSize(2);
+      assertThat(log.about("was removed from the cluster")).hasSize(2);
     }
   }
 

@@ -64,7 +64,7 @@ class LimitsClusterSimTest {
       assertThatThrownBy(() -> cluster.await(sync(cluster)))
           .hasCauseInstanceOf(BusyException.class)
           .hasMessageContaining(
-              "2 syncs are under way on this node, the limit (setting miso.limits.syncs)");
+              "sync limit reached: 2 syncs are in progress on this node (setting miso.limits.syncs)");
 
       assertThat(waiting).noneMatch(CompletableFuture::isDone);
       cluster.network().heal();

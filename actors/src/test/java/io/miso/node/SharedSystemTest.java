@@ -124,7 +124,7 @@ final class SharedSystemTest {
         },
         "Kill",
         "death pact",
-        "stops, since it failed");
+        "is stopping after a failure");
 
     assertThat(host.getWhenTerminated().toCompletableFuture()).isNotDone();
     node(host, node.port(), "").close();

@@ -177,7 +177,7 @@ class StorageClusterSimTest {
               Refused.class, refused -> assertThat(refused).isEqualTo(Operation.UNSAVED));
       assertThat(cluster.await(full.operations().update(COUNTER, new Update.CounterAdd(1))))
           .isInstanceOfSatisfying(
-              Refused.class, refused -> assertThat(refused.message()).contains("changes nothing"));
+              Refused.class, refused -> assertThat(refused.message()).contains("write rejected"));
       CompletableFuture<Boolean> deletion =
           full.operations().delete(OBJECT, COUNTER.name()).toCompletableFuture();
       cluster.advance(Duration.ofMillis(10));
@@ -249,7 +249,7 @@ class StorageClusterSimTest {
       cluster.copyDisk(1, 2);
       SimulatedNode copy = cluster.startNode();
       cluster.advance(Duration.ofSeconds(10));
-      assertThat(log.about("lives under the same node id")).isNotEmpty();
+      assertThat(log.about("duplicate node id")).isNotEmpty();
 
       done(cluster, original, COUNTER, new Update.CounterAdd(10));
       done(cluster, copy, COUNTER, new Update.CounterAdd(100));
@@ -324,7 +324,7 @@ class StorageClusterSimTest {
           .nodes()
           .forEach(node -> assertThat(counter(cluster, node, COUNTER)).isEqualTo(11));
       assertThat(exports).isEmptyDirectory();
-      assertThat(log.about("the other nodes forgot this one")).hasSize(1);
+      assertThat(log.about("was removed from the cluster")).hasSize(1);
     }
   }
 

@@ -195,7 +195,7 @@ final class Apart extends Store<Apart> {
 
   @Override
   Apart moved(Apart known, UnaryOperator<ReplicaId> names) {
-    throw new IllegalStateException("what is in a field has no fields with an end");
+    throw new IllegalStateException("a field of a nested map cannot have its own expiry");
   }
 
   @Override

@@ -117,7 +117,7 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
    */
   public Optional<Mutation<BoundedCounter>> transfer(ReplicaId from, ReplicaId to, long amount) {
     if (from.equals(to)) {
-      throw new IllegalArgumentException("a replica gives rights to another, not to itself");
+      throw new IllegalArgumentException("a replica cannot transfer rights to itself");
     }
     return taking(from, amount, (row, part) -> row.giving(to, part));
   }

@@ -186,8 +186,8 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   @Override
   public final S difference(Summary peer) {
     if (peer.type() != type()) {
-      throw new IllegalArgumentException(
-          type().label() + " has no difference to " + peer.type().label());
+      throw new IllegalArgumentException("cannot compute the difference between "
+          + type().label() + " and " + peer.type().label());
     }
     if (peer.digest() == digest()) {
       return with(new Causal<>(emptyStore(), CausalContext.empty()));

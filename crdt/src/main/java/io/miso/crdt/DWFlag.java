@@ -34,7 +34,7 @@ public final class DWFlag extends WritesCrdt<DWFlag, Value> {
   public static DWFlag of(Map<Dot, Value> liveDots, CausalContext context) {
     for (Value written : liveDots.values()) {
       if (!(written instanceof Value.Bool)) {
-        throw new IllegalArgumentException("a flag is true or false, not " + written);
+        throw new IllegalArgumentException("a flag must be true or false, not " + written);
       }
     }
     return new DWFlag(rebuilt(liveDots, context));

@@ -16,7 +16,7 @@ public record DotRange(ReplicaId replica, long first, long last) {
    */
   public DotRange {
     if (first < 1 || last < first) {
-      throw new IllegalArgumentException("not a range of sequences: " + first + " to " + last);
+      throw new IllegalArgumentException("invalid sequence range: " + first + " to " + last);
     }
   }
 

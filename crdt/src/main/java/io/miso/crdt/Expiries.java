@@ -97,7 +97,7 @@ public final class Expiries {
     TreeMap<ReplicaId, Expiry> sorted = new TreeMap<>();
     for (Expiry each : all) {
       if (sorted.put(each.id(), each) != null) {
-        throw new IllegalArgumentException("two expiries of " + each.id());
+        throw new IllegalArgumentException("duplicate expiry record " + each.id());
       }
     }
     return sorted.isEmpty() ? NONE : new Expiries(List.copyOf(sorted.values()));

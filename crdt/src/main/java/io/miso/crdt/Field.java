@@ -15,10 +15,10 @@ public record Field(Value key, CrdtType type) implements Comparable<Field> {
    */
   public Field {
     if (key.kind() == Value.Kind.NULL) {
-      throw new IllegalArgumentException("null is no key");
+      throw new IllegalArgumentException("a map key must not be null");
     }
     if (!type.isMapValue()) {
-      throw new IllegalArgumentException("a map holds no " + type.label());
+      throw new IllegalArgumentException("a map cannot contain a " + type.label());
     }
   }
 

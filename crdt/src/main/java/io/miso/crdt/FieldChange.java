@@ -59,7 +59,7 @@ public final class FieldChange {
    */
   public Mutation<ORMap> lasting(Crdt<?> delta, long atMs) {
     if (ended == null) {
-      throw new IllegalStateException("a field without an end");
+      throw new IllegalStateException("the field has no expiry time");
     }
     return apart(ended, ended.changed(flat(delta), replica, atMs));
   }

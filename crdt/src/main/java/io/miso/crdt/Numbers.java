@@ -27,7 +27,7 @@ final class Numbers {
   static Value parse(String text) {
     if (text.length() > MAX_TEXT_LENGTH) {
       throw new NumberFormatException(
-          "a number of " + text.length() + " characters; at most " + MAX_TEXT_LENGTH);
+          "number too long: " + text.length() + " characters, the limit is " + MAX_TEXT_LENGTH);
     }
     return switch (text) {
       case "NaN" -> of(Double.NaN);

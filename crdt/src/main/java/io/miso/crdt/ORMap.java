@@ -66,7 +66,8 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
       if (value.type() != field.type()
           || value.isEmpty()
           || ((CausalCrdt<?, ?>) value).store().hasEnds()) {
-        throw new IllegalArgumentException("field " + field + " holds " + value + " apart");
+        throw new IllegalArgumentException(
+            "invalid value for the expiring field " + field + ": " + value);
       }
       stores.merge(
           field,
@@ -83,7 +84,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   private static Store<?> storeOf(Field field, Crdt<?> value) {
     Store<?> store = ((CausalCrdt<?, ?>) value).store();
     if (value.type() != field.type() || store.breadth() == 0 || store.hasEnds()) {
-      throw new IllegalArgumentException("field " + field + " holds " + value);
+      throw new IllegalArgumentException("invalid value for the field " + field + ": " + value);
     }
     return store;
   }
@@ -230,7 +231,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
       Value key, S empty, int depth, Function<S, Mutation<S>> change) {
     if (depth < 1 || depth > MAX_DEPTH) {
       throw new IllegalArgumentException(
-          "a depth of maps from 1 to " + MAX_DEPTH + ", not " + depth);
+          "map depth must be from 1 to " + MAX_DEPTH + ", not " + depth);
     }
     Field field = new Field(key, empty.type());
     return changed(field, change.apply((S) common(field)).delta(), depth);

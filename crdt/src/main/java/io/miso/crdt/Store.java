@@ -44,7 +44,7 @@ abstract sealed class Store<T extends Store<T>> permits Writes, Fields, Tallies,
    * @param names of the replicas there
    */
   T moved(T known, UnaryOperator<ReplicaId> names) {
-    throw new IllegalStateException("no field of a map holds this");
+    throw new IllegalStateException("this type cannot be a map value");
   }
 
   /** As a reader sees it at a time; equal to this. */

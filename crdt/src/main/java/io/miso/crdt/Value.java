@@ -217,7 +217,7 @@ public sealed interface Value extends Write<Value>
      */
     public Real {
       if (Numbers.isWhole(value)) {
-        throw new IllegalArgumentException(value + " is a whole number of 64 bits");
+        throw new IllegalArgumentException(value + " is a 64-bit integer; use Value.of(double)");
       }
       value = Double.isNaN(value) ? Double.NaN : value; // one NaN, of one form in bytes
     }

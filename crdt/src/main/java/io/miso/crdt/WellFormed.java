@@ -12,7 +12,7 @@ final class WellFormed {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
         if (!Character.isSupplementaryCodePoint(text.codePointAt(i))) {
-          throw new IllegalArgumentException("lone surrogate at index " + i + " of a text");
+          throw new IllegalArgumentException("the string has a lone surrogate at index " + i);
         }
         i++; // the second half of the pair
       }

@@ -72,7 +72,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
 
   private static void requireNotNull(Value value) {
     if (value.kind() == Value.Kind.NULL) {
-      throw new IllegalArgumentException("null is a value only inside an array or an object");
+      throw new IllegalArgumentException("null is allowed only inside an array or an object");
     }
   }
 }

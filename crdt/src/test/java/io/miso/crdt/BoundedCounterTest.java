@@ -184,6 +184,7 @@ class BoundedCounterTest {
       assertThatThrownBy(() -> counter.decrement(A, amount)).hasMessageContaining("above 0");
       assertThatThrownBy(() -> counter.transfer(A, B, amount)).hasMessageContaining("above 0");
     }
-    assertThatThrownBy(() -> counter.transfer(A, A, 1)).hasMessageContaining("not to itself");
+    assertThatThrownBy(() -> counter.transfer(A, A, 1))
+        .hasMessageContaining("cannot transfer rights to itself");
   }
 }

@@ -27,7 +27,7 @@ public record Address(String host, int port) {
     String host = plain(text);
     if (host.isEmpty()) {
       throw new IllegalArgumentException(
-          "'" + text + "' is neither the name nor the address of a host (without a port)");
+          "'" + text + "' is not a host name or an IP address (without a port)");
     }
     return host;
   }
@@ -62,7 +62,7 @@ public record Address(String host, int port) {
     int colon = stripped.indexOf(':', bracketed ? stripped.indexOf(']') + 1 : 0);
     if (!bracketed && colon != stripped.lastIndexOf(':')) {
       throw new IllegalArgumentException(
-          "'" + text + "': an IPv6 address stands in brackets, as in [::1]:5001");
+          "'" + text + "': put an IPv6 address in brackets, as in [::1]:5001");
     }
     int port = colon < 0 ? usualPort : number(stripped.substring(colon + 1));
     String host = plain(colon < 0 ? stripped : stripped.substring(0, colon));
@@ -81,7 +81,7 @@ public record Address(String host, int port) {
   public static int port(String text) {
     int port = number(text);
     if (port == NONE) {
-      throw new IllegalArgumentException("'" + text + "' is no port from 1 to " + LAST_PORT);
+      throw new IllegalArgumentException("'" + text + "' is not a port from 1 to " + LAST_PORT);
     }
     return port;
   }

@@ -26,12 +26,13 @@ public final class TokenFile {
    */
   public static String read(String file) {
     if (file.startsWith("eyJ")) {
-      throw invalid("it is a token itself, and has to name the file with it", null);
+      throw invalid("expected the path of a token file, but found a token", null);
     }
     try {
       Path path = Path.of(file);
       if (Files.size(path) > MOST_BYTES) {
-        throw invalid(file + " has more than " + MOST_BYTES + " bytes, which no token has", null);
+        throw invalid(
+            file + " is too large for a token file (more than " + MOST_BYTES + " bytes)", null);
       }
       // A token is ASCII, which has a zero beside each letter in UTF-16; an editor may have put
       // marks around it.
@@ -54,8 +55,7 @@ public final class TokenFile {
     try {
       if (Files.isWritable(path)
           && Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ)) {
-        throw invalid(
-            path + " can be read by everybody on this machine: run 'chmod 600 " + path + "'", null);
+        throw invalid(path + " is readable by all users: run 'chmod 600 " + path + "'", null);
       }
     } catch (UnsupportedOperationException e) {
       // Elsewhere than on Unix a file has no such permissions.

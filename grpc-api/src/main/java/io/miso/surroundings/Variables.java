@@ -40,9 +40,8 @@ public final class Variables {
 
   /** What to tell whoever gave a damaged text. */
   public static String damage(String name) {
-    return name
-        + " has letters that were lost on the way into this process: the locale has no UTF-8;"
-        + " start it with LC_ALL=C.UTF-8 in its environment";
+    return name + " contains characters that could not be decoded because the locale is not UTF-8;"
+        + " start the process with LC_ALL=C.UTF-8";
   }
 
   private static boolean isAscii(String text) {

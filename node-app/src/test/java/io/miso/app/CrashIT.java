@@ -106,7 +106,7 @@ final class CrashIT {
       killed.process().kill();
 
       for (Daemon survivor : survivors) {
-        survivor.process().awaitOutput(peer + "is lost", AT_ONCE);
+        survivor.process().awaitOutput(peer + "is unreachable", AT_ONCE);
         assertThat(survivor.status().getPeersList())
             .filteredOn(status -> status.getNode().getAddress().equals(address))
             .extracting(PeerStatus::getReachability)
@@ -114,7 +114,7 @@ final class CrashIT {
       }
       cluster.restart(killed);
       for (Daemon survivor : survivors) {
-        survivor.process().awaitOutput(peer + "is back");
+        survivor.process().awaitOutput(peer + "reconnected");
         assertThat(survivor.process().output().lines().filter(line -> line.contains(address)))
             .as("connected, lost, back")
             .hasSize(3);

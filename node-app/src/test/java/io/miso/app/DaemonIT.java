@@ -130,7 +130,7 @@ final class DaemonIT {
   @Test
   void seedWhoseNameDoesNotResolve_isOneLine() {
     try (MisoProcess daemon = node(Map.of("MISO_SEEDS", "no-such-host.invalid:5001"))) {
-      daemon.awaitOutput("seed no-such-host.invalid:5001 cannot be reached");
+      daemon.awaitOutput("seed no-such-host.invalid:5001 is unreachable");
       assertThat(daemon.output().lines())
           .filteredOn(line -> line.contains("no-such-host"))
           .hasSize(1);

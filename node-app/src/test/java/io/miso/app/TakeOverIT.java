@@ -96,10 +96,10 @@ final class TakeOverIT {
     try (Miso before = EmbeddedMiso.start(settings, "kept")) {
       before.statefulObject().getPNCounter("sum").add(5);
       try (MisoProcess daemon = MisoProcess.start(directory, variables, "node")) {
-        daemon.awaitOutput("asking for it");
+        daemon.awaitOutput("requesting a handover");
         assertThat(readiness()).isNotEqualTo(200);
 
-        daemon.awaitOutput("does not hand it over");
+        daemon.awaitOutput("has not handed it over");
         MisoProcess.await("the daemon is ready", () -> readiness() == 200);
 
         before.close();

@@ -61,12 +61,12 @@ public interface BoundedCounter extends Watchable<Long> {
    * @throws MisoException.OutOfRange if it does not fit 64 bits
    */
   default long getRights() {
-    throw new UnsupportedOperationException("this BoundedCounter does not tell its rights");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #getRights} without waiting. */
   default CompletionStage<Long> getRightsAsync() {
-    throw new UnsupportedOperationException("this BoundedCounter does not tell its rights");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**

@@ -26,9 +26,8 @@ final class Canonical {
         || number instanceof Byte) {
       return number.longValue();
     }
-    throw invalid("numbers are long or double, not "
-        + number.getClass().getName()
-        + "; convert it, or store its text");
+    throw invalid("unsupported number type " + number.getClass().getName()
+        + "; convert the number to long or double, or store it as a string");
   }
 
   /** 2^63 itself is the first double beyond 64 bits. */
@@ -43,7 +42,7 @@ final class Canonical {
     Map<String, @Nullable Object> ordered = new TreeMap<>();
     members.forEach((key, value) -> {
       if (!(key instanceof String name)) {
-        throw invalid("keys of an object are strings, not " + key);
+        throw invalid("object keys must be strings, not " + key);
       }
       ordered.put(Names.requireWellFormed("value", name), json(value, depth));
     });
@@ -76,7 +75,7 @@ final class Canonical {
     if (value instanceof List<?> items) {
       return array(items, depth + 1);
     }
-    throw invalid("elements have no form for " + value.getClass().getName());
+    throw invalid("unsupported element type " + value.getClass().getName());
   }
 
   private static void requireDepth(int depth) {
@@ -86,11 +85,9 @@ final class Canonical {
   }
 
   static MisoException notOf(Element.Kind asked, Element element) {
-    return new MisoException.WrongType("the stored value is of type "
-        + element.kind().label()
-        + ", not "
-        + asked.label()
-        + "; get it with an ElementType of the stored type");
+    return new MisoException.WrongType(
+        "the stored value is of type " + element.kind().label() + ", not " + asked.label()
+            + "; read it with a matching ElementType");
   }
 
   private static MisoException invalid(String message) {

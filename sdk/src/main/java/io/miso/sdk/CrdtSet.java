@@ -37,7 +37,7 @@ public interface CrdtSet<E> extends Watchable<Set<E>>, Expiring {
 
   /** The elements on this node, read in parts: for large sets, and for some of their elements. */
   default Scan<E> scan() {
-    throw new UnsupportedOperationException("this set is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
@@ -55,6 +55,6 @@ public interface CrdtSet<E> extends Watchable<Set<E>>, Expiring {
    * at each change. What follows faster than the watcher takes it is told as one change; what was added and removed in between is not told.
    */
   default Watch watchChanges(Watcher<? super SetChange<E>> watcher) {
-    throw new UnsupportedOperationException("this set is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 }

@@ -25,12 +25,12 @@ public interface Expiring {
    * @return whether there was anything: what was never written, deleted or over already stays so
    */
   default boolean expireAfter(Duration time) {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #expireAfter} without waiting. */
   default CompletionStage<Boolean> expireAfterAsync(Duration time) {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
@@ -40,12 +40,12 @@ public interface Expiring {
    * @return as {@link #expireAfter}
    */
   default boolean expireAt(Instant moment) {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #expireAt} without waiting. */
   default CompletionStage<Boolean> expireAtAsync(Instant moment) {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
@@ -54,21 +54,21 @@ public interface Expiring {
    * @return as {@link #expireAfter}
    */
   default boolean persist() {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #persist} without waiting. */
   default CompletionStage<Boolean> persistAsync() {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** When it is over, by the clocks of the nodes; empty where it stays, or there is nothing. Of what is in a map the end of its own, not that of the map. */
   default Optional<Instant> expiresAt() {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #expiresAt} without waiting. */
   default CompletionStage<Optional<Instant>> expiresAtAsync() {
-    throw new UnsupportedOperationException("this is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 }

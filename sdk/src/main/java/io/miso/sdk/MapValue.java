@@ -22,7 +22,7 @@ public interface MapValue<K> {
    * not know what is in a map.
    */
   default Map<K, Set<String>> types() {
-    throw new UnsupportedOperationException("this map was not read from a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**

@@ -250,7 +250,9 @@ public final class MisoBuilder {
   private static Connector connector() {
     return ServiceLoader.load(Connector.class, Connector.class.getClassLoader())
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException(
-            "META-INF/services/" + Connector.class.getName() + " of the SDK is missing"));
+        .orElseThrow(
+            () -> new IllegalStateException(
+                "the SDK's META-INF/services/" + Connector.class.getName()
+                    + " is missing from the class path; if you build a single jar, merge the service files"));
   }
 }

@@ -29,7 +29,7 @@ public final class Names {
     for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
       if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
         throw new MisoException.InvalidRequest(
-            field, field + ": half of a character (a lone surrogate), which has no encoding");
+            field, field + ": contains a lone surrogate, which cannot be encoded as UTF-8");
       }
     }
     return text;

@@ -47,7 +47,7 @@ public interface ORMap<K> extends Crdts<K>, Watchable<MapValue<K>>, Expiring {
    * @param time from 1 ms on, from when the node applies the change
    */
   default Crdts<K> lasting(Duration time) {
-    throw new UnsupportedOperationException("this map is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** How many keys the map has on this node; the keys are not sent. */
@@ -73,7 +73,7 @@ public interface ORMap<K> extends Crdts<K>, Watchable<MapValue<K>>, Expiring {
 
   /** The keys on this node, read in parts and without the values: for large maps, and for some of their keys. */
   default Scan<K> scanKeys() {
-    throw new UnsupportedOperationException("this map is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** All that is in the map on this node, of one moment. */
@@ -87,6 +87,6 @@ public interface ORMap<K> extends Crdts<K>, Watchable<MapValue<K>>, Expiring {
    * large maps, of which {@link #watch} makes a value at each change. What follows faster than the watcher takes it is told as one change.
    */
   default Watch watchChanges(Watcher<? super MapChange<K>> watcher) {
-    throw new UnsupportedOperationException("this map is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 }

@@ -95,7 +95,7 @@ public interface StatefulObject extends ObjectCrdts {
    * @param time from 1 ms on
    */
   default ObjectCrdts lasting(Duration time) {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
@@ -106,12 +106,12 @@ public interface StatefulObject extends ObjectCrdts {
    * @return how many there were
    */
   default int expireAfter(Duration time) {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #expireAfter} without waiting. */
   default CompletionStage<Integer> expireAfterAsync(Duration time) {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
@@ -121,12 +121,12 @@ public interface StatefulObject extends ObjectCrdts {
    * @return how many there were
    */
   default int expireAt(Instant moment) {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #expireAt} without waiting. */
   default CompletionStage<Integer> expireAtAsync(Instant moment) {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
@@ -135,12 +135,12 @@ public interface StatefulObject extends ObjectCrdts {
    * @return as {@link #expireAfter}
    */
   default int persist() {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #persist} without waiting. */
   default CompletionStage<Integer> persistAsync() {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
@@ -148,12 +148,12 @@ public interface StatefulObject extends ObjectCrdts {
    * They are not read at one moment.
    */
   default Optional<Instant> expiresAt() {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** {@link #expiresAt} without waiting. */
   default CompletionStage<Optional<Instant>> expiresAtAsync() {
-    throw new UnsupportedOperationException("this object is not on a node");
+    throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /** The CRDTs of this object, for operations that are applied all or none. */

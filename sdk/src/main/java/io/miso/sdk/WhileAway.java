@@ -15,10 +15,10 @@ public record WhileAway(int operations, Duration time, boolean untilRefused) {
   public WhileAway {
     if (operations < 0) {
       throw new MisoException.InvalidRequest(
-          "operations", "operations must not be below 0, not " + operations);
+          "operations", "operations must not be negative, but is " + operations);
     }
     if (time.isNegative()) {
-      throw new MisoException.InvalidRequest("time", "time must not be below 0, not " + time);
+      throw new MisoException.InvalidRequest("time", "time must not be negative, but is " + time);
     }
   }
 

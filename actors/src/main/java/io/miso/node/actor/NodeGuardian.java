@@ -127,9 +127,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     lives.next(next);
     message.successor().complete(next.functions());
     LOG.warn(
-        "the other nodes forgot this one ({}): it was away for longer than miso.peers.forget-after, or another node took its address."
-            + " It goes on as {}. Of the {} CRDTs that it held, those are joined that others have, and those exported to {} that nobody"
-            + " else has, since they may have been deleted",
+        "this node ({}) was removed from the cluster: it was offline for longer than miso.peers.forget-after, or another node took its address."
+            + " It continues as {}. Of its {} CRDTs, those that a peer also has are merged. The others may have been deleted"
+            + " in the meantime, so they are exported to {} instead.",
         old.node().id(),
         node.id(),
         old.held().size(),

@@ -59,7 +59,7 @@ public final class KubernetesDiscovery extends ServiceDiscovery {
     try {
       return Files.readString(tokenPath);
     } catch (IOException e) {
-      log.debug("no token in {}: {}", tokenPath, e.toString());
+      log.debug("cannot read the service account token {}: {}", tokenPath, e.toString());
       return before;
     }
   }

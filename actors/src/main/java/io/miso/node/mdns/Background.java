@@ -41,7 +41,7 @@ final class Background {
       task.run();
     } catch (RuntimeException e) {
       if (!executor.isShutdown()) {
-        LOG.warn("mDNS goes on after an unexpected failure", e);
+        LOG.warn("unexpected mDNS failure; continuing", e);
       }
     }
   }

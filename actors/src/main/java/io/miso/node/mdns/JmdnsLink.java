@@ -86,7 +86,7 @@ final class JmdnsLink implements AutoCloseable {
   private static void requireMulticast(Link link) throws IOException {
     NetworkInterface nif = NetworkInterface.getByName(link.interfaceName());
     if (nif == null) {
-      throw new IOException("the interface is gone");
+      throw new IOException("the network interface no longer exists");
     }
     InetAddress group = InetAddress.getByName(
         link.address() instanceof Inet6Address
@@ -144,7 +144,7 @@ final class JmdnsLink implements AutoCloseable {
     try {
       sending.send();
     } catch (IOException e) {
-      LOG.debug("nothing was sent on {}", link, e);
+      LOG.debug("cannot send an mDNS packet on {}", link, e);
     }
   }
 

@@ -58,16 +58,15 @@ record LinkChoice(List<Link> links, Optional<String> remark) {
       }
     }
     if (links.isEmpty()) {
-      return refused(
-          "off: no interface that can do multicast is up; those that come up will be used");
+      return refused("disabled until a multicast-capable network interface is up");
     }
     links.sort(null);
     return links.size() <= MAX_LINKS
         ? new LinkChoice(links, Optional.empty())
         : new LinkChoice(
             links.subList(0, MAX_LINKS),
-            Optional.of("of " + links.size() + " interface addresses the first " + MAX_LINKS
-                + " are used"));
+            Optional.of("found " + links.size() + " interface addresses; using only the first "
+                + MAX_LINKS));
   }
 
   /** All of 127.0.0.0/8 is local but the interface has one address, and sockets are told interfaces by address. */
@@ -77,7 +76,8 @@ record LinkChoice(List<Link> links, Optional<String> remark) {
         .flatMap(each -> exactOrBest(each, bind))
         .findFirst()
         .map(link -> new LinkChoice(List.of(link), Optional.empty()))
-        .orElseGet(() -> refused("off: no loopback interface is up for " + IpLiteral.format(bind)));
+        .orElseGet(
+            () -> refused("disabled: no loopback interface is up for " + IpLiteral.format(bind)));
   }
 
   private static Stream<Link> exactOrBest(HostInterface loopback, InetAddress bind) {
@@ -90,12 +90,12 @@ record LinkChoice(List<Link> links, Optional<String> remark) {
     Optional<HostInterface> holder =
         interfaces.stream().filter(each -> each.addresses().contains(bind)).findFirst();
     if (holder.isEmpty()) {
-      return refused("off: no interface has the address " + IpLiteral.format(bind));
+      return refused("disabled: no interface has the address " + IpLiteral.format(bind));
     }
     HostInterface one = holder.get();
     if (!one.up() || !one.multicast()) {
-      return refused(
-          "off: interface " + one.name() + (one.up() ? " has no multicast" : " is down"));
+      return refused("disabled: interface " + one.name()
+          + (one.up() ? " does not support multicast" : " is down"));
     }
     return new LinkChoice(List.of(new Link(one.name(), bind)), Optional.empty());
   }

@@ -95,7 +95,7 @@ public final class MdnsNode implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException e) {
-      LOG.debug("mDNS ends behind", e);
+      LOG.debug("mDNS shutdown timed out; it continues in the background", e);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     }
@@ -163,7 +163,7 @@ public final class MdnsNode implements AutoCloseable {
     Set<Found> now = PeerFilter.merged(sightings);
     if (!now.equals(found) && !leaving.get()) {
       found = now;
-      LOG.debug("mDNS shows {}", now);
+      LOG.debug("mDNS found {}", now);
       listener.accept(now);
     }
   }
@@ -194,7 +194,7 @@ public final class MdnsNode implements AutoCloseable {
       }
       LOG.info("mDNS announces {} on {}", settings.type().qualified(), link);
     } catch (IOException | RuntimeException e) {
-      complain("off on " + link + ": " + e.getMessage());
+      complain("disabled on " + link + ": " + e.getMessage());
     }
     if (leaving.get()) {
       remove(link);
@@ -214,7 +214,7 @@ public final class MdnsNode implements AutoCloseable {
         each.join();
       }
     } catch (InterruptedException e) {
-      LOG.debug("goodbyes go on", e);
+      LOG.debug("interrupted while closing mDNS; it continues in the background", e);
     } finally {
       left.complete(null);
     }

@@ -42,8 +42,8 @@ public record MdnsSettings(
     require(
         cluster.getBytes(StandardCharsets.UTF_8).length <= CLUSTER_BYTES,
         "cluster name (MISO_CLUSTER_NAME) is longer than " + CLUSTER_BYTES
-            + " bytes, which mDNS cannot carry");
-    require(port >= 1 && port <= 65535, "port " + port + " is not from 1 to 65535");
+            + " bytes, the maximum for mDNS");
+    require(port >= 1 && port <= 65535, "port must be from 1 to 65535, not " + port);
     advertised = List.copyOf(advertised);
   }
 

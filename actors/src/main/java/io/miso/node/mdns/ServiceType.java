@@ -24,9 +24,8 @@ record ServiceType(String label) {
     }
     if (!LABEL.matcher(label).matches()) {
       throw new IllegalArgumentException(
-          "mDNS service name '"
-              + serviceName
-              + "' (MISO_MIDDLEWARE_DISCOVERY_MDNS_SVC_NAME) is not of the form X.local, X being at most 62 letters, digits and hyphens");
+          "mDNS service name '" + serviceName
+              + "' (MISO_MIDDLEWARE_DISCOVERY_MDNS_SVC_NAME) must have the form NAME.local, with a NAME of at most 62 letters, digits and hyphens");
     }
     return new ServiceType(label);
   }

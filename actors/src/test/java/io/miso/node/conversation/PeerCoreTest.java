@@ -182,7 +182,7 @@ final class PeerCoreTest {
     peer.tick(11_001);
     link.onClosed(null);
 
-    assertThat(ends).hasSize(1).first().asString().contains("silent for 10001 ms");
+    assertThat(ends).hasSize(1).first().asString().contains("no frame received for 10001 ms");
     assertThat(peer.status(10_001).getReachability()).isEqualTo(Reachability.UNREACHABLE);
   }
 

@@ -254,7 +254,7 @@ final class FunctionDiscoveryTest {
             passes(discovery, settings.functions().checkInterval());
           }
         },
-        "nothing was heard of node " + PEER);
+        "node " + PEER + " has been offline for");
 
     assertThat(directory.view().interestedPeers("f")).containsExactly(other);
     assertThat(gone).containsExactly(PEER);

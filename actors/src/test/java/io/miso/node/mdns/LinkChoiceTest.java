@@ -52,11 +52,11 @@ class LinkChoiceTest {
   @Test
   void whatCannotWork_isSaid() {
     assertThat(LinkChoice.of(ip("10.3.0.1"), HOST).remark())
-        .contains("off: interface wg0 has no multicast");
+        .contains("disabled: interface wg0 does not support multicast");
     assertThat(LinkChoice.of(ip("10.1.0.1"), HOST).remark())
-        .contains("off: interface eth1 is down");
+        .contains("disabled: interface eth1 is down");
     assertThat(LinkChoice.of(ip("10.9.9.9"), HOST).remark())
-        .contains("off: no interface has the address 10.9.9.9");
+        .contains("disabled: no interface has the address 10.9.9.9");
     assertThat(LinkChoice.of(ip("127.0.0.1"), List.of(ETH)).remark()).isPresent();
     assertThat(LinkChoice.of(ip("0.0.0.0"), List.of(LO, DOWN)).remark()).isPresent();
   }

@@ -111,7 +111,7 @@ class MdnsSegmentSystemTest {
     ip("-n", left, "link", "set", "lan0", "down");
     Probe a = probe(left, NODE_A, CLUSTER, WILDCARD, 5001);
     Probe b = probe(right, NODE_B, CLUSTER, "10.77.0.2", 5001);
-    a.saysSomethingWith("no interface that can do multicast");
+    a.saysSomethingWith("until a multicast-capable network interface is up");
 
     ip("-n", left, "link", "set", "lan0", "up");
     a.awaits(NODE_B + "@10.77.0.2:5001");

@@ -197,7 +197,7 @@ final class CrdtActorTest {
     Refused beyond = refused(counter.tell(new Update.CounterAdd(1)));
     assertThat(beyond.reason()).isEqualTo(Reason.BUSY);
     assertThat(beyond.message())
-        .contains("2 operations wait", "(setting miso.limits.stashed-operations)");
+        .contains("2 operations are waiting", "(setting miso.limits.stashed-operations)");
 
     counter.actor.tell(new CrdtCommand.Restored());
     assertThat(outcome(first)).isInstanceOf(Done.class);
@@ -339,7 +339,7 @@ final class CrdtActorTest {
     counter.add(1);
     ExpectedLog.of(
         () -> set.join(GSetOf.elements(ELSEWHERE, 1)),
-        "'name' of function 'f', its default object is ORSet and PNCounter; operations on the ORSet");
+        "'name' of function 'f', its default object was created concurrently on different nodes as ORSet and PNCounter. Every node serves operations on the ORSet");
 
     assertThat(refused(counter.tell(new Update.CounterAdd(1))).reason())
         .isEqualTo(Reason.WRONG_TYPE);
@@ -370,7 +370,7 @@ final class CrdtActorTest {
     counter.add(3);
     ReplicaId first = counter.replica();
     PNCounter foreign = PNCounter.empty().add(first, 10).state();
-    ExpectedLog.of(() -> counter.join(foreign), "that it never wrote");
+    ExpectedLog.of(() -> counter.join(foreign), "that this node did not write");
 
     counter.add(1);
 

@@ -55,7 +55,7 @@ final class DeliveriesClusterSimTest {
         assertThat(beyond.getRefusal().getReason()).isEqualTo(Refusal.Reason.LIMIT);
         assertThat(beyond.getRefusal().getApplied()).isTrue();
         assertThat(beyond.getRefusal().getMessage())
-            .isEqualTo("the delivery of 3 operations of this session is waited for, the limit"
+            .isEqualTo("delivery report limit reached: this session has 3 pending reports"
                 + " (setting miso.sessions.max-in-flight)");
       });
       List<String> counted = new ArrayList<>();

@@ -157,8 +157,7 @@ final class DeliveryTest {
       assertRefused(results.getResults(0), "delivery.timeout_ms: must be from 1 to 600000, not 0");
       assertRefused(
           results.getResults(1), "delivery.timeout_ms: must be from 1 to 600000, not 600001");
-      assertRefused(
-          results.getResults(2), "delivery: a read changes nothing that others could have");
+      assertRefused(results.getResults(2), "delivery: a read cannot have a delivery report");
       assertThat(results.getResults(3).getCount()).isZero();
 
       Field field = Field.newBuilder()
@@ -174,7 +173,7 @@ final class DeliveryTest {
       results = client.results();
       assertRefused(
           results.getResults(0),
-          "delivery: stands with the update of the map, not with that of its field");
+          "delivery: set it on the map update, not on the operation of the field");
       assertThat(results.getResults(1).getMap().getEntriesList()).isEmpty();
     }
   }

@@ -119,7 +119,7 @@ final class SessionBoundsTest {
       assertThat(ended.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
       assertThat(ended.getDescription())
           .isEqualTo(
-              "groups: a frame has 1001 operations, and 1000 may be unanswered (setting miso.sessions.max-in-flight)");
+              "groups: the frame has 1001 operations, but at most 1000 may be in flight (setting miso.sessions.max-in-flight)");
     }
     try (SessionClient client = new SessionClient(node)) {
       client.greet(test.getDisplayName(), ByteString.EMPTY);
@@ -184,7 +184,7 @@ final class SessionBoundsTest {
       client.perform(0, 1, unknown(), add(1));
       GroupResults results = client.results();
       assertThat(results.getResults(0).getRefusal().getReason()).isEqualTo(Reason.INVALID);
-      assertThat(results.getResults(0).getRefusal().getMessage()).contains("no kind");
+      assertThat(results.getResults(0).getRefusal().getMessage()).contains("unknown kind");
       assertThat(results.getResults(1).getCount()).isEqualTo(1);
     }
   }
@@ -196,7 +196,7 @@ final class SessionBoundsTest {
       client.say(ClientFrame.newBuilder().setUnknownFields(unknown().getUnknownFields()));
       Status ended = client.ended();
       assertThat(ended.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
-      assertThat(ended.getDescription()).isEqualTo("frame: of no kind that this node knows");
+      assertThat(ended.getDescription()).isEqualTo("frame: unknown kind of frame");
     }
   }
 

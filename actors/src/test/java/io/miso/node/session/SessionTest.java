@@ -149,9 +149,11 @@ final class SessionTest {
 
   @Test
   void clientThatDoesNotKeepToTheProtocol_isToldWhy(TestInfo test) throws Exception {
-    assertEnds("INVALID_ARGUMENT: hello: is missing", client -> client.bind(0, CrdtType.GSET, "n"));
     assertEnds(
-        "FAILED_PRECONDITION: protocol_version: this node speaks version 1, not 7",
+        "INVALID_ARGUMENT: hello: the first frame must be a Hello",
+        client -> client.bind(0, CrdtType.GSET, "n"));
+    assertEnds(
+        "FAILED_PRECONDITION: protocol_version: this node supports version 1, not 7",
         client -> client.say(ClientFrame.newBuilder()
             .setHello(Hello.newBuilder().setProtocolVersion(7).setFunction("f"))));
     assertEnds("INVALID_ARGUMENT: function: must not be empty", client -> client.greetOnly(""));

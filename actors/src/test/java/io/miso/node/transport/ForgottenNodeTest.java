@@ -48,7 +48,7 @@ final class ForgottenNodeTest {
           peer.say(gone(before)).hear(PeerFrame.FrameCase.GOODBYE);
         }
 
-        assertThat(log.await("the other nodes forgot this one")).contains(before, node.nodeId());
+        assertThat(log.await("was removed from the cluster")).contains(before, node.nodeId());
         assertThat(node.nodeId()).isNotEqualTo(before);
         assertThat(await(node.operations().status()).getNode().getNodeId())
             .isEqualTo(node.nodeId());

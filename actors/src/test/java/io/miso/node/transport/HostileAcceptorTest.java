@@ -80,7 +80,7 @@ final class HostileAcceptorTest {
             peers.handshake-timeout = 300 ms
             discovery.seeds = ["127.0.0.1:%d"]
             """.formatted(acceptor.port())))) {
-      log.await("seed 127.0.0.1:" + acceptor.port() + " cannot be reached");
+      log.await("seed 127.0.0.1:" + acceptor.port() + " is unreachable");
       assertThat(dialled.await(60, TimeUnit.SECONDS)).as("dialled again").isTrue();
 
       NodeCalls.add(node, COUNTER);

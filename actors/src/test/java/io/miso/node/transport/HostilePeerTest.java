@@ -100,7 +100,7 @@ final class HostilePeerTest {
       }
     }
 
-    assertThat(log.onlyWarning()).contains("at 127.0.0.1:", "its first frame is no Hello");
+    assertThat(log.onlyWarning()).contains("at 127.0.0.1:", "its first frame is not a Hello");
   }
 
   @Test
@@ -275,7 +275,7 @@ final class HostilePeerTest {
       }
     }
     assertThat(log.onlyWarning()).contains("peer raw-" + id + " (127.0.0.2:" + id + ") " + fault);
-    assertThat(log.about("is lost")).isEmpty();
+    assertThat(log.about("is unreachable")).isEmpty();
   }
 
   /** It says to be where nobody listens. */

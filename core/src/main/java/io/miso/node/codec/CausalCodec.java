@@ -51,12 +51,13 @@ final class CausalCodec {
 
   private static void decodeRuns(Runs runs, ReplicaId replica, List<DotRange> ranges) {
     if (runs.getStepsCount() == 0 || runs.getStepsCount() % 2 != 0) {
-      throw new IllegalArgumentException(runs.getStepsCount() + " steps in a context");
+      throw new IllegalArgumentException(
+          "a causal context needs a positive, even number of steps, not " + runs.getStepsCount());
     }
     long end = 0;
     for (int step = 0; step < runs.getStepsCount(); step += 2) {
       if (step > 0 && runs.getSteps(step) == 0) {
-        throw new IllegalArgumentException("two runs of a context touch");
+        throw new IllegalArgumentException("two runs of a causal context are adjacent");
       }
       long first = above(above(end, runs.getSteps(step)), 1);
       end = above(first, runs.getSteps(step + 1));
@@ -142,7 +143,7 @@ final class CausalCodec {
   /** The sequence so much further up. On the wire both are unsigned, and sequences end at 2^63 - 1. */
   static long above(long sequence, long step) {
     if (step < 0 || sequence + step < 0) {
-      throw new IllegalArgumentException("a sequence beyond 2^63 - 1");
+      throw new IllegalArgumentException("a sequence number exceeds 2^63 - 1");
     }
     return sequence + step;
   }

@@ -34,7 +34,7 @@ final class CounterCodec {
   static PNCounter decode(PnCounterState state, ReplicaTable table) {
     if ((state.hasAdded() && state.getAdded().getEntriesCount() == 0)
         || (state.hasSubtracted() && state.getSubtracted().getEntriesCount() == 0)) {
-      throw new IllegalArgumentException("an empty side of a counter is left out");
+      throw new IllegalArgumentException("an empty side of a counter must be omitted");
     }
     return PNCounter.of(decode(state.getAdded(), table), decode(state.getSubtracted(), table));
   }
@@ -88,7 +88,8 @@ final class CounterCodec {
     List<BoundedCounter> order = new ArrayList<>();
     for (CrdtState earlier : state.getEarlierList()) {
       if (earlier.getBoundedCounter().getEarlierCount() > 0) {
-        throw new IllegalArgumentException("an earlier beginning has earlier ones of its own");
+        throw new IllegalArgumentException(
+            "an earlier generation of a bounded counter contains further generations");
       }
       ReplicaTable replicas = ReplicaTable.decode(earlier.getReplicasList());
       BoundedCounter one = decodeLatest(earlier.getBoundedCounter(), replicas);
@@ -98,7 +99,7 @@ final class CounterCodec {
     }
     order.add(latest);
     if (order.size() > 1 && !all.beginnings().equals(order)) {
-      throw new IllegalArgumentException("beginnings of a bounded counter are not in order");
+      throw new IllegalArgumentException("generations of a bounded counter are not in order");
     }
     return all;
   }
@@ -125,7 +126,7 @@ final class CounterCodec {
     }
     ReplicaTable.requireAscending(order, "gifts");
     if (row.getGranted() == 0 && row.getSpent() == 0 && given.isEmpty()) {
-      throw new IllegalArgumentException("a row of a bounded counter that says nothing");
+      throw new IllegalArgumentException("a row of a bounded counter is empty");
     }
     return new EscrowRow(row.getGranted(), row.getSpent(), given);
   }

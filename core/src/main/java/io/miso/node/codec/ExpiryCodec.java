@@ -44,15 +44,15 @@ final class ExpiryCodec {
       MVRegister moment =
           MVRegister.of(CausalCodec.decode(each.getMomentsList(), table, Forms.PLAIN), context);
       if (!moment.values().stream().allMatch(Value.Whole.class::isInstance)) {
-        throw new IllegalArgumentException("a moment that is no whole number");
+        throw new IllegalArgumentException("an expiry time is not an integer");
       }
       List<ReplicaId> replicas = each.getReplicasList().stream().map(table::get).toList();
-      ReplicaTable.requireAscending(replicas, "replicas that expire");
+      ReplicaTable.requireAscending(replicas, "replicas of an expiry record");
       all.add(new Expiry(table.get(each.getId()), replicas, moment, each.getUntilMs()));
     }
     ReplicaTable.requireAscending(all.stream().map(Expiry::id).toList(), "expiries");
     if (all.isEmpty()) {
-      throw new IllegalArgumentException("expiries of nothing");
+      throw new IllegalArgumentException("the list of expiry records is empty");
     }
     table.requireAllUsed();
     return Expiries.of(all);

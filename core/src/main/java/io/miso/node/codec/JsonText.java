@@ -45,19 +45,19 @@ public final class JsonText {
     } catch (JsonProcessingException e) {
       long character = Math.max(0, e.getLocation().getCharOffset());
       throw new IllegalArgumentException(
-          "it is no JSON, or ends too early, from about character " + character + " on", e);
+          "invalid or truncated JSON near character " + character, e);
     } catch (IOException e) {
-      throw new UncheckedIOException("of a text in memory", e);
+      throw new UncheckedIOException("cannot read JSON from a string", e);
     }
   }
 
   private Value object() throws IOException {
     if (parser.nextToken() != JsonToken.START_OBJECT) {
-      throw new IllegalArgumentException("it is not a JSON object");
+      throw new IllegalArgumentException("expected a JSON object");
     }
     Value value = value(1);
     if (parser.nextToken() != null) {
-      throw new IllegalArgumentException("something follows the JSON object");
+      throw new IllegalArgumentException("unexpected text after the JSON object");
     }
     return value;
   }
@@ -72,7 +72,7 @@ public final class JsonText {
       case VALUE_TRUE -> Value.of(true);
       case VALUE_FALSE -> Value.of(false);
       case VALUE_NULL -> Value.nullValue();
-      default -> throw new IllegalStateException("no value begins with " + parser.currentToken());
+      default -> throw new IllegalStateException("unexpected JSON token " + parser.currentToken());
     };
   }
 
@@ -106,7 +106,7 @@ public final class JsonText {
   private static void requireDepth(int level) {
     if (level > Value.MAX_DEPTH) {
       throw new IllegalArgumentException(
-          "it nests arrays and objects deeper than " + Value.MAX_DEPTH + " levels");
+          "arrays and objects are nested deeper than " + Value.MAX_DEPTH + " levels");
     }
   }
 }

@@ -31,7 +31,8 @@ final class ReplicaTable {
     List<ReplicaId> replicas = new ArrayList<>();
     for (Replica replica : table) {
       if (replica.getNodeId().size() != NODE_ID_BYTES) {
-        throw new IllegalArgumentException("a node id of " + replica.getNodeId().size() + " bytes");
+        throw new IllegalArgumentException(
+            "a node id must have 16 bytes, not " + replica.getNodeId().size());
       }
       ByteBuffer nodeId = replica.getNodeId().asReadOnlyByteBuffer();
       replicas.add(new ReplicaId(nodeId.getLong(), nodeId.getLong(), replica.getBirth()));
@@ -86,7 +87,7 @@ final class ReplicaTable {
   void requireAllUsed() {
     for (int index = 0; index < used.length; index++) {
       if (!used[index]) {
-        throw new IllegalArgumentException("replica " + index + " of the table does not occur");
+        throw new IllegalArgumentException("replica " + index + " of the table is unused");
       }
     }
   }

@@ -185,8 +185,7 @@ public final class StateCodec {
         case MIN_REGISTER -> causal(state.getMinRegister(), Forms.PLAIN, MinRegister::of);
         case RW_SET -> causal(state.getRwSet(), Forms.MARKED, RWSet::of);
         case BOUNDED_COUNTER -> CounterCodec.decode(state.getBoundedCounter(), table);
-        case TYPE_NOT_SET ->
-          throw new MalformedStateException("a state of no type that this node knows");
+        case TYPE_NOT_SET -> throw new MalformedStateException("unknown CRDT type in a state");
       };
     }
 
@@ -203,7 +202,7 @@ public final class StateCodec {
       CausalContext context = context(state.getContextList(), true);
       Reader inner = new Reader(table, context);
       if (shared != null && state.getApartCount() > 0) {
-        throw new IllegalArgumentException("an end of its own in a map in a map");
+        throw new IllegalArgumentException("a field of a nested map has its own expiry");
       }
       return ORMap.of(
           fields(state.getEntriesList(), inner::inMap),
@@ -213,7 +212,7 @@ public final class StateCodec {
 
     private Crdt<?> inMap(CrdtState value) throws MalformedStateException {
       if (value.getReplicasCount() > 0) {
-        throw new IllegalArgumentException("a value in a map has replicas of its own");
+        throw new IllegalArgumentException("a map value has its own replica table");
       }
       return state(value);
     }
@@ -242,7 +241,7 @@ public final class StateCodec {
         return CausalCodec.decodeContext(context, table, gaps);
       }
       if (!context.isEmpty()) {
-        throw new IllegalArgumentException("a value in a map has a context of its own");
+        throw new IllegalArgumentException("a map value has its own causal context");
       }
       return shared;
     }

@@ -54,8 +54,7 @@ final class ValueCodec {
       case ARRAY -> Value.array(decode(value.getArray().getElementsList()));
       case OBJECT -> decodeObject(value.getObject());
       case NULL -> decodeNull(value.getNull());
-      case KIND_NOT_SET ->
-        throw new IllegalArgumentException("a value without a kind that this node knows");
+      case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of value");
     };
   }
 
@@ -81,14 +80,14 @@ final class ValueCodec {
   /** There are many NaNs in 64 bits, of which one is written. */
   private static Value decodeReal(double real) {
     if (Double.doubleToRawLongBits(real) != Double.doubleToLongBits(real)) {
-      throw new IllegalArgumentException("NaN is written in one way");
+      throw new IllegalArgumentException("NaN is not in its canonical encoding");
     }
     return new Value.Real(real);
   }
 
   private static Value decodeNull(boolean set) {
     if (!set) {
-      throw new IllegalArgumentException("null is written as true");
+      throw new IllegalArgumentException("null must be encoded as true");
     }
     return Value.nullValue();
   }

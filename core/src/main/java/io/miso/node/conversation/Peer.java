@@ -420,7 +420,7 @@ public final class Peer {
     }
     if (stream.lost(nowMs)) {
       detached(nowMs);
-      open.abandon(new TimeoutException("silent for " + stream.silentMs(nowMs) + " ms"));
+      open.abandon(new TimeoutException("no frame received for " + stream.silentMs(nowMs) + " ms"));
     } else {
       send(heartbeat());
       outbox.resendOverdue(nowMs);

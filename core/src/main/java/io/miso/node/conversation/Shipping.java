@@ -109,7 +109,7 @@ final class Shipping {
         return Optional.of(Frames.batch(batch));
       }
       LOG.error(
-          "a batch of {} bytes with {} is larger than peer {} accepts ({} bytes) and stays unsent",
+          "cannot send a replication batch of {} bytes containing {}: peer {} accepts at most {} bytes per frame",
           batch.getSerializedSize(),
           shipment.items().get(0).key(),
           to,

@@ -133,7 +133,7 @@ public interface CrdtCommand {
     Refused UNSAVED = new Refused(
         Reason.INTERNAL,
         "",
-        "this is applied, but the node cannot write to its disk, and a crash may take it back: do not repeat it");
+        "the change was applied, but the node cannot write to its disk and would lose it in a crash; do not retry");
 
     /** The operation is refused if it has not started by this deadline. */
     default Deadline deadline() {

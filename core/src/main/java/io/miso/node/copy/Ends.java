@@ -18,13 +18,13 @@ public final class Ends {
   static final Refused UNKNOWN_TO_PEERS = new Refused(
       Reason.UNAVAILABLE,
       "",
-      "a node of this cluster runs an earlier release, in which nothing expires; nothing was applied");
+      "cannot set an expiry time: a node of this cluster runs an older release without expiry; nothing was applied. Upgrade that node.");
 
   /** The same, where it would keep them for fields of maps. */
   static final Refused FIELDS_UNKNOWN_TO_PEERS = new Refused(
       Reason.UNAVAILABLE,
       "",
-      "a node of this cluster runs an earlier release, in which no field of a map expires; nothing was applied");
+      "cannot set an expiry time on a map field: a node of this cluster runs an older release without field expiry; nothing was applied. Upgrade that node.");
 
   private Ends() {}
 

@@ -149,7 +149,7 @@ public final class Published {
       STATE.setRelease(this, unpacked);
       return unpacked;
     } catch (InvalidProtocolBufferException | MalformedStateException e) {
-      throw new AssertionError("what was packed here has another form", e);
+      throw new AssertionError("cannot decode a state that this node encoded", e);
     }
   }
 

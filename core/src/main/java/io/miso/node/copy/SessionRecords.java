@@ -45,14 +45,18 @@ public final class SessionRecords {
       Map<Long, List<StepResult>> requests) {}
 
   /** Looks need no record; other steps get none where their CRDT could not be had, so they were not applied. */
-  private static final StepResult UNRECORDED = StepResult.of(new Refused(
-      Reason.UNAVAILABLE, "", "was not applied, and is not any more: later operations were"));
+  private static final StepResult UNRECORDED = StepResult.of(
+      new Refused(
+          Reason.UNAVAILABLE,
+          "",
+          "operation not applied: later operations on this CRDT were applied first. Submit it again as a new operation."));
 
   /** As above: of the results of a batch one that was looked at. */
-  private static final StepResult READ_AGAIN = StepResult.of(new Refused(
-      Reason.UNAVAILABLE,
-      "",
-      "the batch was applied, and what it read was lost with a connection; read it again"));
+  private static final StepResult READ_AGAIN = StepResult.of(
+      new Refused(
+          Reason.UNAVAILABLE,
+          "",
+          "the batch was applied, but this read result was lost when the connection broke; repeat only the read"));
 
   private record Noted<T>(T result, long version) {}
 
@@ -75,7 +79,9 @@ public final class SessionRecords {
       long index = number - firstResult();
       return index < 0
           ? StepResult.of(new Refused(
-              Reason.INVALID, "", "operation " + number + " was confirmed and is sent again"))
+              Reason.INVALID,
+              "",
+              "operation " + number + " was resent after its result had been confirmed"))
           : results.stream().skip(index).findFirst().orElseThrow().result();
     }
 

@@ -118,9 +118,10 @@ public final class AgreedClock implements NodeClock {
     // What differs by less is the way of the message.
     if (Math.abs(aheadMs - before.aheadMs()) > skewMs) {
       LOG.warn(
-          "the clock of this machine is {} ms off those of the other nodes{}; check it (NTP)",
-          aheadMs == 0 ? before.aheadMs() : aheadMs,
-          aheadMs == 0 ? " no more" : ", whose time counts");
+          aheadMs == 0
+              ? "clock skew of {} ms from the other nodes has ended; using this machine's clock again"
+              : "clock skew: this machine's clock differs from the other nodes' by {} ms; using their time. Check NTP.",
+          aheadMs == 0 ? before.aheadMs() : aheadMs);
       agreed = new Agreed(before.right(), aheadMs);
     }
   }

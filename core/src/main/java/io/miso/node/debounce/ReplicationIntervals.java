@@ -92,7 +92,7 @@ public final class ReplicationIntervals {
   }
 
   private LimitException tooMany(int most, Limit limit) {
-    return new LimitException(
-        "there are " + most + " intervals of replication, the limit " + limits.refusedBy(limit));
+    return new LimitException("replication interval limit reached: " + most + " intervals are set "
+        + limits.refusedBy(limit));
   }
 }

@@ -59,7 +59,8 @@ public final class SummaryExchange {
       case SAME -> outbox.answeredSame(key, answer.getNumber());
       case SUMMARY -> {
         if (answer.getSummary().getType() != answer.getType()) {
-          throw new MalformedStateException("a summary of another type than the CRDT");
+          throw new MalformedStateException(
+              "the type of a summary differs from the type of its CRDT");
         }
         outbox.answered(
             key, answer.getNumber(), SummaryCodec.decode(answer.getSummary()), snapshots, nowMs);

@@ -132,7 +132,7 @@ public final class FunctionRows {
     GoneMarks.Part here = partHere(forgetMs);
     for (NodeId node : toForget) {
       LOG.warn(
-          "nothing was heard of node {} for {} (miso.peers.forget-after): it is forgotten",
+          "node {} has been offline for {} (miso.peers.forget-after); removing it from the cluster",
           node,
           settings.peers().forgetAfter());
       know(view.forgotten(node, nowMs, here));

@@ -123,19 +123,16 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     }
     Optional<FunctionUse> use = scope.uses().local(function);
     if (use.isEmpty()) {
-      reply.completeExceptionally(
-          new LimitException("this node knows " + scope.settings().limits().functions()
-              + " functions, the limit " + scope.limits().refusedBy(Limit.FUNCTIONS)));
+      reply.completeExceptionally(new LimitException(
+          "function limit reached: this node has " + scope.settings().limits().functions()
+              + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
       return;
     }
     Registration result =
         own.register(function, pod, nodeName, nodeIp, scope.uses().now());
     if (result == Registration.TOO_MANY) {
-      reply.completeExceptionally(new LimitException("function '"
-          + function
-          + "' has "
-          + scope.settings().limits().instancesPerFunction()
-          + " instances on this node, the limit "
+      reply.completeExceptionally(new LimitException("instance limit reached: function '" + function
+          + "' has " + scope.settings().limits().instancesPerFunction() + " instances on this node "
           + scope.limits().refusedBy(Limit.INSTANCES_PER_FUNCTION)));
     } else {
       endings.over(function);

@@ -57,7 +57,7 @@ final class TableFrames {
   private void add(FunctionRow row) {
     if (row.getSerializedSize() + 2L * OVERHEAD > maxFrameBytes) {
       LOG.warn(
-          "the row of node {} has {} bytes, more than a peer accepts in one frame ({}): the peer is not told of it",
+          "cannot send the membership record of node {} to a peer: it has {} bytes, and the peer accepts at most {} per frame",
           NodeId.of(row.getNodeId()),
           row.getSerializedSize(),
           maxFrameBytes);

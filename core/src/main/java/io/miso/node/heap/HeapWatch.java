@@ -99,11 +99,11 @@ public final class HeapWatch implements Runnable {
     room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
     if (gauge.isFull() && !wasFull) {
       LOG.warn(
-          "{} MB are in use after a collection, more than {}% of {} MB that the heap may have for what lasts (miso.limits.heap): what would make it grow is"
-              + " refused, reads and removals go on; delete something, or give the process more memory",
+          "heap limit exceeded: {} MB live after GC, limit is {}% of {} MB (miso.limits.heap). Rejecting writes that need more memory;"
+              + " reads and removals continue. Delete data or raise -Xmx.",
           (use.live() + room.reserved()) >> 20, percent, use.most() >> 20);
     } else if (!gauge.isFull() && wasFull) {
-      LOG.info("there is room on the heap again: nothing is refused for want of it");
+      LOG.info("heap usage is below the limit again; accepting all writes");
     }
   }
 

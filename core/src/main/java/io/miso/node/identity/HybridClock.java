@@ -84,8 +84,8 @@ public final class HybridClock {
     if ((before == Long.MIN_VALUE || nowMs - before >= WARNING_PAUSE_MS)
         && warnedAtMs.compareAndSet(before, nowMs)) {
       LOG.warn(
-          "a register was assigned on a node whose clock is {} ms ahead of this one's; check the clocks (NTP) of all nodes. Assignments "
-              + "that have not seen that one lose to it until then",
+          "clock skew: a register was assigned on a node whose clock is {} ms ahead of this node's. Concurrent assignments lose to"
+              + " that one until the other clocks catch up. Check NTP on all nodes.",
           aheadMs);
     }
   }

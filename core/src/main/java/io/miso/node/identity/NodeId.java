@@ -21,7 +21,7 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
    */
   public static NodeId of(ByteString bytes) {
     if (bytes.size() != BYTES) {
-      throw new IllegalArgumentException("a node id has 16 bytes, not " + bytes.size());
+      throw new IllegalArgumentException("a node id must have 16 bytes, not " + bytes.size());
     }
     ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
     return new NodeId(buffer.getLong(), buffer.getLong());

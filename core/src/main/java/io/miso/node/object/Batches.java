@@ -103,7 +103,7 @@ final class Batches {
           new Refused(
               Reason.BUSY,
               "",
-              "too many operations wait for peers to tell what they have; try again"));
+              "too many operations are waiting for an initial fetch from peers; try again"));
     } else {
       beginAfter(all, unrestored, steps, reply);
     }

@@ -331,8 +331,10 @@ public final class CrdtCore implements Core<CrdtCommand> {
   private void operate(Operation operation) {
     if (operation.deadline().isPast(scope.copies().clock())) {
       // Its caller has been told that it is not done in time, or tells itself so.
-      operation.answer(
-          new Refused(Reason.LATE, "", "the deadline of the call had passed; nothing was applied"));
+      operation.answer(new Refused(
+          Reason.LATE,
+          "",
+          "the deadline passed before the operation started; nothing was applied"));
     } else if (rights != null && rights.keepsAll(operation)) {
       operation.answer(copy.read());
     } else if (copy.ready() && (rights == null || !rights.holds(operation))) {
@@ -344,7 +346,8 @@ public final class CrdtCore implements Core<CrdtCommand> {
       operation.answer(new Refused(
           Reason.BUSY,
           "",
-          waiting.size() + " operations wait for this CRDT to be restored, the limit "
+          "queue limit reached: " + waiting.size()
+              + " operations are waiting for the initial fetch of this CRDT "
               + scope.limits().refusedBy(Limit.STASHED_OPERATIONS) + "; try again"));
     }
   }
@@ -501,7 +504,9 @@ public final class CrdtCore implements Core<CrdtCommand> {
   private static void refuse(CrdtCommand command) {
     if (command instanceof Operation operation) {
       operation.answer(new Refused(
-          Reason.UNAVAILABLE, "", "the CRDT was restarted, or this node is leaving; try again"));
+          Reason.UNAVAILABLE,
+          "",
+          "the CRDT was restarted, or this node is shutting down; try again"));
     }
   }
 
@@ -575,8 +580,8 @@ public final class CrdtCore implements Core<CrdtCommand> {
     public void conflict(List<CrdtType> types) {
       List<String> labels = types.stream().map(CrdtType::label).toList();
       LOG.warn(
-          "two types were created under one name on nodes that did not reach each other: '{}' of {} is {}; "
-              + "operations on the {} are answered on every node, others are refused, and deleting the name takes all",
+          "type conflict: '{}' of {} was created concurrently on different nodes as {}. "
+              + "Every node serves operations on the {} and rejects the others. Deleting the name removes all of the types.",
           handle.key().name(),
           handle.key().object(),
           String.join(" and ", labels),
@@ -586,7 +591,7 @@ public final class CrdtCore implements Core<CrdtCommand> {
     @Override
     public void impersonated() {
       LOG.warn(
-          "a peer has events of this copy of {} that it never wrote; it goes on under a fresh replica id",
+          "a peer has updates to {} under this node's replica id that this node did not write; switching to a new replica id",
           handle.key());
     }
 

@@ -207,7 +207,9 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     } else if (name.held() >= limits.stashedOperations()
         || (!name.asking && names.asked() >= limits.crdtsPerObject())) {
       operation.answer(new Refused(
-          Reason.BUSY, "", "too many operations wait for peers to tell what they have; try again"));
+          Reason.BUSY,
+          "",
+          "too many operations are waiting for an initial fetch from peers; try again"));
       names.forgetUnknown(crdt.name());
     } else {
       name.hold(() -> deliver(crdt, operation));
@@ -275,7 +277,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
         : Optional.of(new Refused(
             Reason.LIMIT,
             NameFields.CRDT,
-            "the object has " + crdts + " CRDTs, the limit "
+            "CRDT limit reached: the object has " + crdts + " CRDTs "
                 + scope.limits().refusedBy(Limit.CRDTS_PER_OBJECT)));
   }
 

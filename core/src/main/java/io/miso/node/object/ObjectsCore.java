@@ -255,16 +255,16 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
         + unstarted.getOrDefault(key.function(), 0)
         - (isSaved ? 1 : 0);
     if (others >= scope.settings().limits().objectsPerFunction()) {
-      throw new LimitException("function '" + key.function() + "' has " + others
-          + " objects, the limit " + scope.limits().refusedBy(Limit.OBJECTS_PER_FUNCTION));
+      throw new LimitException("object limit reached: function '" + key.function() + "' has "
+          + others + " objects " + scope.limits().refusedBy(Limit.OBJECTS_PER_FUNCTION));
     }
     Optional<FunctionUse> use = uses.local(key.function());
     return start(key, use.orElseThrow(() -> new LimitException(tooManyFunctions())));
   }
 
   private String tooManyFunctions() {
-    return "this node knows " + scope.settings().limits().functions() + " functions, the limit "
-        + scope.limits().refusedBy(Limit.FUNCTIONS);
+    return "function limit reached: this node has " + scope.settings().limits().functions()
+        + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS);
   }
 
   /** An object of which a peer sent something; that was judged before it comes here. */

@@ -5,6 +5,10 @@ public final class DeadlinePassedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   public DeadlinePassedException() {
-    super("the deadline of the call had passed; nothing was applied", null, false, false);
+    super(
+        "the deadline passed before the operation started; nothing was applied",
+        null,
+        false,
+        false);
   }
 }

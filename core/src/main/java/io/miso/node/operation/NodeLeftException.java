@@ -5,7 +5,7 @@ public final class NodeLeftException extends UnavailableException {
   private static final long serialVersionUID = 1;
 
   public NodeLeftException() {
-    this("this node is leaving");
+    this("this node is shutting down");
   }
 
   private NodeLeftException(String message) {
@@ -14,6 +14,6 @@ public final class NodeLeftException extends UnavailableException {
 
   /** What was asked of it is asked of nobody any more. */
   public static NodeLeftException startedOver() {
-    return new NodeLeftException("this node started over under another id; begin anew");
+    return new NodeLeftException("this node rejoined the cluster under a new node id; try again");
   }
 }

@@ -78,7 +78,7 @@ public sealed interface Reading {
     if (question.what() instanceof Question.End) {
       return question.path().size() < 2
           ? end(asked)
-          : notAlone("what is in a map in a map is over with that");
+          : notAlone("a field of a nested map cannot have its own expiry; use the top-level key");
     }
     return question.what() instanceof Question.Count ? size(asked) : whole(asked);
   }
@@ -153,10 +153,11 @@ public sealed interface Reading {
     try {
       return new Count(value.getAsLong());
     } catch (ArithmeticException e) {
-      return new Untold(new Refused(
-          Reason.OUT_OF_RANGE,
-          "",
-          "the counter's value does not fit 64 bits; what was added is kept and replicated"));
+      return new Untold(
+          new Refused(
+              Reason.OUT_OF_RANGE,
+              "",
+              "the counter's value does not fit in 64 bits; all additions are still stored and replicated"));
     }
   }
 
@@ -184,7 +185,7 @@ public sealed interface Reading {
   }
 
   private static Reading notOf(CrdtType type) {
-    return new Untold(
-        new Refused(Reason.INVALID, "", "an operation of another type than " + type.label()));
+    return new Untold(new Refused(
+        Reason.INVALID, "", "the type " + type.label() + " does not support this operation"));
   }
 }

@@ -91,7 +91,7 @@ public final class Handshake {
     return PeerFrame.newBuilder()
         .setGoodbye(Goodbye.newBuilder()
             .setReason(Goodbye.Reason.SHUTTING_DOWN)
-            .setDetail("the node is leaving")
+            .setDetail("the node is shutting down")
             .setForGood(forGood))
         .build();
   }
@@ -106,8 +106,8 @@ public final class Handshake {
     return new Verdict.Rejected(
         Goodbye.Reason.COPIED_NODE_ID,
         who,
-        owner + " lives under the same node id, " + id
-            + "; start one of the two anew, so that it takes another");
+        "duplicate node id " + id + ": " + owner
+            + " already uses it; restart one of the two nodes so that it takes a new id");
   }
 
   Verdict judge(PeerFrame first) {
@@ -115,23 +115,23 @@ public final class Handshake {
       return new Verdict.TurnedAway(first.getGoodbye());
     }
     if (!first.hasHello()) {
-      return malformed("a node", "its first frame is no Hello");
+      return malformed("a node", "its first frame is not a Hello");
     }
     Hello hello = first.getHello();
     if (hello.getProtocolVersion() != PROTOCOL_VERSION) {
       return new Verdict.Rejected(
           Goodbye.Reason.PROTOCOL_VERSION,
           who(hello),
-          "it speaks protocol version " + hello.getProtocolVersion() + ", this node "
+          "it uses protocol version " + hello.getProtocolVersion() + " and this node uses version "
               + PROTOCOL_VERSION + "; run the same release on both");
     }
     if (!hello.getCluster().equals(settings.clusterName())) {
       return new Verdict.Rejected(
           Goodbye.Reason.OTHER_CLUSTER,
           who(hello),
-          "it is of cluster '" + shortened(hello.getCluster()) + "', we are of '"
+          "it belongs to cluster '" + shortened(hello.getCluster()) + "', not '"
               + settings.clusterName()
-              + "'; set the same MISO_CLUSTER_NAME where they belong together");
+              + "'; if the nodes should form one cluster, give them the same MISO_CLUSTER_NAME");
     }
     return identify(hello);
   }

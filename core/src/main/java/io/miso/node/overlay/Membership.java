@@ -82,8 +82,7 @@ public final class Membership {
     streams.opened(link);
     if (crowded) {
       refusals.refuse(
-          link,
-          Handshake.tooMany("a node", "too many nodes opened a stream and sent no Hello yet"));
+          link, Handshake.tooMany("a node", "too many connections are waiting for a handshake"));
     }
     return !crowded;
   }
@@ -153,7 +152,7 @@ public final class Membership {
       return false;
     }
     streams.overdue(link);
-    dialling.failed(dialled, new TimeoutException("no answer"));
+    dialling.failed(dialled, new TimeoutException("no response"));
     return true;
   }
 
@@ -276,14 +275,15 @@ public final class Membership {
       presence.betweenStreams(peer);
       effects.later(List.of("between", peer.id()), Liveness.BETWEEN_STREAMS, () -> {
         if (presence.stillBetweenStreams(peer)) {
-          lost(peer, "no other stream came");
+          lost(peer, "its stream was closed as a duplicate and not replaced");
         }
       });
     } else if (leaving || (farewell != null && farewell.getForGood())) {
       dialling.met(peer.id());
       presence.parted(peer);
     } else {
-      lost(peer, farewell == null ? Causes.describe(cause) : "it says: " + farewell.getDetail());
+      lost(
+          peer, farewell == null ? Causes.describe(cause) : "it reported: " + farewell.getDetail());
     }
   }
 

@@ -18,7 +18,7 @@ record NoPeerNotice(Level level, String text) {
     return new NoPeerNotice(
         seeds ? Level.WARN : Level.INFO,
         "no peer found after " + discovery.noPeerNotice().toSeconds()
-            + " s, this node works alone meanwhile: " + advice(discovery, config, seeds));
+            + " s; running standalone until one is found: " + advice(discovery, config, seeds));
   }
 
   /** Of the methods of Akka Discovery but that for seeds. */
@@ -32,15 +32,15 @@ record NoPeerNotice(Level level, String text) {
   private static String advice(Discovery discovery, boolean config, boolean seeds) {
     List<String> lookups = lookups(discovery);
     if (!seeds && !lookups.isEmpty()) {
-      return "check what " + String.join(", ", lookups) + " knows of '"
+      return "check that " + String.join(", ", lookups) + " can resolve '"
           + discovery.service().name() + "' (MISO_DISCOVERY_SERVICE_NAME)";
     }
     String aboutSeeds = seeds
         ? "check MISO_SEEDS and that a node runs there"
-        : "set MISO_SEEDS=host:port of a running node"
+        : "set MISO_SEEDS to the host:port of a running node"
             + (config ? "" : " and add config to MISO_OVERLAY_DISCOVERY_NODE_TYPE");
     return discovery.methods().contains(DiscoveryMethod.MDNS)
-        ? aboutSeeds + ", or let UDP port 5353 multicast pass for mDNS"
+        ? aboutSeeds + ", or allow multicast on UDP port 5353 for mDNS"
         : aboutSeeds;
   }
 }

@@ -52,18 +52,18 @@ public final class Notices {
 
   /** It is back under the id it had. */
   void back(PeerIdentity peer) {
-    LOG.info("peer {} is back", peer);
+    LOG.info("peer {} reconnected", peer);
   }
 
   void lost(PeerIdentity peer, String cause) {
     if (arrivals.wasAnnounced(peer.id())) {
-      LOG.info("peer {} is lost ({}); it is dialled until it is back", peer, cause);
+      LOG.info("peer {} is unreachable ({}); retrying until it reconnects", peer, cause);
     }
   }
 
   /** Another stream is to come in a moment, so that nobody has to know. */
   void betweenStreams(PeerIdentity peer) {
-    LOG.debug("a stream of peer {} gives way to another", peer);
+    LOG.debug("replacing a duplicate stream to peer {}", peer);
   }
 
   void left(PeerIdentity peer) {
@@ -76,7 +76,7 @@ public final class Notices {
     int untold = arrivals.came(by.address().toString(), by.id(), 1, nowMs.getAsLong());
     if (untold >= 0) {
       LOG.info(
-          "peer {} is back as a new node: {} takes the place of {}{}",
+          "peer {} reconnected as a new node: id {} replaces {}{}",
           by,
           by.id(),
           old.id(),
@@ -88,8 +88,8 @@ public final class Notices {
     return untold == 0
         ? ""
         : "; " + untold
-            + " more came from there since the last such line, each under a fresh id: without its data directory a"
-            + " node is a new one at each start";
+            + " more connected from there since the last such message, each with a new id. A node without its"
+            + " data directory gets a new id at every start.";
   }
 
   /** Two nodes that live say the same address. */
@@ -99,8 +99,8 @@ public final class Notices {
     PeerIdentity second = ordered ? other : one;
     if (isNew("same address", first.id() + " " + second.id())) {
       LOG.warn(
-          "nodes {} ({}) and {} ({}) both live and both say that they can be dialled at {}, so only one of them can:"
-              + " give each an address of its own with MISO_NODE_IP and MISO_GRPC_PORT",
+          "nodes {} ({}) and {} ({}) both advertise the address {}, so only one of them is reachable there."
+              + " Give each node its own address with MISO_NODE_IP and MISO_GRPC_PORT.",
           first.id(),
           first.name(),
           second.id(),
@@ -113,8 +113,8 @@ public final class Notices {
   void sameName(PeerIdentity one, String other) {
     if (isNew("same name", one.name())) {
       LOG.info(
-          "{} and {} have the same name; names are labels, so nothing goes wrong but that logs and status do not tell them apart:"
-              + " give each its own MISO_NODE_NAME",
+          "{} and {} have the same name. This is harmless, but logs and status output cannot distinguish them;"
+              + " give each node its own MISO_NODE_NAME.",
           one,
           other);
     }
@@ -123,7 +123,7 @@ public final class Notices {
   /** The peer's stream is closed for what it did. */
   void misbehaved(PeerIdentity peer, String fault, Duration pause) {
     LOG.warn(
-        "peer {} {}; its stream is closed, and no other one is taken for {} s: run the same release on both nodes",
+        "peer {} {}; closing its stream and rejecting new ones for {} s. Check that both nodes run the same release.",
         peer,
         fault,
         pause.toSeconds());
@@ -132,15 +132,15 @@ public final class Notices {
   /** Somebody who did not pass the handshake. */
   void strangerMisbehaved(String remote, String fault) {
     if (isNew("stranger " + host(remote), fault)) {
-      LOG.warn("{} opened a stream and {}; it is closed", remote, fault);
+      LOG.warn("{} opened a stream and {}; closing it", remote, fault);
     }
   }
 
   void forgotten(PeerIdentity peer, int maxGone) {
     if (!saidForgotten) {
       LOG.warn(
-          "more than {} peers are gone (miso.peers.max-gone): {}, gone longest, is forgotten, and so is the longest gone"
-              + " whenever one more goes",
+          "more than {} peers are offline (miso.peers.max-disconnected): dropping {}, which has been offline longest."
+              + " Further peers will be dropped in the same way without a message.",
           maxGone,
           peer);
     }
@@ -153,7 +153,7 @@ public final class Notices {
       failing.remove(finder.name());
     } else if (failing.add(finder.name())) {
       LOG.warn(
-          "discovery by {} finds nobody, since a look fails ({}): check miso.discovery; trying on",
+          "peer discovery via {} failed: {}. Retrying; check miso.discovery.",
           finder.name(),
           Causes.describe(failure));
     }
@@ -166,22 +166,22 @@ public final class Notices {
         ? isNew(rejected.reason().name(), "")
         : isNew(rejected.reason() + host(remote), rejected.who());
     if (first) {
-      LOG.warn("refused {} at {}: {}", rejected.who(), remote, rejected.detail());
+      LOG.warn("rejected {} at {}: {}", rejected.who(), remote, rejected.detail());
     }
   }
 
   void refusedBy(String remote, Goodbye goodbye) {
     if (isNew("refused by " + host(remote), remote + goodbye.getReason())) {
       LOG.warn(
-          "{} refused this node and says of it: {} ({}); {}",
+          "{} rejected this node, reporting: {} ({}); {}",
           remote,
           shortened(goodbye.getDetail()),
           goodbye.getReason(),
           switch (goodbye.getReason()) {
-            case TOO_MANY_PEERS -> "trying on";
+            case TOO_MANY_PEERS -> "retrying";
             case COPIED_NODE_ID ->
-              "meanwhile this node writes under a fresh id, so that no update is lost";
-            default -> "check MISO_CLUSTER_NAME and the versions";
+              "meanwhile this node writes under a new id, so no update is lost";
+            default -> "check MISO_CLUSTER_NAME and the releases of both nodes";
           });
     }
   }
@@ -215,7 +215,7 @@ public final class Notices {
   public void firstRoundOver(List<PeerIdentity> peers, List<PeerFinder> finders) {
     if (peers.isEmpty() && !finders.isEmpty()) {
       LOG.info(
-          "no peer reached yet: until one is, reads show what this node has alone, which may be old");
+          "no peer reached yet: until one connects, reads return only this node's data, which may be stale");
     }
   }
 
@@ -226,7 +226,7 @@ public final class Notices {
 
   public void unreachable(Seed address, String cause) {
     LOG.warn(
-        "seed {} cannot be reached ({}): check MISO_SEEDS and that a node runs there; trying on",
+        "seed {} is unreachable ({}). Retrying; check MISO_SEEDS and that a node runs there.",
         address,
         cause);
   }

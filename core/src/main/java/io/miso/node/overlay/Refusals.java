@@ -42,7 +42,7 @@ final class Refusals {
           new Verdict.Rejected(
               Goodbye.Reason.MALFORMED,
               peer.toString(),
-              "it broke the rules of a stream a moment ago"));
+              "it violated the protocol recently and is temporarily blocked"));
       return true;
     }
     if (streams.full() && !streams.connected(peer.id())) {
@@ -50,7 +50,7 @@ final class Refusals {
           link,
           Handshake.tooMany(
               peer.toString(),
-              "this node has " + maxConnected + " peers, the limit "
+              "peer limit reached: this node has " + maxConnected + " peers "
                   + limits.refusedBy(Limit.CONNECTED_PEERS)));
       return true;
     }

@@ -144,9 +144,8 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   public void sync(
       Covered covered, int enough, Duration timeout, CompletableFuture<SyncResult> reply) {
     if (syncs >= scope.settings().limits().syncs()) {
-      reply.completeExceptionally(new BusyException(syncs
-          + " syncs are under way on this node, the limit "
-          + scope.limits().refusedBy(Limit.SYNCS)));
+      reply.completeExceptionally(new BusyException("sync limit reached: " + syncs
+          + " syncs are in progress on this node " + scope.limits().refusedBy(Limit.SYNCS)));
       return;
     }
     syncs++;

@@ -61,18 +61,18 @@ public final class CounterRules {
     NodeId to = transfer.to();
     if (isOn(to, replica)) {
       throw new RefusedException(
-          Reason.INVALID, "to_node_id", "a node gives rights to another, not to itself");
+          Reason.INVALID, "to_node_id", "a node cannot transfer rights to itself");
     }
     if (exceedsRights(counter, replica, amount)) {
       throw noRights(counter, replica, amount);
     }
     ReplicaId receiver = latestOn(to, counter)
-        .orElseThrow(() -> new RefusedException(
-            Reason.INVALID,
-            "to_node_id",
-            "node " + to
-                + " has not written to this counter, as far as is known here; it can be given rights once it has added "
-                + "any amount to it"));
+        .orElseThrow(
+            () -> new RefusedException(
+                Reason.INVALID,
+                "to_node_id",
+                "cannot transfer rights to node " + to
+                    + ": this node has seen no write by it to this counter. Add any amount on that node first."));
     try {
       return counter
           .transfer(replica, receiver, amount)
@@ -85,13 +85,13 @@ public final class CounterRules {
   /** What a copy may subtract. */
   public static StepResult rights(Crdt<?> state, @Nullable ReplicaId replica) {
     if (!(state instanceof BoundedCounter counter)) {
-      return StepResult.of(
-          new Refused(Reason.INVALID, "", "there are rights to a BoundedCounter alone"));
+      return StepResult.of(new Refused(Reason.INVALID, "", "only a BoundedCounter has rights"));
     }
     try {
       return new StepResult.Count(replica == null ? 0 : counter.rights(replica));
     } catch (ArithmeticException e) {
-      return StepResult.of(new Refused(Reason.OUT_OF_RANGE, "", "the rights do not fit 64 bits"));
+      return StepResult.of(
+          new Refused(Reason.OUT_OF_RANGE, "", "the rights do not fit in 64 bits"));
     }
   }
 
@@ -116,18 +116,15 @@ public final class CounterRules {
     return new RefusedException(
         Reason.RIGHTS,
         "value",
-        "this node has rights to "
-            + counter.rights(replica)
-            + " of the counter, and "
-            + amount
-            + " are needed; the nodes that it reaches have not enough either, or did not answer in time");
+        "insufficient rights: this node has " + counter.rights(replica) + " and needs " + amount
+            + "; reachable peers do not have enough either, or did not respond in time");
   }
 
   private static RefusedException overflow() {
     return new RefusedException(
         Reason.OUT_OF_RANGE,
         "value",
-        "the amount would overflow the 64 bits this node may add to the counter");
+        "the amount would overflow this node's 64-bit share of the counter");
   }
 
   private static long positive(String field, long amount) throws RefusedException {

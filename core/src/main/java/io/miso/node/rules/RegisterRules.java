@@ -39,7 +39,7 @@ record RegisterRules(ValueLimits sizes, HybridClock clock) {
       throw new RefusedException(
           Reason.OUT_OF_RANGE,
           "value",
-          "the register has the highest time stamp there is; delete it, then assign it");
+          "the register's timestamp has reached its maximum; delete the register, then assign it again");
     }
   }
 }

@@ -66,12 +66,8 @@ record SetRules(ValueLimits sizes, int mostElements) {
       throw new RefusedException(
           Reason.LIMIT,
           "value",
-          "the set has "
-              + size
-              + " elements, the limit is "
-              + mostElements
-              + " "
-              + sizes.counts().refusedBy(Limit.ELEMENTS_PER_CRDT));
+          "element limit reached: the set has " + size + " elements, the limit is " + mostElements
+              + " " + sizes.counts().refusedBy(Limit.ELEMENTS_PER_CRDT));
     }
   }
 }

@@ -114,9 +114,8 @@ public final class UpdateRules {
     return new Refused(
         Reason.LIMIT,
         "",
-        "the heap of this node is as full as it may be after a collection "
-            + sizes.counts().refusedBy(Limit.HEAP)
-            + "; nothing was applied, and reads and removals go on");
+        "heap limit exceeded on this node " + sizes.counts().refusedBy(Limit.HEAP)
+            + "; nothing was applied. Reads and removals still work. Delete data or give the node more memory.");
   }
 
   /**
@@ -130,7 +129,8 @@ public final class UpdateRules {
       return apply(state, lasting.update(), replica, depth);
     }
     if (update instanceof Update.Expire) {
-      throw new IllegalArgumentException("a copy sets its end, which takes the time");
+      throw new IllegalArgumentException(
+          "an expiry update must be applied by the replica, which has the clock");
     }
     if (update instanceof Update.CounterAdd add) {
       return CounterRules.add(state, add.amount(), replica, beginsAtMs);
@@ -175,7 +175,8 @@ public final class UpdateRules {
       throw new RefusedException(
           Reason.LIMIT,
           "field",
-          "maps may be nested " + mapDepth + " deep " + sizes.counts().refusedBy(Limit.MAP_DEPTH));
+          "maps can be nested at most " + mapDepth + " levels deep "
+              + sizes.counts().refusedBy(Limit.MAP_DEPTH));
     }
     if (map.fieldCount() >= sizes.limits().fieldsPerMap()
         && writes(field.type(), outer.update())
@@ -183,11 +184,8 @@ public final class UpdateRules {
       throw new RefusedException(
           Reason.LIMIT,
           "key",
-          "the map has "
-              + map.fieldCount()
-              + " fields, the limit is "
-              + sizes.limits().fieldsPerMap()
-              + " "
+          "field limit reached: the map has " + map.fieldCount() + " fields, the limit is "
+              + sizes.limits().fieldsPerMap() + " "
               + sizes.counts().refusedBy(Limit.FIELDS_PER_MAP));
     }
     boolean hasEnd = isEnd(outer.update());
@@ -229,14 +227,14 @@ public final class UpdateRules {
 
   /** Of what is not {@link #accepts accepted}. */
   public static Refused notOf(CrdtType type, Update update) {
-    String why = "an operation of another type than " + type.label();
+    String why = "the type " + type.label() + " does not support this operation";
     if (isEnd(update) && type == CrdtType.BOUNDED_COUNTER) {
-      why = "a " + type.label() + " does not expire";
+      why = "a " + type.label() + " cannot expire";
     } else if (type == CrdtType.OR_MAP
         && update instanceof Update.MapUpdate inner
         && inner.update() instanceof Update.MapUpdate deeper
         && isEnd(deeper.update())) {
-      why = "what is in a map in a map is over with that";
+      why = "a field of a nested map cannot have its own expiry; use the top-level key";
     }
     return new Refused(Reason.INVALID, "", why);
   }

@@ -25,7 +25,7 @@ record ValueLimits(Limits limits, LimitCounts counts) {
   static void checkNotNull(String field, Value value) throws RefusedException {
     if (value.kind() == Value.Kind.NULL) {
       throw new RefusedException(
-          Reason.INVALID, field, "null is a value only inside an array or an object");
+          Reason.INVALID, field, "null is allowed only inside an array or an object");
     }
   }
 
@@ -36,7 +36,8 @@ record ValueLimits(Limits limits, LimitCounts counts) {
       throw new RefusedException(
           Reason.LIMIT,
           field,
-          "has about " + bytes + " bytes, the limit is " + most + " " + counts.refusedBy(limit));
+          "too large: about " + bytes + " bytes, the limit is " + most + " "
+              + counts.refusedBy(limit));
     }
   }
 

@@ -25,10 +25,11 @@ import java.util.List;
 /** A batch as a client asks for it, and what it is told. */
 final class BatchRequest {
   private static final Result READ_AGAIN = Result.newBuilder()
-      .setRefusal(Refusal.newBuilder()
-          .setReason(Refusal.Reason.UNAVAILABLE)
-          .setMessage(
-              "the batch was applied, and what it read was lost with a connection; read it again"))
+      .setRefusal(
+          Refusal.newBuilder()
+              .setReason(Refusal.Reason.UNAVAILABLE)
+              .setMessage(
+                  "the batch was applied, but this read result was lost when the connection broke; repeat only the read"))
       .build();
 
   private final Batch batch;
@@ -46,7 +47,8 @@ final class BatchRequest {
     this.object = keys.object(batch.getObjectId());
     int count = batch.getOperationsCount();
     if (count == 0 || count > most) {
-      throw new FieldFault("operations", "must be 1 to " + most + ", not " + count);
+      throw new FieldFault(
+          "operations", "a batch must have 1 to " + most + " operations, not " + count);
     }
     for (int i = 0; i < count; i++) {
       BatchOperation operation = batch.getOperations(i);
@@ -98,7 +100,7 @@ final class BatchRequest {
   private CrdtKey key(BatchOperation operation, int index, KeyCodec keys) {
     String field = "operations[" + index + "].";
     CrdtType type = StepCodec.type(operation.getType())
-        .orElseThrow(() -> new FieldFault(field + "type", "is none that this node knows"));
+        .orElseThrow(() -> new FieldFault(field + "type", "unknown CRDT type"));
     return new CrdtKey(object, keys.checked(field + "name", operation.getName()), type);
   }
 
@@ -119,12 +121,9 @@ final class BatchRequest {
     Result other = Result.newBuilder()
         .setRefusal(Refusal.newBuilder()
             .setReason(Refusal.Reason.BATCH)
-            .setMessage("nothing of the batch was applied, since its operation "
-                + refused.index()
-                + ", on '"
-                + first.getName()
-                + "', was refused: "
-                + refused.refused().message()))
+            .setMessage(
+                "the batch was not applied because its operation " + refused.index() + ", on '"
+                    + first.getName() + "', was rejected: " + refused.refused().message()))
         .build();
     List<Result> results = new ArrayList<>(Collections.nCopies(steps.size(), other));
     results.set(refused.index(), ResultCodec.refused(refused.refused(), false));

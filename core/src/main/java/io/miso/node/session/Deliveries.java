@@ -137,9 +137,8 @@ final class Deliveries {
   }
 
   private Delivered limit() {
-    return refused(new LimitException("the delivery of " + most
-        + " operations of this session is waited for, the limit "
-        + refusals.refusedBy(Limit.UNANSWERED)));
+    return refused(new LimitException("delivery report limit reached: this session has " + most
+        + " pending reports " + refusals.refusedBy(Limit.UNANSWERED)));
   }
 
   private static Delivered refused(Throwable failure) {

@@ -150,8 +150,7 @@ final class ObjectRequests {
         sessions
             .unregister(instance)
             .thenApply(known -> Response.newBuilder().setUnregistered(known));
-      default ->
-        refused(new Refused(Reason.INVALID, "kind", "a request of no kind that this node knows"));
+      default -> refused(new Refused(Reason.INVALID, "kind", "unknown kind of request"));
     };
   }
 

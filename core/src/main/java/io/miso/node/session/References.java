@@ -96,8 +96,8 @@ final class References {
     if (count > limits.getUnanswered()) {
       throw new SessionFault(
           Kind.LIMIT,
-          "groups: a frame has " + count + " operations, and " + limits.getUnanswered()
-              + " may be unanswered " + refusals.refusedBy(Limit.UNANSWERED));
+          "groups: the frame has " + count + " operations, but at most " + limits.getUnanswered()
+              + " may be in flight " + refusals.refusedBy(Limit.UNANSWERED));
     }
   }
 
@@ -134,7 +134,7 @@ final class References {
     BoundCrdt bound = bound(group.getCrdt());
     List<Step> steps = StepCodec.steps(group);
     if (steps.isEmpty()) {
-      throw new SessionFault(Kind.INVALID, "groups: one has no operations");
+      throw new SessionFault(Kind.INVALID, "groups: a group has no operations");
     }
     bound.count(group, steps.size(), (long) UNCONFIRMED * limits.getUnanswered(), refusals);
     answers.taken(steps.size());

@@ -228,13 +228,14 @@ final class Session {
     boolean isRead = ObjectRequests.isRead(request);
     if (!isRead && number <= lastRequest) {
       throw new SessionFault(
-          SessionFault.Kind.INVALID, "request " + number + " was confirmed and is sent again");
+          SessionFault.Kind.INVALID,
+          "request " + number + " was resent after its response had been confirmed");
     }
     if (!isRead && unconfirmed >= most) {
       throw new SessionFault(
           SessionFault.Kind.LIMIT,
-          "the responses of " + unconfirmed + " operations and requests are not confirmed "
-              + refusals.refusedBy(Limit.UNANSWERED));
+          "too many unconfirmed responses: the client has not confirmed " + unconfirmed
+              + " operations and requests " + refusals.refusedBy(Limit.UNANSWERED));
     }
     Asked begun = new Asked(isRead, isRead ? 0 : Reply.weight(request), work);
     asked.put(number, begun);

@@ -158,8 +158,8 @@ public final class SessionStream implements Session.Stream {
         deliveries.end();
         sessions.end(present(), this);
       }
-      case HELLO -> throw new SessionFault(Kind.INVALID, "hello: comes once, as the first frame");
-      default -> throw new SessionFault(Kind.INVALID, "frame: of no kind that this node knows");
+      case HELLO -> throw new SessionFault(Kind.INVALID, "hello: allowed only as the first frame");
+      default -> throw new SessionFault(Kind.INVALID, "frame: unknown kind of frame");
     }
   }
 
@@ -194,7 +194,7 @@ public final class SessionStream implements Session.Stream {
   @Override
   public void superseded() {
     inStream.accept(() -> fault = new SessionFault(
-        Kind.SUPERSEDED, "another stream of this session took the place of this one"));
+        Kind.SUPERSEDED, "this stream was replaced by a newer stream of the same session"));
   }
 
   @Override
@@ -242,7 +242,7 @@ public final class SessionStream implements Session.Stream {
 
   private void greet(ClientFrame frame) {
     if (!frame.hasHello()) {
-      throw new SessionFault(Kind.INVALID, "hello: is missing, and has to be the first frame");
+      throw new SessionFault(Kind.INVALID, "hello: the first frame must be a Hello");
     }
     Hello hello = frame.getHello();
     Sessions.Begun begun = sessions.open(hello, this);
@@ -260,7 +260,7 @@ public final class SessionStream implements Session.Stream {
     int weight = Reply.weight(request);
     if (asked.putIfAbsent(request.getNumber(), weight) != null) {
       throw new SessionFault(
-          Kind.INVALID, "request " + request.getNumber() + " comes twice in one stream");
+          Kind.INVALID, "request " + request.getNumber() + " was sent twice on one stream");
     }
     answers.taken(weight);
     present()

@@ -131,14 +131,17 @@ final class SessionWatches {
     if (open.containsKey(number)) {
       refuse(
           number,
-          new Refused(Reason.INVALID, "watch", "there is one with this number, which goes on"));
+          new Refused(
+              Reason.INVALID,
+              "watch",
+              "this number is already in use; the existing watch continues"));
     } else if (open.size() >= most) {
       refuse(
           number,
           new Refused(
               Reason.LIMIT,
               "",
-              "the session has " + most + " watches, the limit "
+              "watch limit reached: the session has " + most + " watches "
                   + limits.refusedBy(Limit.WATCHES)));
     } else if (!ofFunction.take(function, 1)) {
       refuse(
@@ -146,8 +149,8 @@ final class SessionWatches {
           new Refused(
               Reason.LIMIT,
               "",
-              "this function has " + ofFunction.most() + " watches on this node, the limit "
-                  + limits.refusedBy(Limit.WATCHES_PER_FUNCTION)));
+              "watch limit reached: this function has " + ofFunction.most()
+                  + " watches on this node " + limits.refusedBy(Limit.WATCHES_PER_FUNCTION)));
     } else {
       try {
         ObjectKey object = keys.object(watch.getObjectId());

@@ -160,12 +160,12 @@ public final class Sessions {
    */
   Begun open(Hello hello, Session.Stream stream) {
     if (isLeaving) {
-      throw new SessionFault(SessionFault.Kind.LEAVING, "this node is leaving");
+      throw new SessionFault(SessionFault.Kind.LEAVING, "this node is shutting down");
     }
     if (hello.getProtocolVersion() != PROTOCOL_VERSION) {
       throw new SessionFault(
           SessionFault.Kind.PROTOCOL,
-          "protocol_version: this node speaks version " + PROTOCOL_VERSION + ", not "
+          "protocol_version: this node supports version " + PROTOCOL_VERSION + ", not "
               + hello.getProtocolVersion());
     }
     require("function", hello.getFunction());
@@ -249,7 +249,7 @@ public final class Sessions {
       session.expel(caller -> guard.leave(caller, session.instance().function()));
       if (session.expire(sinceMs)) {
         log.debug(
-            "a session of function {} cannot be resumed any more",
+            "a session of function {} expired and can no longer be resumed",
             session.instance().function());
         disk.areOver(session.toldCommit());
         over = Math.max(over, session.toldCommit());
@@ -298,7 +298,7 @@ public final class Sessions {
     if (sessions.size() >= settings.most()) {
       throw new SessionFault(
           SessionFault.Kind.LIMIT,
-          "this node has " + settings.most() + " sessions, the limit "
+          "session limit reached: this node has " + settings.most() + " sessions "
               + refusals.refusedBy(Limit.SESSIONS));
     }
     Caller caller = stream.caller();
@@ -306,8 +306,8 @@ public final class Sessions {
     if (!sessionsOf.take(owner, 1)) {
       throw new SessionFault(
           SessionFault.Kind.LIMIT,
-          "this function has " + sessionsOf.most() + " sessions on this node, the limit "
-              + refusals.refusedBy(Limit.SESSIONS_PER_FUNCTION));
+          "session limit reached: this function has " + sessionsOf.most()
+              + " sessions on this node " + refusals.refusedBy(Limit.SESSIONS_PER_FUNCTION));
     }
     // Who only reads is no instance that others could take for one of the function.
     String replica = hello.getReplica().isEmpty() || !guard.mayChange(caller, hello.getFunction())
@@ -336,7 +336,7 @@ public final class Sessions {
 
   private static void told(Boolean known, Throwable failure) {
     if (failure != null) {
-      log.debug("a registration was not taken: {}", failure.toString());
+      log.debug("cannot register a function instance: {}", failure.toString());
     }
   }
 

@@ -156,7 +156,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     } catch (IOException e) {
       if (!failing) {
         LOG.error(
-            "this node cannot write to its disk ({}): it changes nothing, and tells other nodes nothing, until it can; tried again every second",
+            "this node cannot write to its disk ({}). Rejecting writes and pausing outgoing replication; retrying every second.",
             e.getMessage());
       }
       failing = true;
@@ -176,7 +176,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
       growing = false;
     } catch (IOException e) {
       if (!growing && !failing) {
-        LOG.warn("the files of this node cannot be made smaller: {}", e.getMessage());
+        LOG.warn("cannot compact the data files: {}", e.getMessage());
       }
       compacting = false;
       growing = true;
@@ -194,7 +194,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
       index();
     } catch (IOException e) {
       LOG.error(
-          "the last changes of this node are not on disk ({}): they are lost here", e.getMessage());
+          "final commit failed ({}): the most recent changes were not saved on this node",
+          e.getMessage());
     } finally {
       storage.close();
     }
@@ -205,7 +206,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     try {
       storage.index(() -> clock.steadyMillis() < endMs);
     } catch (IOException e) {
-      LOG.warn("the index is not complete ({}): the next start takes longer", e.getMessage());
+      LOG.warn(
+          "cannot finish writing the index ({}): the next start will be slower", e.getMessage());
     }
   }
 }

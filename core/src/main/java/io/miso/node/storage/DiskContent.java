@@ -102,7 +102,7 @@ final class DiskContent implements Disk.IndexReader {
       disk.read(content::record);
     }
     if (!content.isNew() && content.node.getNodeId().isEmpty()) {
-      throw new IOException("it does not tell whose it is");
+      throw new IOException("the node identity record is missing");
     }
     return content;
   }
@@ -149,8 +149,7 @@ final class DiskContent implements Disk.IndexReader {
       case CRDT -> {
         return add(number, Records.decode(number, record.getCrdt()));
       }
-      case RECORD_NOT_SET ->
-        throw new IOException("record " + number + " is of no kind that this release knows");
+      case RECORD_NOT_SET -> throw new IOException("record " + number + " has an unknown kind");
     }
     return null;
   }
@@ -158,8 +157,8 @@ final class DiskContent implements Disk.IndexReader {
   /** It is the first record, so nothing was written by then. */
   private static NodeRecord readable(NodeRecord node) throws IOException {
     if (node.getFormat() > FORMAT) {
-      throw new IOException("it was written by a later release, in format " + node.getFormat()
-          + "; this one reads formats up to " + FORMAT);
+      throw new IOException("it was written by a newer release in format " + node.getFormat()
+          + "; this release reads formats up to " + FORMAT);
     }
     return node;
   }

@@ -20,7 +20,7 @@ public final class DiskException extends IOException {
   }
 
   private static final String REMEDY =
-      "restore its whole directory from a copy, or move all files miso.* in it away to start without records";
+      "restore the whole directory from a backup, or move all miso.* files out of it to start empty";
 
   private final Reason reason;
 
@@ -37,7 +37,7 @@ public final class DiskException extends IOException {
     return new DiskException(
         Reason.IN_USE,
         "another running node uses " + place
-            + ": stop that node, or give this one a directory of its own",
+            + ": stop that node, or give this node its own directory",
         null);
   }
 
@@ -46,7 +46,7 @@ public final class DiskException extends IOException {
         Reason.IN_USE,
         "another running node uses " + place + " and did not hand it over within "
             + within.toSeconds()
-            + " s (miso.storage.take-over-within): stop that node, or give this one a directory of its own",
+            + " s (miso.storage.take-over-within): stop that node, or give this node its own directory",
         null);
   }
 
@@ -57,8 +57,7 @@ public final class DiskException extends IOException {
   static DiskException missing(Path file) {
     return new DiskException(
         Reason.DAMAGED,
-        file + " is missing, and the lock file beside it tells of records in it: put it back, "
-            + REMEDY,
+        file + " is missing, but the lock file shows that it held data: put it back, " + REMEDY,
         null);
   }
 
@@ -66,7 +65,7 @@ public final class DiskException extends IOException {
     return new DiskException(
         Reason.NOT_WRITABLE,
         "cannot write to " + place + " (" + origin(cause)
-            + "): make room there, permit it to the user of this process, or choose another directory (MISO_DATA_DIR)",
+            + "): free disk space, give the user of this process write permission, or choose another directory (MISO_DATA_DIR)",
         cause);
   }
 

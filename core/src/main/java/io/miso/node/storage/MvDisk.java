@@ -113,7 +113,7 @@ public final class MvDisk implements Disk {
       RecordFile opened = RecordFile.open(path);
       if (!directory.isNoted()) {
         LOG.warn(
-            "{} came here without the file miso.lock beside it: whether its last changes are missing cannot be told",
+            "{} has no miso.lock file next to it, so the node cannot check whether its last commits are missing",
             path);
       }
       if (opened.version() < last) {

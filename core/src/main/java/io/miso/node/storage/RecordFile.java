@@ -56,7 +56,7 @@ final class RecordFile implements AutoCloseable {
   /** Added to the number of a block, the key of which of its entries are void: below those of all blocks. */
   private static final long VOIDS = Long.MIN_VALUE / 2;
 
-  private static final String BROKEN = "its structure is broken";
+  private static final String BROKEN = "invalid file structure";
 
   /** To see what compaction would gain takes a look at all chunks: not after each small commit. */
   private static final int WORTH_A_LOOK_BYTES = 64 * 1024;
@@ -98,7 +98,7 @@ final class RecordFile implements AutoCloseable {
       store = store(file);
       sums = map(store, SUMS, LongDataType.INSTANCE);
       records = new Checked(RECORDS, "record ", sum(SUM));
-      index = new Checked(INDEX, "block of the index ", sum(SUM_OF_INDEX));
+      index = new Checked(INDEX, "index block ", sum(SUM_OF_INDEX));
       isIndexed = sum(INDEXED_SUM) == records.sum;
       compaction = new Compaction(file, List.of(records.map, index.map));
       opened = true;
@@ -135,7 +135,7 @@ final class RecordFile implements AutoCloseable {
       }
     }
     if (!ours) {
-      throw DiskException.damaged(path, "not written by a node", null);
+      throw DiskException.damaged(path, "not a MISO data file", null);
     }
     return file;
   }
@@ -439,7 +439,7 @@ final class RecordFile implements AutoCloseable {
         DiskException.notWritable(path, failure);
       case DataUtils.ERROR_READING_FAILED ->
         failure.getCause() instanceof EOFException
-            ? DiskException.damaged(path, "its end is missing", failure)
+            ? DiskException.damaged(path, "the file is truncated", failure)
             : DiskException.notWritable(path, failure);
       default -> DiskException.damaged(path, BROKEN, failure);
     };
@@ -471,7 +471,7 @@ final class RecordFile implements AutoCloseable {
     public byte[] read(ByteBuffer buffer) {
       int length = DataUtils.readVarInt(buffer);
       if (length < 0 || length > buffer.remaining()) {
-        throw new IllegalArgumentException("a record of " + length + " bytes");
+        throw new IllegalArgumentException("invalid record length " + length);
       }
       byte[] record = new byte[length];
       buffer.get(record);

@@ -68,7 +68,7 @@ public final class Records {
     try {
       return Record.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new IOException("record " + number + " is none: " + e.getMessage(), e);
+      throw new IOException("record " + number + " cannot be parsed: " + e.getMessage(), e);
     }
   }
 
@@ -189,7 +189,7 @@ public final class Records {
     /** @throws IllegalArgumentException where it is none */
     static Saved decode(SessionRecord record) {
       if (record.getSession().size() != 2 * Long.BYTES) {
-        throw new IllegalArgumentException("a session has 16 bytes");
+        throw new IllegalArgumentException("a session id must have 16 bytes");
       }
       ByteBuffer id = record.getSession().asReadOnlyByteBuffer();
       List<StepResult> results = new ArrayList<>();

@@ -321,9 +321,7 @@ public final class Storage implements AutoCloseable {
     return why == null
         ? Optional.empty()
         : Optional.of(new Refused(
-            Reason.UNAVAILABLE,
-            "",
-            "this node cannot write to its disk, and changes nothing: " + why));
+            Reason.UNAVAILABLE, "", "write rejected: this node cannot write to its disk: " + why));
   }
 
   /** See {@link Disk#hasRecords}. */

@@ -74,7 +74,7 @@ public final class Turns {
         Optional<MvDisk> disk = takeFree();
         if (disk.isPresent()) {
           if (wasInUse) {
-            LOG.info("{} is handed over", directory);
+            LOG.info("took over the data directory {}", directory);
           }
           return new Taken(disk.get(), wasInUse);
         }
@@ -82,17 +82,17 @@ public final class Turns {
         if (isFollowed()) {
           asking.withdraw();
           if (!wasInUse) {
-            LOG.info("a node that came after this one has {}: standing by for it", directory);
+            LOG.info("a newer node holds the data directory {}; standing by", directory);
           }
         } else if (waitedMs >= within.toMillis()) {
           throw DiskException.notHandedOver(directory, within);
         } else if (asking.make()) {
-          LOG.info("another node has {}: asking for it", directory);
+          LOG.info("another node holds the data directory {}; requesting a handover", directory);
         } else if (!isLate && waitedMs > USUAL_MS) {
           isLate = true;
           LOG.warn(
-              "the node that has {} does not hand it over; one of an earlier release or inside of a function never does, and has to be stopped."
-                  + " Waiting for {} s in all (miso.storage.take-over-within)",
+              "the node that holds {} has not handed it over. Embedded nodes and older releases never do; stop such a node."
+                  + " Waiting up to {} s in total (miso.storage.take-over-within).",
               directory,
               within.toSeconds());
           withheld.run();

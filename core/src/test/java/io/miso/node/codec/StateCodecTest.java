@@ -126,7 +126,9 @@ class StateCodecTest {
   void messagesThatAreNoState_areRefused() {
     CrdtState flag = StateCodec.encode(EWFlag.empty().enable(A).state());
     refused(CrdtState.getDefaultInstance(), "type");
-    refused(flag.toBuilder().setReplicas(0, replica(15, 1)).build(), "node id of 15 bytes");
+    refused(
+        flag.toBuilder().setReplicas(0, replica(15, 1)).build(),
+        "node id must have 16 bytes, not 15");
     refused(flag.toBuilder().setReplicas(0, replica(16, 0)).build(), "birth");
     refused(flag.toBuilder().setReplicas(0, replica(16, -1)).build(), "birth");
     refused(flag.toBuilder().addReplicas(flag.getReplicas(0)).build(), "ascending");
@@ -134,9 +136,9 @@ class StateCodecTest {
     refused(flag(flag, state -> state.clearContext()), "contexts for");
     refused(flag(flag, state -> state.setContext(0, runs())), "steps");
     refused(flag(flag, state -> state.setContext(0, runs(0))), "steps");
-    refused(flag(flag, state -> state.setContext(0, runs(0, 0, 0, 0))), "touch");
-    refused(flag(flag, state -> state.setContext(0, runs(1, Long.MAX_VALUE))), "beyond");
-    refused(flag(flag, state -> state.setContext(0, runs(0, -1))), "beyond");
+    refused(flag(flag, state -> state.setContext(0, runs(0, 0, 0, 0))), "are adjacent");
+    refused(flag(flag, state -> state.setContext(0, runs(1, Long.MAX_VALUE))), "exceeds");
+    refused(flag(flag, state -> state.setContext(0, runs(0, -1))), "exceeds");
     refused(flag(flag, state -> state.setContext(0, runs(1, 0))), "not in the causal context");
     refused(flag(flag, state -> state.addEnabled(state.getEnabled(0))), "ascending");
     refused(
@@ -155,15 +157,15 @@ class StateCodecTest {
     refused(writes(set, writes -> writes.setSteps(0, 0)), "twice");
     refused(value(set, value -> value.clearKind()), "kind");
     refused(value(set, value -> value.setNull(true)), "null");
-    refused(value(set, value -> value.setReal(5)), "whole");
-    refused(value(set, value -> value.setReal(-0.0)), "whole");
+    refused(value(set, value -> value.setReal(5)), "64-bit integer");
+    refused(value(set, value -> value.setReal(-0.0)), "64-bit integer");
     refused(value(set, value -> value.setReal(Double.longBitsToDouble(-1))), "NaN");
     refused(
         value(set, value -> value.setObject(value.getObjectBuilder().addNames("a"))), "values for");
     refused(value(set, value -> nested(value, Value.MAX_DEPTH + 1)), "nested");
 
     CrdtState counter = StateCodec.encode(PNCounter.empty().add(A, 5).state());
-    refused(counter.toBuilder().addReplicas(0, replica(16, 9)).build(), "does not occur");
+    refused(counter.toBuilder().addReplicas(0, replica(16, 9)).build(), "is unused");
     CrdtState.Builder overdrawn = counter.toBuilder();
     overdrawn.getPnCounterBuilder().getAddedBuilder().getEntriesBuilder(0).setRemoved(6);
     refused(overdrawn.build(), "removed");
@@ -176,7 +178,7 @@ class StateCodecTest {
     refused(overdrawn.build(), "total");
     CrdtState.Builder emptySide = counter.toBuilder();
     emptySide.getPnCounterBuilder().getSubtractedBuilder();
-    refused(emptySide.build(), "left out");
+    refused(emptySide.build(), "must be omitted");
   }
 
   @Test

@@ -108,7 +108,7 @@ final class ShippingCoreTest {
     assertThat(shipping.next(0).orElseThrow().getBatch().getUpdatesList())
         .extracting(update -> update.getAddress().getName())
         .containsExactly("small");
-    ExpectedLog.of(() -> assertThat(shipping.next(0)).isEmpty(), "stays unsent");
+    ExpectedLog.of(() -> assertThat(shipping.next(0)).isEmpty(), "cannot send a replication batch");
 
     PeerStatus.Builder status = PeerStatus.newBuilder();
     traffic.into(status, outbox.undelivered(), 0);

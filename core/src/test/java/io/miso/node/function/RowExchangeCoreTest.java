@@ -68,7 +68,7 @@ final class RowExchangeCoreTest {
 
     ExpectedLog.of(
         () -> assertThat(rows.attached(new Receiver(PEER, 1, 64 * 1024), 0)).hasSize(2),
-        "the row of node " + THIRD);
+        "the membership record of node " + THIRD);
   }
 
   @Test

@@ -226,7 +226,7 @@ final class MembershipCoreTest {
     Stream one = new Stream(null);
     one.first(hello(9, 1));
     new Stream(null).first(hello(10, "10.0.0.9", 1));
-    ExpectedLog.of(() -> due("doubles"), "both live");
+    ExpectedLog.of(() -> due("doubles"), "both advertise");
     effects.clear();
 
     membership.ended(one.link, null);
@@ -242,7 +242,7 @@ final class MembershipCoreTest {
     Stream fourth = new Stream(null);
     effects.clear();
 
-    ExpectedLog.of(() -> fourth.first(hello(6, 1)), "this node has 3 peers, the limit");
+    ExpectedLog.of(() -> fourth.first(hello(6, 1)), "peer limit reached: this node has 3 peers");
 
     Goodbye goodbye = fourth.wire.sent.get(0).getGoodbye();
     assertThat(goodbye.getReason()).isEqualTo(Goodbye.Reason.TOO_MANY_PEERS);
@@ -264,7 +264,7 @@ final class MembershipCoreTest {
     }
     effects.clear();
 
-    ExpectedLog.of(() -> goes(8), "more than 2 peers are gone");
+    ExpectedLog.of(() -> goes(8), "more than 2 peers are offline");
     goes(9);
 
     assertThat(effects.stream().filter(effect -> effect.startsWith("remove")))
@@ -284,7 +284,7 @@ final class MembershipCoreTest {
     PeerFrame other = new Handshake(
             TestNodes.id(9), 1, 9, TestNodes.settings("cluster-name = other"))
         .hello(TestNodes.peer(9).address(), 1);
-    ExpectedLog.of(() -> refused.first(other), "it is of cluster 'other'");
+    ExpectedLog.of(() -> refused.first(other), "it belongs to cluster 'other'");
     Stream left = new Stream(SEED);
     left.first(Handshake.leaving(true));
 
@@ -462,7 +462,7 @@ final class MembershipCoreTest {
       due("barred");
       new Stream(null).first(hello(9, 4));
       due("lasts");
-      assertThat(log.lines().get(2)).isEqualTo("INFO peer node-9 (10.0.0.9:5001) is back");
+      assertThat(log.lines().get(2)).isEqualTo("INFO peer node-9 (10.0.0.9:5001) reconnected");
     }
   }
 
@@ -478,8 +478,8 @@ final class MembershipCoreTest {
       assertThat(log.lines().stream().map(line -> line.replaceAll(" \\(.*", "")))
           .containsExactly("INFO peer node-9", "INFO peer node-9", "INFO peer node-9");
       assertThat(log.lines().get(0)).endsWith("connected");
-      assertThat(log.lines().get(1)).contains("is lost");
-      assertThat(log.lines().get(2)).endsWith("is back");
+      assertThat(log.lines().get(1)).contains("is unreachable");
+      assertThat(log.lines().get(2)).endsWith("reconnected");
     }
   }
 
@@ -493,7 +493,7 @@ final class MembershipCoreTest {
       new Stream(null).first(hello(9, 2));
 
       assertThat(log.lines()).hasSize(2);
-      assertThat(log.lines().get(1)).endsWith("is back");
+      assertThat(log.lines().get(1)).endsWith("reconnected");
     }
   }
 
@@ -509,7 +509,8 @@ final class MembershipCoreTest {
       nowMs += 60_000;
       comesAndGoes(60);
 
-      assertThat(log.lines().get(before)).contains("is back as a new node", "; 48 more came");
+      assertThat(log.lines().get(before))
+          .contains("reconnected as a new node", "; 48 more connected");
     }
   }
 

@@ -192,7 +192,7 @@ final class MvDiskTest {
 
     try (RecordedLog log = new RecordedLog()) {
       assertThat(reopened()).isEqualTo(Map.of(1L, "a"));
-      assertThat(log.about("without the file miso.lock")).hasSize(1);
+      assertThat(log.about("has no miso.lock file")).hasSize(1);
     }
   }
 

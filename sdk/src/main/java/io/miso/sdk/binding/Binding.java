@@ -46,7 +46,7 @@ public interface Binding {
 
     /** Before the reason why nobody can tell. */
     public static final String NOBODY_WAITS =
-        "the change was applied, and nobody waits for others: ";
+        "the change was applied, but no delivery report is available: ";
   }
 
   /**
@@ -63,7 +63,7 @@ public interface Binding {
     /** What is said of the batch where this was refused. */
     public String refusal(String message) {
       return crdt.kind().label() + " '" + crdt.name() + "': " + message
-          + "; nothing of the batch was applied";
+          + "; the batch was not applied";
     }
   }
 

@@ -86,7 +86,8 @@ public sealed interface OpResult {
   }
 
   private IllegalStateException unexpected(String asked) {
-    return new IllegalStateException("the node answered " + this + " where " + asked + " was due");
+    return new IllegalStateException(
+        "unexpected response from the node: expected " + asked + ", got " + this);
   }
 
   /**

@@ -230,7 +230,7 @@ final class NodeBinding implements Binding {
         && name.getBytes(StandardCharsets.UTF_8).length > nameBytes) {
       throw new MisoException.InvalidRequest(
           field,
-          field + ": has more than " + nameBytes
+          field + ": longer than " + nameBytes
               + " bytes of UTF-8 (setting miso.limits.name-bytes)");
     }
     return name;

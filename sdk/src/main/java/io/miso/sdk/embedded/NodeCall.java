@@ -50,7 +50,7 @@ enum NodeCall {
     if (cause instanceof LimitException) {
       return new MisoException.LimitExceeded(before + cause.getMessage(), cause);
     }
-    String message = before + "no answer from the embedded node";
+    String message = before + "no response from the embedded node";
     return this == CHANGE
         ? new MisoException.Unconfirmed(
             message + "; the change may or may not have been applied", cause)

@@ -108,7 +108,7 @@ final class NodeUpdates {
     if (op instanceof Op.Delete) {
       return new Update.Delete();
     }
-    throw new IllegalArgumentException("a read stands where a change is due: " + op);
+    throw new IllegalArgumentException("expected a write operation, got " + op);
   }
 
   private static Update.Expire end(Op.Expire end) {
@@ -119,7 +119,8 @@ final class NodeUpdates {
 
   private static Field field(Op.Field field) {
     if (field.kind() == CrdtKind.BOUNDED_COUNTER) {
-      throw new MisoException.InvalidRequest("field", "field: a map holds no BoundedCounter");
+      throw new MisoException.InvalidRequest(
+          "field", "field: a map cannot contain a BoundedCounter");
     }
     return new Field(value(field.key()), type(field.kind()));
   }

@@ -133,7 +133,7 @@ final class Outcomes {
   static Element element(Value value) {
     Object plain = plain(value);
     if (plain == null) {
-      throw new IllegalStateException("the node holds a bare null");
+      throw new IllegalStateException("the node returned null as a top-level value");
     }
     return PlainValues.element(plain);
   }

@@ -70,7 +70,7 @@ public final class Jackson3Elements {
         writer.writeValue(tokens, value);
         return Plain.element(PLAIN.readValue(tokens.asParser(), Object.class));
       } catch (JacksonException e) {
-        throw Plain.invalid(path(e), "Jackson cannot write it: " + e.getOriginalMessage(), e);
+        throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
       }
     }
 
@@ -87,7 +87,7 @@ public final class Jackson3Elements {
         String where = path.isEmpty() ? "" : "value" + path + ": ";
         throw Plain.wrongType(element, type.toCanonical(), where + e.getOriginalMessage(), e);
       }
-      throw Plain.wrongType(element, type.toCanonical(), "it was read as null", null);
+      throw Plain.wrongType(element, type.toCanonical(), "Jackson deserialized it as null", null);
     }
 
     /** From the value to the part at fault. */

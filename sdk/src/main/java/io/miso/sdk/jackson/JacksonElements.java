@@ -82,7 +82,7 @@ public final class JacksonElements {
         writer.writeValue(tokens, value);
         return Plain.element(PLAIN.readValue(tokens.asParser(), Object.class));
       } catch (JacksonException e) {
-        throw Plain.invalid(path(e), "Jackson cannot write it: " + e.getOriginalMessage(), e);
+        throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
       } catch (IOException e) {
         throw new UncheckedIOException(e); // nothing here reads or writes but memory
       }
@@ -103,7 +103,7 @@ public final class JacksonElements {
       } catch (IOException e) {
         throw new UncheckedIOException(e); // nothing here reads or writes but memory
       }
-      throw Plain.wrongType(element, type.toCanonical(), "it was read as null", null);
+      throw Plain.wrongType(element, type.toCanonical(), "Jackson deserialized it as null", null);
     }
 
     /** From the value to the part at fault. */

@@ -53,7 +53,7 @@ final class Plain {
   static MisoException wrongType(
       Element element, String type, String reason, @Nullable Throwable cause) {
     return new MisoException.WrongType(
-        "the stored value, of type " + element.kind().label() + ", is no " + type + ": " + reason,
+        "cannot convert the stored " + element.kind().label() + " to " + type + ": " + reason,
         cause);
   }
 
@@ -62,7 +62,7 @@ final class Plain {
     try {
       Object plain = plain(written);
       if (plain == null) {
-        throw new Fault("null is a value only inside an array or an object");
+        throw new Fault("null is allowed only inside an array or an object");
       }
       return PlainValues.element(plain);
     } catch (Fault fault) {
@@ -90,7 +90,7 @@ final class Plain {
       members.forEach((name, member) -> plain.put((String) name, inside(name, member)));
       return plain;
     }
-    throw new Fault("elements have no form for what Jackson wrote as it is: " + written);
+    throw new Fault("Jackson produced a raw value that cannot be stored as an element: " + written);
   }
 
   /** @param part an index or a name */
@@ -116,9 +116,8 @@ final class Plain {
       fitting = fitting(big);
     }
     if (fitting == null) {
-      throw new Fault("neither 64 bits nor a double can tell the number "
-          + number
-          + "; have it written as a string");
+      throw new Fault("the number " + number
+          + " cannot be stored exactly as a long or a double; serialize it as a string");
     }
     return fitting;
   }

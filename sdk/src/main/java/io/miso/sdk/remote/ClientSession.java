@@ -41,7 +41,7 @@ final class ClientSession {
   private final Duration tick;
   private final CompletableFuture<Boolean> first = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private volatile String lastFailure = "no answer";
+  private volatile String lastFailure = "no response";
 
   // Of the thread of the session.
   private @Nullable GrpcStream stream;
@@ -144,7 +144,7 @@ final class ClientSession {
     try {
       core.received(frame, System.nanoTime());
     } catch (ProtocolFault fault) {
-      faulted(from, "the node broke the protocol: " + fault.getMessage());
+      faulted(from, "protocol violation by the node: " + fault.getMessage());
       return;
     }
     if (frame.hasWelcome()) {
@@ -198,7 +198,7 @@ final class ClientSession {
     thread.schedule(
         () -> {
           if (stream == next && !core.isUp()) {
-            next.cancel("no answer within " + settings.connectTimeout().toMillis() + " ms");
+            next.cancel("no response within " + settings.connectTimeout().toMillis() + " ms");
           }
         },
         settings.connectTimeout());

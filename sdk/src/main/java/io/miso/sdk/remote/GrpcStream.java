@@ -102,7 +102,7 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> {
   @Override
   public void onClose(Status status, Metadata trailers) {
     thread.run(() -> over(
-        status.isOk() ? "the node ended the stream" : reason(status),
+        status.isOk() ? "the node closed the stream" : reason(status),
         status.getCode() == Status.Code.PERMISSION_DENIED
             || status.getCode() == Status.Code.UNAUTHENTICATED));
   }
@@ -117,13 +117,13 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> {
   /** Why there is no stream, in words for a person. */
   static String reason(Status status) {
     if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-      return "what listens there does not offer sessions; it has to be a MISO node of this version";
+      return "the server does not implement the session service; check that it is a MISO node of a compatible release";
     }
     @Nullable Throwable cause = status.getCause();
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof ConnectException
           && String.valueOf(each.getMessage()).contains("refused")) {
-        return "the connection was refused: nothing listens there";
+        return "connection refused";
       }
       if (each instanceof UnknownHostException) {
         return "the name does not resolve";

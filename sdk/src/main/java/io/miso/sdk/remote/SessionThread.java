@@ -58,7 +58,7 @@ final class SessionThread implements Executor, OpResult.Stage.Guard {
   @Override
   public @Nullable String obstacle() {
     return isCurrent()
-        ? "a dependent of a stage waits on the thread that answers; give it an executor of its own (thenApplyAsync)"
+        ? "blocking call in a callback on the SDK's I/O thread; run the callback on your own executor (thenApplyAsync)"
         : null;
   }
 

@@ -18,8 +18,8 @@ public final class MisoTracing {
    */
   public static Miso traced(Miso miso, OpenTelemetry telemetry) {
     if (!(miso instanceof BoundMiso bound)) {
-      throw new IllegalArgumentException(
-          "miso: is a " + miso.getClass().getName() + ", which the SDK did not make");
+      throw new IllegalArgumentException("miso: expected an instance created by the SDK, not a "
+          + miso.getClass().getName());
     }
     return bound.over(binding -> new TracedBinding(binding, telemetry.getTracer(SCOPE)));
   }

@@ -51,7 +51,7 @@ interface BatchContract {
     assertThatExceptionOfType(MisoException.InsufficientRights.class)
         .isThrownBy(batch::apply)
         .withMessageContaining("BoundedCounter 'stock': ")
-        .withMessageEndingWith("; nothing of the batch was applied");
+        .withMessageEndingWith("; the batch was not applied");
     for (CompletionStage<?> stage : List.of(ordered, left)) {
       assertThat(stage)
           .failsWithin(Wait.PATIENCE)

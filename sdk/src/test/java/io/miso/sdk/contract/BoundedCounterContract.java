@@ -100,7 +100,7 @@ interface BoundedCounterContract {
 
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> here.transfer(nodeIdThere(), 1))
-        .withMessageContaining("has not written")
+        .withMessageContaining("has seen no write by it")
         .returns("to_node_id", MisoException.InvalidRequest::field);
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> here.transfer(nodeIdHere(), 1));

@@ -171,18 +171,18 @@ interface ExpiryContract {
     StatefulObject object = pair().objectHere();
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> object.lasting(LATER).getBoundedCounter("stock").add(1))
-        .withMessageContaining("does not expire");
+        .withMessageContaining("cannot expire");
     ORMap<String> map = object.getORMap("map").getORMap("inner");
     map.getPNCounter("inner").add(1);
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> map.getPNCounter("inner").expireAfter(LATER))
-        .withMessageContaining("over with that");
+        .withMessageContaining("cannot have its own expiry");
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> map.getPNCounter("inner").expiresAt())
-        .withMessageContaining("over with that");
+        .withMessageContaining("cannot have its own expiry");
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> map.lasting(LATER).getPNCounter("inner").add(1))
-        .withMessageContaining("over with that");
+        .withMessageContaining("cannot have its own expiry");
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> object.lasting(Duration.ZERO))
         .withMessageContaining("after_ms");

@@ -46,7 +46,7 @@ final class RemoteBindingTest extends BindingSuite implements EveryTypeContract 
     assertThatExceptionOfType(MisoException.LimitExceeded.class)
         .isThrownBy(() -> register.assign(fifty))
         .withMessageMatching(
-            "a request of 50000\\d{3} bytes is too large: the node at 127.0.0.1:\\d+ takes 4194240");
+            "request too large: 50000\\d{3} bytes, the node at 127.0.0.1:\\d+ accepts at most 4194240");
     assertThat(before.toCompletableFuture().join()).isEqualTo(1);
     assertThat(counter.add(1)).isEqualTo(2);
     assertThat(register.getValue()).isEmpty();

@@ -13,7 +13,7 @@ final class GrpcStreamTest {
   @Test
   void reasonOfNoConnection_isSaidInPlainWords() {
     assertThat(reason(new IOException(new ConnectException("Connection refused: /127.0.0.1:1"))))
-        .isEqualTo("the connection was refused: nothing listens there");
+        .isEqualTo("connection refused");
     assertThat(reason(new RuntimeException(new UnknownHostException("nowhere"))))
         .isEqualTo("the name does not resolve");
     assertThat(reason(new ConnectException("timed out after 5000 ms"))).contains("timed out");

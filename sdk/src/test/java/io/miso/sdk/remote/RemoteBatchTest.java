@@ -62,7 +62,7 @@ final class RemoteBatchTest {
 
     assertThatExceptionOfType(MisoException.WrongType.class)
         .isThrownBy(batch::apply)
-        .withMessage("GCounter 'views': no counter; nothing of the batch was applied");
+        .withMessage("GCounter 'views': no counter; the batch was not applied");
     assertThat(sum.toCompletableFuture()).isCompletedExceptionally();
     assertThat(refused.toCompletableFuture()).isCompletedExceptionally();
     assertThat(object.getPNCounter("sum").getValue()).isZero();

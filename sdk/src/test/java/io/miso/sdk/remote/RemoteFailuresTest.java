@@ -182,7 +182,7 @@ final class RemoteFailuresTest {
       assertThatExceptionOfType(MisoException.Unavailable.class)
           .isThrownBy(() -> counter.add(1))
           .withMessageContaining("127.0.0.1:" + server.port())
-          .withMessageContaining("the connection was refused")
+          .withMessageContaining("connection refused")
           .withMessageContaining("MISO_HOST_PORT");
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
     }
@@ -232,8 +232,7 @@ final class RemoteFailuresTest {
     assertThatExceptionOfType(MisoException.Unavailable.class)
         .isThrownBy(() ->
             StrictServer.client(port).connectTimeout(Duration.ofMillis(300)).connect())
-        .withMessageContaining("127.0.0.1:" + port
-            + " (the connection was refused: nothing listens there; tried for 300 ms)");
+        .withMessageContaining("127.0.0.1:" + port + " (connection refused; tried for 300 ms)");
   }
 
   @Test

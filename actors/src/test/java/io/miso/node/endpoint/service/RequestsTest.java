@@ -159,11 +159,12 @@ final class RequestsTest {
 
   @Test
   void whatIsWrongWithJson_isSaidInOurOwnWords() {
-    wrongJson(nested(100), "it nests arrays and objects deeper than 32 levels");
+    wrongJson(nested(100), "arrays and objects are nested deeper than 32 levels");
     wrongJson("{\"a\":" + "[".repeat(5000), "deeper than 32 levels");
-    wrongJson("{\"a\":" + "1".repeat(2000) + "}", "a number of 2000 characters; at most 1000");
+    wrongJson(
+        "{\"a\":" + "1".repeat(2000) + "}", "number too long: 2000 characters, the limit is 1000");
     wrongJson("{\"a\":{\"b\":1,\"b\":1}}", "the key 'b' occurs twice in one object");
-    wrongJson("{\"a\":1", "it is no JSON, or ends too early, from about character 6 on");
+    wrongJson("{\"a\":1", "invalid or truncated JSON near character 6");
     assertThat(requests
             .value("{\"" + "k".repeat(900) + "\":1}", SetGenericType.OBJECT)
             .depth())

@@ -43,7 +43,7 @@ public final class Failures {
     if (cause instanceof LimitException) {
       return new Refused(Reason.LIMIT, "", String.valueOf(cause.getMessage()));
     }
-    log.error("an operation of a session failed by a bug", cause);
-    return new Refused(Reason.INTERNAL, "", "a fault of the node; its log says more");
+    log.error("internal error in a session operation", cause);
+    return new Refused(Reason.INTERNAL, "", "internal error; see the node's log");
   }
 }

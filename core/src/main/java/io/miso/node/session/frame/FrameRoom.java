@@ -133,15 +133,15 @@ public final class FrameRoom {
     return Result.newBuilder()
         .setRefusal(Refusal.newBuilder()
             .setReason(Refusal.Reason.TOO_LARGE)
-            .setMessage("the answer has values nested deeper than this client reads, " + mostDepth
-                + " messages in each other; a newer SDK reads them"))
+            .setMessage("the response is nested deeper than the " + mostDepth
+                + " message levels that this client can read; upgrade the SDK"))
         .build();
   }
 
   private Refusal tooLarge(int bytes) {
     return Refusal.newBuilder()
         .setReason(Refusal.Reason.TOO_LARGE)
-        .setMessage("the answer has " + bytes + " bytes, more than a frame of " + mostBytes + " "
+        .setMessage("response too large: " + bytes + " bytes, the frame limit is " + mostBytes + " "
             + refusals.refusedBy(Limit.REQUEST_BYTES))
         .build();
   }

@@ -100,7 +100,9 @@ public final class StepCodec {
   public static Step stepOfBatch(Operation operation) {
     return operation.hasDelivery()
         ? new Step.Impossible(new Refused(
-            Reason.INVALID, "delivery", "who has the changes of a batch is not told; sync tells"))
+            Reason.INVALID,
+            "delivery",
+            "delivery reports are not available in a batch; call sync after the batch"))
         : step(operation);
   }
 
@@ -132,7 +134,7 @@ public final class StepCodec {
       return;
     }
     if (operation.hasRead() || operation.hasReadRights() || operation.hasReadEnd()) {
-      throw new IllegalArgumentException("delivery: a read changes nothing that others could have");
+      throw new IllegalArgumentException("delivery: a read cannot have a delivery report");
     }
     long timeoutMs = Integer.toUnsignedLong(operation.getDelivery().getTimeoutMs());
     if (timeoutMs < 1 || timeoutMs > LONGEST_WAIT_MS) {
@@ -155,9 +157,8 @@ public final class StepCodec {
       case EXPIRE -> end("expire", operation.getExpire());
       case LASTING -> lasting(operation.getLasting());
       case READ, READ_RIGHTS, READ_END ->
-        throw new IllegalArgumentException("a read stands inside of no other operation");
-      case KIND_NOT_SET ->
-        throw new IllegalArgumentException("an operation of no kind that this node knows");
+        throw new IllegalArgumentException("a read cannot be nested in another operation");
+      case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of operation");
     };
   }
 
@@ -166,7 +167,7 @@ public final class StepCodec {
       throw new FieldFault(field, "must be below 2^63");
     }
     if (end.getAfterMs() > 0 && end.getAtMs() > 0) {
-      throw new FieldFault(field, "has after_ms and at_ms, and can be over at one time alone");
+      throw new FieldFault(field, "set either after_ms or at_ms, not both");
     }
     return end.getAfterMs() > 0
         ? new Update.Expire(end.getAfterMs(), true)
@@ -176,7 +177,8 @@ public final class StepCodec {
   private static Update lasting(Lasting lasting) {
     return switch (lasting.getOperation().getKindCase()) {
       case TRANSFER, DELETE, EXPIRE, LASTING ->
-        throw new IllegalArgumentException("what lasts is a change of content");
+        throw new IllegalArgumentException(
+            "a write with a TTL cannot be a transfer, a deletion or another expiry operation");
       default ->
         new Update.Lasting(update(lasting.getOperation()), end("lasting.end", lasting.getEnd()));
     };
@@ -184,11 +186,11 @@ public final class StepCodec {
 
   private static Update inField(UpdateField update) {
     if (update.getOperation().hasTransfer()) {
-      throw new IllegalArgumentException("a transfer stands inside of no other operation");
+      throw new IllegalArgumentException("a transfer cannot be nested in another operation");
     }
     if (update.getOperation().hasDelivery()) {
       throw new IllegalArgumentException(
-          "delivery: stands with the update of the map, not with that of its field");
+          "delivery: set it on the map update, not on the operation of the field");
     }
     return new Update.MapUpdate(field(update.getField()), update(update.getOperation()));
   }
@@ -211,8 +213,7 @@ public final class StepCodec {
   private static Field field(io.miso.grpc.session.v1.Field field) {
     return new Field(
         Values.decode(field.getKey()),
-        type(field.getType())
-            .orElseThrow(() -> new FieldFault("type", "is none that this node knows")));
+        type(field.getType()).orElseThrow(() -> new FieldFault("type", "unknown CRDT type")));
   }
 
   private static Step addition(long amount) {
@@ -225,7 +226,7 @@ public final class StepCodec {
 
   private static Update sum(long amount) {
     if (amount == 0 || amount == Long.MIN_VALUE) {
-      throw new FieldFault("add", "must be from 1 to 2^63 - 1, or that below 0");
+      throw new FieldFault("add", "must not be 0 or -2^63");
     }
     return amount < 0 ? new Update.CounterSubtract(-amount) : new Update.CounterAdd(amount);
   }
@@ -249,7 +250,7 @@ public final class StepCodec {
      */
     public CrdtKey key(CrdtName name) {
       CrdtType type = StepCodec.type(name.getType())
-          .orElseThrow(() -> new FieldFault("type", "is none that this node knows"));
+          .orElseThrow(() -> new FieldFault("type", "unknown CRDT type"));
       return new CrdtKey(object(name.getObjectId()), checked("name", name.getName()), type);
     }
 

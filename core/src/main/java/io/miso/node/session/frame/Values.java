@@ -36,9 +36,9 @@ public final class Values {
             .forEach((name, member) -> members.put(name, member(member)));
         yield Value.object(members);
       }
-      case NULL -> throw new IllegalArgumentException("null stands only inside arrays and objects");
-      case KIND_NOT_SET ->
-        throw new IllegalArgumentException("a value of no kind that this node knows");
+      case NULL ->
+        throw new IllegalArgumentException("null is allowed only inside an array or an object");
+      case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of value");
     };
   }
 

@@ -59,17 +59,18 @@ final class BoundBatch extends BoundCrdts.OfObject<BoundBatch.Gathering> impleme
     @Override
     Way blocking() {
       throw new IllegalStateException(
-          "a batch does nothing before it is applied: use the method that ends in Async, and apply()");
+          "blocking methods cannot be used in a batch: call the Async method, then apply()");
     }
 
     @Override
     Watch watch(Binding.Scope scope, Told<?> told) {
-      throw new IllegalStateException("a batch cannot watch; the object can");
+      throw new IllegalStateException(
+          "a batch does not support watches; watch through the StatefulObject");
     }
 
     @Override
     public @Nullable String obstacle() {
-      return isApplied ? null : "the batch of this operation has yet to be applied";
+      return isApplied ? null : "cannot wait for an operation of a batch before apply() is called";
     }
 
     /** The stage completes after those of the operations. */
@@ -107,7 +108,7 @@ final class BoundBatch extends BoundCrdts.OfObject<BoundBatch.Gathering> impleme
 
     private void requireOpen() {
       if (isApplied) {
-        throw new IllegalStateException("this batch was applied; begin another");
+        throw new IllegalStateException("this batch was already applied; create a new batch");
       }
     }
   }

@@ -100,7 +100,7 @@ record BoundChange(Place place, @Nullable OpResult value) implements CrdtChange 
 
   private OpResult of(CrdtKind asked) {
     if (asked != place.kind()) {
-      throw new MisoException.WrongType(place + " is no " + asked.label());
+      throw new MisoException.WrongType(place + " is not of type " + asked.label());
     }
     return value == null ? OpResult.absent(asked) : value.told();
   }

@@ -50,7 +50,7 @@ record BoundCounter(Place place) implements Placed, GCounter, PNCounter, Bounded
   @Override
   public CompletionStage<@Nullable Void> transferAsync(String nodeId, long amount) {
     if (!NODE_ID.matcher(nodeId).matches()) {
-      throw invalid(TO_NODE_ID, "a node id has 32 hex digits, not '" + nodeId + "'");
+      throw invalid(TO_NODE_ID, "a node id must be 32 hex digits, not '" + nodeId + "'");
     }
     return place.apply(new Op.Transfer(nodeId, positive(RIGHTS, amount)));
   }

@@ -64,7 +64,8 @@ final class BoundDelivery extends BoundCrdts.OfObject<BoundDelivery.Delivering>
 
     synchronized CompletionStage<DeliveryReport> report() {
       if (report == null) {
-        throw new IllegalStateException("nothing was changed through this delivery");
+        throw new IllegalStateException(
+            "no write was made through this Delivery, so there is nothing to report");
       }
       return report;
     }

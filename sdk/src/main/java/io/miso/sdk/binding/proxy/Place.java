@@ -237,9 +237,9 @@ record Place(
         return stage.toCompletableFuture().get(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw noAnswer("interrupted while waiting for the answer", e, changes);
+        throw noAnswer("interrupted while waiting for the response", e, changes);
       } catch (TimeoutException e) {
-        throw noAnswer("no answer within " + timeout.toMillis() + " ms", e, changes);
+        throw noAnswer("no response within " + timeout.toMillis() + " ms", e, changes);
       } catch (ExecutionException e) {
         throw thrown(e.getCause());
       }
@@ -258,7 +258,7 @@ record Place(
         failure.fillInStackTrace();
         return failure;
       }
-      return new IllegalStateException("a call ended in a way it never should", origin);
+      return new IllegalStateException("the call failed with an unexpected exception", origin);
     }
   }
 }

@@ -27,7 +27,7 @@ final class ElementCodec {
   static Element decode(Value value) {
     Object plain = plain(value);
     if (plain == null) {
-      throw new ProtocolFault("a value without content");
+      throw new ProtocolFault("a value is empty");
     }
     return PlainValues.element(plain);
   }

@@ -27,8 +27,7 @@ public final class Endings {
   }
 
   private MisoException notAllowed() {
-    return new MisoException.NotAllowed(
-        "the node at " + address + " refuses this program: " + refusal);
+    return new MisoException.NotAllowed("the node at " + address + " denied access: " + refusal);
   }
 
   /** Never sent, for want of a connection. */
@@ -50,7 +49,7 @@ public final class Endings {
     if (!changes && !refusal.isEmpty()) {
       return notAllowed();
     }
-    String message = "no answer from the node at " + address + ": " + reason;
+    String message = "no response from the node at " + address + ": " + reason;
     return changes
         ? new MisoException.Unconfirmed(message + MAYBE, null)
         : new MisoException.Unavailable(message, null);
@@ -58,18 +57,22 @@ public final class Endings {
 
   MisoException tooLarge(long bytes, long most) {
     return new MisoException.LimitExceeded(
-        "a request of " + bytes + " bytes is too large: the node at " + address + " takes " + most,
+        "request too large: " + bytes + " bytes, the node at " + address + " accepts at most "
+            + most,
         null);
   }
 
   MisoException tooManyWatches(int most) {
     return new MisoException.LimitExceeded(
-        "the node at " + address + " takes " + most + " watches of one session", null);
+        "watch limit reached: the node at " + address + " allows " + most + " watches per session",
+        null);
   }
 
   MisoException notReported() {
     return new MisoException.Unavailable(
-        "the change was applied; the node at " + address + " did not tell who has it", null);
+        "the change was applied, but no delivery report arrived from the node at " + address
+            + "; call sync to check replication",
+        null);
   }
 
   /** It was applied, and the node waits for nobody. */
@@ -96,17 +99,15 @@ public final class Endings {
         new MisoException.Unavailable("the node at " + address + " is not ready: " + message, null);
       case INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED ->
         refusal.getApplied()
-            ? new MisoException.Unconfirmed("from the node at " + address + ": " + message, null)
+            ? new MisoException.Unconfirmed(
+                "the node at " + address + " reported: " + message, null)
             : noAnswer(changes, message);
     };
   }
 
   public static String notReached(String address, String reason) {
-    return "no MISO node reached at "
-        + address
-        + " ("
-        + reason
-        + "); check that the daemon runs on this machine or node, and that MISO_HOST_IP and MISO_HOST_PORT name it";
+    return "cannot reach a MISO node at " + address + " (" + reason
+        + "); check that the daemon is running and that MISO_HOST_IP and MISO_HOST_PORT point to it";
   }
 
   /** The node said what the protocol does not allow. Nothing it says of this session counts any more. */

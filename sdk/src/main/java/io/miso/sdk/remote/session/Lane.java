@@ -185,7 +185,8 @@ final class Lane {
   OperationCall<?> awaited() {
     OperationCall<?> first = underWay.peek();
     if (first == null) {
-      throw new ProtocolFault("a result of operation " + (answered + 1) + ", which was not sent");
+      throw new ProtocolFault(
+          "received a result for operation " + (answered + 1) + ", which was not sent");
     }
     return first;
   }

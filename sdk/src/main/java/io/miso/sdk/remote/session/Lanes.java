@@ -196,7 +196,8 @@ final class Lanes implements Backlog {
 
   private void refuseTooLarge(Lane lane, int bytes, Limits limits) {
     if (!lane.isNextUnsent()) {
-      throw new ProtocolFault("what fit a frame of this session does so no more");
+      throw new ProtocolFault(
+          "the frame limit of the resumed session is too small for an operation that was already sent");
     }
     unsent--;
     OperationCall<?> refused = lane.unsent().remove();
@@ -228,8 +229,9 @@ final class Lanes implements Backlog {
     int counts = told.getCountsCount();
     int results = told.getResultsCount();
     if (told.getFirst() != lane.answered() + 1 || (counts == 0) == (results == 0)) {
-      throw new ProtocolFault("results from " + told.getFirst() + " on, " + counts + " and "
-          + results + ", where " + (lane.answered() + 1) + " comes next");
+      throw new ProtocolFault("expected either counts or results starting at operation "
+          + (lane.answered() + 1) + ", got " + counts + " counts and " + results
+          + " results starting at " + told.getFirst());
     }
     for (int i = 0; i < counts; i++) {
       answer(lane, true, nowNanos).count(told.getCounts(i));

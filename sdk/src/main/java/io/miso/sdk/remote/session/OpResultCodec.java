@@ -72,7 +72,8 @@ public record OpResultCodec(Endings endings) {
    */
   public List<OpResult> decode(List<Binding.Part> parts, BatchResults told) {
     if (told.getResultsCount() != parts.size()) {
-      throw new ProtocolFault(told.getResultsCount() + " results of a batch of " + parts.size());
+      throw new ProtocolFault("received " + told.getResultsCount() + " results for a batch of "
+          + parts.size() + " operations");
     }
     if (isRefused(parts, told.getResultsList())) {
       throw refusal(parts, told.getResultsList());
@@ -107,6 +108,6 @@ public record OpResultCodec(Endings endings) {
         return endings.refused(refusal.toBuilder().setMessage(message).build(), true);
       }
     }
-    throw new ProtocolFault("a batch that was refused for none of its operations");
+    throw new ProtocolFault("a batch was rejected, but none of its operations was");
   }
 }

@@ -84,7 +84,7 @@ public final class OperationCodec {
   /** @throws ProtocolFault if this SDK does not know the type */
   static CrdtKind kind(CrdtType type) {
     if (type == CrdtType.CRDT_TYPE_UNSPECIFIED || type == CrdtType.UNRECOGNIZED) {
-      throw new ProtocolFault("a type of CRDT that this SDK does not know");
+      throw new ProtocolFault("unknown CRDT type; upgrade the SDK");
     }
     return CrdtKind.valueOf(type.name());
   }

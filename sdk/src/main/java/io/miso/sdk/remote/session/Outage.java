@@ -9,7 +9,7 @@ final class Outage {
 
   private final WhileAway whileAway;
   private final Endings endings;
-  private String reason = "no answer yet";
+  private String reason = "no response yet";
 
   /** Whether the last attempt has failed, and there is no connection for another one. Otherwise one is under way, and may succeed. */
   private boolean hasFailed;
@@ -59,7 +59,7 @@ final class Outage {
     }
     return waiting < whileAway.operations()
         ? null
-        : endings.notConnected(reason + "; " + waiting + " operations wait already");
+        : endings.notConnected(reason + "; the queue is full with " + waiting + " operations");
   }
 
   /** Why something that was never sent ends. */

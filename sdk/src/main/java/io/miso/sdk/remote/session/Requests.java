@@ -145,7 +145,8 @@ final class Requests implements Backlog {
 
   private void refuseTooLarge(RequestCall<?> call, Limits limits) {
     if (call.number > 0) {
-      throw new ProtocolFault("what fit a frame of this session does so no more");
+      throw new ProtocolFault(
+          "the frame limit of the resumed session is too small for a request that was already sent");
     }
     call.failed(endings.tooLarge(call.request().getSerializedSize(), limits.getFrameBytes()));
   }

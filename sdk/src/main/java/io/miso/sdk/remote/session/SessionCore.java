@@ -149,7 +149,7 @@ public final class SessionCore {
    */
   public void received(ServerFrame frame, long nowNanos) {
     if (frame.hasWelcome() == isUp()) {
-      throw new ProtocolFault("a " + frame.getFrameCase() + " where it has no place");
+      throw new ProtocolFault("unexpected " + frame.getFrameCase() + " frame");
     }
     switch (frame.getFrameCase()) {
       case WELCOME -> welcome(frame.getWelcome(), nowNanos);
@@ -256,10 +256,10 @@ public final class SessionCore {
   private void welcome(Welcome welcome, long nowNanos) {
     Limits allowed = bounded(welcome.getLimits());
     if (welcome.getToken().isEmpty() || (welcome.getResumed() && token.isEmpty())) {
-      throw new ProtocolFault("a welcome to no session");
+      throw new ProtocolFault("the Welcome frame does not identify a valid session");
     }
     if (!welcome.getResumed()) {
-      restart("the node was restarted, or gave up the session");
+      restart("the node restarted, or the session expired");
     }
     token = welcome.getToken();
     limits = allowed;
@@ -272,7 +272,7 @@ public final class SessionCore {
   /** As numbers that are not negative, and with the bytes that a frame has for what it carries. */
   private static Limits bounded(Limits told) {
     if (told.getUnanswered() == 0 || told.getFrameBytes() == 0 || told.getReferences() == 0) {
-      throw new ProtocolFault("a limit of 0: " + told);
+      throw new ProtocolFault("the Welcome frame has a limit of 0: " + told);
     }
     return told.toBuilder()
         .setUnanswered(bounded(told.getUnanswered()))
@@ -337,7 +337,9 @@ public final class SessionCore {
     if (!isUp()) {
       return outage.refusal(waiting);
     }
-    return waiting < mostWaiting ? null : endings.notSent(waiting + " operations wait already");
+    return waiting < mostWaiting
+        ? null
+        : endings.notSent("the queue is full with " + waiting + " operations (maxQueued)");
   }
 
   private int free() {
@@ -371,7 +373,8 @@ public final class SessionCore {
 
   private MisoException whyUnsent() {
     return isUp()
-        ? endings.notSent("the deadline passed; more is unanswered than the session allows")
+        ? endings.notSent(
+            "the deadline passed in the queue because too many operations were in flight")
         : outage.unsent();
   }
 }

@@ -217,8 +217,8 @@ public final class WatchFeed implements Feed {
 
   private Event event(Change change) {
     if (change.getType() == CrdtType.UNRECOGNIZED) {
-      return new Untold(new MisoException.WrongType(
-          "'" + change.getName() + "' is of a type that this SDK does not know"));
+      return new Untold(new MisoException.WrongType("'" + change.getName()
+          + "' has a CRDT type that this SDK does not support; upgrade the SDK"));
     }
     CrdtRef crdt =
         new CrdtRef(watch.getObjectId(), change.getName(), OperationCodec.kind(change.getType()));

@@ -228,6 +228,6 @@ final class BrokenStreamCoreTest {
     assertThat(second.result.getCount()).isEqualTo(2);
     assertThat(third.failure)
         .isInstanceOf(MisoException.Unavailable.class)
-        .hasMessageContaining("wait already");
+        .hasMessageContaining("the queue is full");
   }
 }

@@ -19,7 +19,7 @@ final class EndingsTest {
 
     assertThat(endings.refused(unsaved, true))
         .isInstanceOf(MisoException.Unconfirmed.class)
-        .hasMessage("from the node at 127.0.0.1:5001: " + unsaved.getMessage());
+        .hasMessage("the node at 127.0.0.1:5001 reported: " + unsaved.getMessage());
     assertThat(endings.refused(unsaved.toBuilder().setApplied(false).build(), true))
         .isInstanceOf(MisoException.Unconfirmed.class)
         .hasMessageContaining("may or may not have been applied");
