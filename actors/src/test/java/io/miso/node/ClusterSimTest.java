@@ -308,7 +308,7 @@ class ClusterSimTest {
       cluster.network().heal();
       ExpectedLog.of(
           () -> cluster.advance(Duration.ofSeconds(2)),
-          "is ORSet and PNCounter; operations on the ORSet are answered");
+          "as ORSet and PNCounter. Every node serves operations on the ORSet");
       for (SimulatedNode node : cluster.nodes()) {
         assertThat(((ORSet) read(cluster, node, asSet)).values()).containsExactly(Value.of("x"));
         Outcome refused =

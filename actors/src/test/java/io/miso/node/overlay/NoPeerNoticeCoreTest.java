@@ -37,7 +37,7 @@ final class NoPeerNoticeCoreTest {
   @Test
   void nodeThatLooksElsewhere_isToldWhatItLooksFor() {
     assertThat(notice("mdns, akka-dns", "").text())
-        .contains("check what akka-dns knows of 'miso-node'", "MISO_DISCOVERY_SERVICE_NAME");
+        .contains("check that akka-dns can resolve 'miso-node'", "MISO_DISCOVERY_SERVICE_NAME");
   }
 
   @Test
