@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Settings of one node, immutable and validated. {@code reference.conf} states unit, default and reason of each.
+ * The immutable, validated settings of one node. {@code reference.conf} documents each setting and its default.
  *
  * @param nodeName label of the node, never empty
- * @param advertisedHost address to tell peers; empty where it follows from the bound one
- * @param exportDirectory where what a forgotten node alone has is written
+ * @param advertisedHost address advertised to peers; empty to derive it from the listening address
+ * @param exportDirectory where a node that was removed from the cluster exports the data that no peer has
  */
 public record NodeSettings(
     String nodeName,
@@ -174,7 +174,7 @@ public record NodeSettings(
         Connections.defaults());
   }
 
-  /** In characters; peers refuse a node with a longer name. */
+  /** Maximum length of a node name, in characters. Peers reject a longer name. */
   public static final int LONGEST_NODE_NAME = 256;
 
   public enum LogFormat {
@@ -183,28 +183,28 @@ public record NodeSettings(
   }
 
   /**
-   * What a node keeps on disk.
+   * Persistence.
    *
-   * @param directory absolute; the empty path where the mode is {@link Mode#NONE}, which has no use for it
-   * @param interval the longest time in {@link Mode#ASYNC} between an acknowledgement and the disk
-   * @param takeOver how long another node that has the directory is asked for it; zero where the start fails at once
+   * @param directory an absolute path, or the empty path in {@link Mode#NONE}
+   * @param interval in {@link Mode#ASYNC}, the maximum time until an acknowledged write is on disk
+   * @param takeOver how long to wait for a running node to hand over the directory; zero to fail immediately
    */
   public record Storage(Mode mode, Path directory, Duration interval, Duration takeOver) {
 
-    /** A directory that another node has is not asked for. */
+    /** Without handover: the start fails if the directory is in use. */
     public Storage(Mode mode, Path directory, Duration interval) {
       this(mode, directory, interval, Duration.ZERO);
     }
 
-    /** What is on disk, and when. */
+    /** When writes reach the disk. */
     public enum Mode {
-      /** Nothing: states are in memory alone, and the node id is new at each start. */
+      /** Never. The data is in memory only, and the node gets a new id at each start. */
       NONE,
 
-      /** What is acknowledged is in memory, on disk within the interval, and always before any other node is told of it. */
+      /** Within the interval after they are acknowledged, and always before they are sent to a peer. */
       ASYNC,
 
-      /** What is acknowledged, read or watched is on disk. */
+      /** Before they are acknowledged, read or reported to a watch. */
       SYNC
     }
   }
@@ -212,7 +212,7 @@ public record NodeSettings(
   /**
    * A way to find peers.
    *
-   * @param name that of a method of Akka Discovery, or {@code mdns}
+   * @param name the name of an Akka Discovery method, or {@code mdns}
    */
   public record DiscoveryMethod(String name) {
     public static final DiscoveryMethod MDNS = new DiscoveryMethod("mdns");
@@ -222,20 +222,20 @@ public record NodeSettings(
   }
 
   /**
-   * What methods of Akka Discovery are asked for.
+   * The service that Akka Discovery methods look up.
    *
-   * @param portName empty where addresses alone are wanted
-   * @param port of targets that come without one; 0 where they listen on the port that this node does
+   * @param portName empty to look up only addresses
+   * @param port for discovered addresses without a port; 0 means this node's port
    */
   public record Service(
       String name, String portName, String protocol, int port, Duration timeout) {}
 
   /**
-   * Sizes in bytes, everything else but times in counts.
+   * Limits on the resources that clients can use. Sizes are in bytes.
    *
-   * @param clockSkew how far ahead of the own clock stamps of others may be for the own stamps to follow them
-   * @param heapPercent how much of the heap may be in use after a collection
-   * @param memoryBytes how much of it may be in use before what nobody uses leaves it at once; 0 where that follows from the rest
+   * @param clockSkew the tolerated clock difference between nodes
+   * @param heapPercent maximum live data after garbage collection, as a percentage of the heap
+   * @param memoryBytes heap usage above which idle CRDTs are evicted immediately; 0 for automatic
    */
   public record Limits(
       int nameBytes,
@@ -259,7 +259,7 @@ public record NodeSettings(
 
     private static final int USUAL_HEAP_PERCENT = 80;
 
-    /** With the usual part of the heap. */
+    /** With the default heap limit and eviction threshold. */
     public Limits(
         int nameBytes,
         long valueBytes,
@@ -300,13 +300,13 @@ public record NodeSettings(
   }
 
   /**
-   * How changes are sent.
+   * How writes are sent to peers.
    *
-   * @param intervals of functions that have one of their own
-   * @param batchesPerSecond to all peers together
-   * @param resendAfter a batch that was not acknowledged
-   * @param repairInterval between two comparisons with one peer
-   * @param collectAfter how long what a deletion left stays unchanged before it may be dropped
+   * @param intervals replication intervals of individual functions
+   * @param batchesPerSecond rate limit for all peers together
+   * @param resendAfter time after which an unacknowledged batch is resent
+   * @param repairInterval time between two anti-entropy rounds with one peer
+   * @param collectAfter minimum time for which a tombstone is kept
    */
   public record Replication(
       Duration interval,
@@ -320,19 +320,19 @@ public record NodeSettings(
       Duration repairInterval,
       Duration collectAfter) {
 
-    /** A longer interval is taken for a slip. */
+    /** A longer interval is rejected as a likely mistake. */
     public static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
 
-    /** Peers refuse a node that accepts less. */
+    /** Peers reject a node with a lower frame size limit. */
     public static final long LEAST_FRAME_BYTES = 64 * 1024;
   }
 
   public record Restore(Duration timeout, Duration firstRoundTimeout) {}
 
   /**
-   * What becomes of functions and their state.
+   * Leases of functions, and the placement and eviction of their replicas.
    *
-   * @param idleAfter how long nobody changes or reads a CRDT until it is on disk alone
+   * @param idleAfter time without reads or writes after which a CRDT is evicted to disk
    */
   public record Functions(
       Duration lease,
@@ -345,7 +345,7 @@ public record NodeSettings(
 
     private static final Duration USUALLY_IDLE_AFTER = Duration.ofSeconds(30);
 
-    /** With the usual time until a CRDT is idle. */
+    /** With the default eviction time. */
     public Functions(
         Duration lease,
         Duration checkInterval,
@@ -367,25 +367,25 @@ public record NodeSettings(
   /**
    * Sessions of function instances.
    *
-   * @param most on this node, those that only may be resumed included
-   * @param unanswered operations and requests of one session
-   * @param references to CRDTs of one session at a time
-   * @param watches of one session
-   * @param resumeTime how long a session without a stream can be gone on with
+   * @param most maximum number of sessions, including disconnected ones that can be resumed
+   * @param unanswered maximum number of operations and requests in flight per session
+   * @param references maximum number of CRDTs that a session refers to by number
+   * @param watches maximum number of watches per session
+   * @param resumeTime how long a disconnected session can be resumed
    */
   public record Sessions(
       int most, int unanswered, int references, int watches, Duration resumeTime) {}
 
   /**
-   * What clients may do to connections.
+   * Limits on connections.
    *
-   * @param most to the gRPC port
-   * @param management to the management port
-   * @param freeDescriptors file descriptors that connections leave to others
-   * @param idleTime after which an idle one ends; {@link #FOR_EVER} where it does not
-   * @param resets of calls on one connection, in ten seconds
-   * @param headerBytes of one call
-   * @param replyBytes of one unary call
+   * @param most maximum number of connections to the gRPC port
+   * @param management maximum number of connections to the management port
+   * @param freeDescriptors file descriptors that connections must leave free
+   * @param idleTime time after which an idle connection is closed, or {@link #FOR_EVER}
+   * @param resets maximum number of stream resets per connection in ten seconds
+   * @param headerBytes maximum size of the headers of a call
+   * @param replyBytes maximum size of a unary response
    */
   public record Connections(
       int most,
@@ -398,25 +398,25 @@ public record NodeSettings(
 
     public static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
 
-    /** Those of {@code reference.conf}. */
+    /** Returns the defaults of {@code reference.conf}. */
     public static Connections defaults() {
       return new SettingsReader(ConfigFactory.defaultReference()).connections();
     }
   }
 
   /**
-   * The page that shows the node in a browser.
+   * The web console.
    *
-   * @param names of hosts, in lower case, under which it may be opened beside the usual ones
+   * @param names additional host names that the console accepts, in lower case
    */
   public record Console(Access access, List<String> names) {
 
-    /** Whom the page answers. */
+    /** Which clients may use the console. */
     public enum Access {
-      /** Callers on the machine of the node. */
+      /** Clients on the node's machine. */
       MACHINE,
 
-      /** Whoever reaches the port. */
+      /** Any client that can reach the port. */
       NETWORK,
 
       NONE
@@ -424,17 +424,17 @@ public record NodeSettings(
   }
 
   /**
-   * How other nodes and functions prove who they are.
+   * Authentication of peers and functions.
    *
-   * @param directory of certificates and keys; the empty path where nobody has to prove anything, and nodes meet at the gRPC port
-   * @param openTo who is served without proof, at the gRPC port
-   * @param isOpenOnPurpose whether somebody chose {@code openTo}
-   * @param host address to bind for nodes with certificates
-   * @param port the same
-   * @param sessions that one function may have
-   * @param watches the same, over all its sessions
-   * @param calls with one answer each that one function may have under way, where it has a token
-   * @param requestBytesPercent how much of what requests may hold together those of one function may, where it has a token
+   * @param directory of certificates and keys; if it is the empty path, there is no authentication and peers use the gRPC port
+   * @param openTo clients that need no authentication
+   * @param isOpenOnPurpose whether {@code openTo} was set explicitly
+   * @param host listening address for peers with certificates
+   * @param port listening port for peers with certificates
+   * @param sessions maximum number of sessions per function
+   * @param watches maximum number of watches per function
+   * @param calls maximum number of concurrent unary calls per function, if it has a token
+   * @param requestBytesPercent one function's share of the request bytes in flight, if it has a token
    */
   public record Security(
       Path directory,
@@ -448,11 +448,11 @@ public record NodeSettings(
       int calls,
       int requestBytesPercent) {
 
-    /** Who may be served without proof. */
+    /** Kinds of client that can be exempt from authentication. */
     public enum OpenTo {
       PEERS,
       FUNCTIONS,
-      /** Whoever asks for the metrics. */
+      /** Clients of the metrics endpoint. */
       METRICS
     }
 
@@ -469,23 +469,23 @@ public record NodeSettings(
       return !directory.toString().isEmpty();
     }
 
-    /** Those of {@code reference.conf}. */
+    /** Returns the defaults of {@code reference.conf}. */
     public static Security defaults() {
       return new SecurityReader(ConfigFactory.defaultReference().getConfig("miso")).read();
     }
   }
 
-  /** The address that this node binds for others. */
+  /** Returns the address on which this node listens for peers. */
   public String peerHost() {
     return security.isOn() ? security.host() : grpcHost;
   }
 
-  /** A node to dial. */
+  /** The address of a node to join. */
   public record Seed(String host, int port) {
     /**
      * Reads {@code host:port}.
      *
-     * @throws InvalidSettingsException where the text is not {@code host:port}
+     * @throws InvalidSettingsException if the text is not {@code host:port}
      */
     public static Seed parse(String text) {
       try {
@@ -517,7 +517,7 @@ public record NodeSettings(
     DEADLINE
   }
 
-  /** What the phi-accrual failure detector learns by, and from. */
+  /** Parameters of the phi-accrual failure detector. */
   public record PhiAccrual(double threshold, int maxSamples, Duration minStdDeviation) {}
 
   public record Peers(
@@ -550,9 +550,9 @@ public record NodeSettings(
   }
 
   /**
-   * The same for a node that keeps its data on disk unless it is told not to.
+   * Reads the section {@code miso} for a node that uses storage by default.
    *
-   * @param usualDirectory for the data of a node of that name, where none is set
+   * @param usualDirectory returns the default data directory for a node's name
    */
   public static NodeSettings from(Config root, Function<String, Path> usualDirectory) {
     try {
