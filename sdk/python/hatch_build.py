@@ -1,7 +1,7 @@
-"""Makes the messages of the wire contract, src/miso/_wire, when a package is built.
+"""Generates the protobuf classes in src/miso/_wire when the package is built.
 
-In a checkout they are made from src/main/protobuf; a source archive has them already. To have them
-without a build, as for tests in a checkout: ``python hatch_build.py``, with grpcio-tools installed.
+In a checkout they are generated from src/main/protobuf; a source archive already contains them. To
+generate them without a build, install grpcio-tools and run ``python hatch_build.py``.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ def generate(root: Path) -> None:
     texts = {name: (CONTRACT / path).read_text("utf-8") for name, path in FILES.items()}
     for old, new in CHANGES:
         if not any(old in text for text in texts.values()):
-            raise RuntimeError(f"the contract has no {old!r}: mend hatch_build.py")
+            raise RuntimeError(f"no .proto file contains {old!r}; update hatch_build.py")
         texts = {name: text.replace(old, new) for name, text in texts.items()}
     with tempfile.TemporaryDirectory() as folder:
         wire = Path(folder, "miso", "_wire")

@@ -166,7 +166,7 @@ class Driver:
         target = self._miso.stateful_object(command.get("object") or "")
         verb = command["do"]
         if "lasting" in command:
-            target = target.lasting(command["lasting"] / 1000)
+            target = target.with_ttl(command["lasting"] / 1000)
         special = getattr(self, f"_{verb}", None)
         if special is not None:
             return special(target, command)
@@ -297,10 +297,10 @@ def to_json(value: Any) -> Any:
         return {"$double": str(value).replace("nan", "NaN").replace("inf", "Infinity")}
     if isinstance(value, datetime):
         return (value - EPOCH) // timedelta(milliseconds=1)
+    if isinstance(value, (list, miso.MapValue)):  # the kit expects the keys of a map
+        return [to_json(item) for item in value]
     if isinstance(value, dict):
         return {name: to_json(member) for name, member in value.items()}
-    if isinstance(value, (list, miso.Elements, miso.MapValue)):
-        return [to_json(item) for item in value]
     return value
 
 

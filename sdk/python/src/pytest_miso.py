@@ -1,6 +1,6 @@
-"""A plugin for pytest: tests of functions against a daemon that is started for them.
+"""A pytest plugin that starts a daemon for testing functions.
 
-It needs the command ``miso`` on the ``PATH``, or its path in ``MISO_COMMAND``.
+The command ``miso`` must be on the ``PATH``, or ``MISO_COMMAND`` must contain its path.
 """
 
 from __future__ import annotations
@@ -25,17 +25,19 @@ _STOPPING_TIME = 10.0
 
 
 class Daemon:
-    """A node with its state in memory, on free ports of 127.0.0.1; to be used with ``with``."""
+    """An in-memory node on free ports of 127.0.0.1. Use it as a context manager."""
 
     def __init__(self, **variables: str) -> None:
-        """Starts it, and waits until it is ready.
+        """Starts the daemon, and waits until it is ready.
 
-        :param variables: of the daemon's environment, such as ``MISO_SEEDS`` with the address of
-            another one, so that they replicate
+        :param variables: environment variables for the daemon. For example, set ``MISO_SEEDS`` to
+            the address of another daemon to form a cluster.
         """
         command = os.environ.get("MISO_COMMAND") or shutil.which("miso")
         if not command:
-            raise RuntimeError("no daemon: put 'miso' on the PATH, or its path in MISO_COMMAND")
+            raise RuntimeError(
+                "cannot start a daemon: put 'miso' on the PATH, or set MISO_COMMAND to its path"
+            )
         inherited = {name: text for name, text in os.environ.items() if name[:5] != "MISO_"}
         own = {
             "MISO_GRPC_PORT": "0",
@@ -63,12 +65,12 @@ class Daemon:
         return f"{self.host}:{self.port}"
 
     def log(self) -> str:
-        """What it has written."""
+        """Returns the daemon's output so far."""
         size = os.fstat(self._log.fileno()).st_size
         return os.pread(self._log.fileno(), size, 0).decode(errors="replace")
 
     def stop(self) -> None:
-        """In order, or by force where that takes too long."""
+        """Stops the daemon gracefully, or kills it after ten seconds."""
         for how in (signal.SIGTERM, signal.SIGKILL):
             with suppress(ProcessLookupError):
                 os.killpg(self._process.pid, how)
@@ -94,7 +96,7 @@ class Daemon:
 
 
 class Function(NamedTuple):
-    """What the environment says during a test."""
+    """The function name and the daemon's address that a test's environment contains."""
 
     name: str
     host: str
@@ -103,14 +105,14 @@ class Function(NamedTuple):
 
 @pytest.fixture(scope="session")
 def miso_daemon() -> Iterator[Daemon]:
-    """One daemon for all tests."""
+    """Starts one daemon that all tests share."""
     with Daemon() as daemon:
         yield daemon
 
 
 @pytest.fixture
 def miso_function(miso_daemon: Daemon, monkeypatch: pytest.MonkeyPatch) -> Function:
-    """Has ``miso.connect()`` find the daemon, as a function of which nothing is stored yet."""
+    """Points ``miso.connect()`` at the daemon, with a new function name that has no state yet."""
     function = Function(f"test-{uuid.uuid4()}", miso_daemon.host, miso_daemon.port)
     monkeypatch.setenv("MISO_FUNCTION_NAME", function.name)
     monkeypatch.setenv("MISO_HOST_IP", function.host)

@@ -10,7 +10,7 @@ from types import ModuleType
 import pytest
 
 from miso.blocking import Crdts
-from pytest_miso import Function
+from pytest_miso import Daemon, Function
 
 PAGE = Path(__file__).parents[3] / "docs" / "sdk-python.md"
 
@@ -23,7 +23,9 @@ def examples() -> list[tuple[int, str]]:
 
 
 @pytest.mark.skipif(not PAGE.exists(), reason="the source archive has no docs")
-def test_examples(miso_function: Function, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_examples(
+    miso_function: Function, miso_daemon: Daemon, monkeypatch: pytest.MonkeyPatch
+) -> None:
     module = ModuleType("examples")
     monkeypatch.setitem(sys.modules, "examples", module)
     found = examples()
@@ -31,7 +33,7 @@ def test_examples(miso_function: Function, monkeypatch: pytest.MonkeyPatch) -> N
         exec(compile("\n" * line + code, PAGE, "exec", dont_inherit=True), module.__dict__)
     names = vars(module)
     names["test_total"](miso_function)
-    names["test_two_machines"]()
+    names["test_two_machines"](miso_daemon)
     called = {name for _, code in found for name in re.findall(r"\.(\w+)\(", code)}
     assert {name for name in vars(Crdts) if not name.startswith("_")} <= called
     assert "bounded_counter" in called

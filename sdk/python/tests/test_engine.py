@@ -148,7 +148,7 @@ def test_who_does_not_welcome_is_given_up() -> None:
     line.wait(60)
     assert line.now == 1_002
     assert 1_002 < line.engine.due(line.now) < 1_003
-    assert "no answer within 2000 ms" in str(line.engine.unreached())
+    assert "no response within 2000 ms" in str(line.engine.unreached())
 
 
 def test_a_node_that_breaks_the_rules_does_not_keep_the_session() -> None:
@@ -177,3 +177,25 @@ def test_the_end_does_not_wait_for_ever() -> None:
     assert [type(each) for each in line.told] == [miso.Unconfirmed]
     line.add()
     assert isinstance(line.told[1], miso.Unavailable)
+
+
+def test_the_session_is_closed_even_if_a_response_is_missing() -> None:
+    line = Line()
+    line.connect()
+    line.exchange()
+    line.add()
+    line.http.receive_data(line.engine.output(line.now))  # and the node does not respond
+    line.engine.leave(line.now)
+    assert line.exchange() == 0
+    line.now += 0.95
+    line.engine.tick(line.now)
+    line.exchange()
+    assert line.node.has_left
+
+
+def test_a_session_that_is_closed_during_its_handshake_is_not_left_on_the_node() -> None:
+    line = Line()
+    line.connect()
+    line.engine.leave(line.now)
+    line.exchange()
+    assert line.node.has_left

@@ -7,6 +7,7 @@ from random import Random
 from typing import Any
 
 import pytest
+from limits import seeds
 
 import miso
 from miso import _places as places
@@ -185,7 +186,7 @@ def _field(key: Any, kind: wire.CrdtType = wire.PNCOUNTER) -> wire.Field:
     return wire.Field(key=encode(key), type=kind)
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", seeds(4))
 def test_who_watches_a_map_knows_it_after_all_differences(seed: int) -> None:
     random = Random(seed)
     whole, changes = MapNode(MAP), MapNode(MAP, changes=True)

@@ -17,6 +17,7 @@ from pathlib import Path
 
 import pytest
 from forwarder import Forwarder
+from limits import SCALE
 
 import miso
 from miso import aio
@@ -35,12 +36,6 @@ class Order:
     size: Size = Size.SMALL
     notes: tuple[str, ...] = ()
     prices: dict[str, float] = field(default_factory=dict, hash=False)
-
-
-@pytest.fixture
-def node(miso_function: Function):  # type: ignore[no-untyped-def]  # noqa: ARG001
-    with miso.connect() as connected:
-        yield connected
 
 
 def test_dataclasses_are_elements(node: miso.Miso) -> None:
@@ -254,7 +249,7 @@ def test_an_end(node: miso.Miso) -> None:
     milk = cart.pn_counter("milk")
     assert milk.expire_at(NEW_CENTURY)
     assert milk.expires_at() == NEW_CENTURY
-    assert cart.lasting(60).pn_counter("bread").add() == 1
+    assert cart.with_ttl(60).pn_counter("bread").add() == 1
     assert cart.pn_counter("bread").expires_at() is not None
     assert cart.expires_at() is None
     with pytest.raises(miso.InvalidRequest, match="cannot have its own expiry"):
@@ -290,13 +285,13 @@ def test_what_is_over_begins_anew(node: miso.Miso) -> None:
     target.bounded_counter("seats").add()
     with target.pn_counter("sum").watch() as values:
         assert values.next(10) == 0
-        assert target.lasting(60).pn_counter("sum").add(5) == 5
+        assert target.with_ttl(60).pn_counter("sum").add(5) == 5
         assert values.next(10) == 5
         assert target.expire_after(0.1) == 1
         assert values.next(10) == 0
-    assert target.lasting(60).pn_counter("sum").add() == 1
+    assert target.with_ttl(60).pn_counter("sum").add() == 1
     with pytest.raises(miso.InvalidRequest, match="cannot expire"):
-        target.lasting(60).bounded_counter("seats").add()
+        target.with_ttl(60).bounded_counter("seats").add()
 
 
 @pytest.mark.parametrize("wrong", [0, -1, 2**63, 1.5, True, "1"])
@@ -345,12 +340,12 @@ def test_a_child_has_a_session_of_its_own(node: miso.Miso) -> None:
 
 def test_threads(node: miso.Miso) -> None:
     counter = node.stateful_object().pn_counter("n")
-    threads = [threading.Thread(target=add, args=(counter, 200)) for _ in range(8)]
+    threads = [threading.Thread(target=add, args=(counter, 40 * SCALE)) for _ in range(8)]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join()
-    assert counter.value() == 1_600
+    assert counter.value() == 320 * SCALE
 
 
 def test_asyncio(miso_function: Function) -> None:  # noqa: ARG001
@@ -380,9 +375,9 @@ def test_asyncio(miso_function: Function) -> None:  # noqa: ARG001
             async with target.batch() as batch:
                 tags = batch.or_set("tags").value()
             assert tags.result() == {"x"}
-            assert await target.lasting(60).or_set("tags").remove("x") is None
+            assert await target.with_ttl(60).or_set("tags").remove("x") is None
             assert await target.or_set("tags").expires_at() is None
-            assert await target.lasting(60).or_set("tags").add("y") is None
+            assert await target.with_ttl(60).or_set("tags").add("y") is None
             assert await target.or_set("tags").expires_at() is not None
             assert await target.expire_after(60) == 2
             assert await counter.persist()
@@ -418,7 +413,7 @@ def test_broken_connections_cost_nothing(miso_function: Function) -> None:
         miso.connect(port=forwarder.port, **patient) as node,
     ):
         counter = node.stateful_object().pn_counter("n")
-        threads = [threading.Thread(target=add, args=(counter, 250)) for _ in range(8)]
+        threads = [threading.Thread(target=add, args=(counter, 50 * SCALE)) for _ in range(8)]
         for thread in threads:
             thread.start()
         for _ in range(20):
@@ -426,7 +421,7 @@ def test_broken_connections_cost_nothing(miso_function: Function) -> None:
             forwarder.cut()
         for thread in threads:
             thread.join()
-        assert counter.value() == 2_020
+        assert counter.value() == 400 * SCALE + 20
 
 
 def add(counter: miso.PNCounter, times: int) -> None:

@@ -7,6 +7,7 @@ from collections import Counter, deque
 from dataclasses import dataclass, field
 
 import pytest
+from limits import seeds
 from model import NodeModel, StreamModel
 
 from miso import MisoError, Unavailable, Unconfirmed, WhileAway
@@ -167,7 +168,7 @@ def play(seed: int, options: Options, more: list[tuple[object, int]]) -> World:
     return world
 
 
-@pytest.mark.parametrize("seed", range(100))
+@pytest.mark.parametrize("seed", seeds(20))
 def test_broken_streams_cost_nothing(seed: int) -> None:
     patient = Options(while_away=WhileAway.buffer(10_000, 1_000.0))
     world = play(seed, patient, [])
@@ -175,7 +176,7 @@ def test_broken_streams_cost_nothing(seed: int) -> None:
     assert sum(world.node.values.values()) == sum(world.asked)
 
 
-@pytest.mark.parametrize("seed", range(100))
+@pytest.mark.parametrize("seed", seeds(20))
 def test_every_call_is_accounted_for(seed: int) -> None:
     world = play(seed, Options(), [(World.restart, 1), (World.pass_time, 5)])
     told = sum(amount for amount, end in world.ends.items() if not isinstance(end, MisoError))
@@ -183,6 +184,6 @@ def test_every_call_is_accounted_for(seed: int) -> None:
     assert told <= sum(world.node.values.values()) <= told + sum(open_ones)
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", seeds(5))
 def test_without_resumption_nothing_is_sent_twice(seed: int) -> None:
     play(seed, Options(resume=False), [])

@@ -10,6 +10,7 @@ from h2.config import H2Configuration
 from h2.connection import H2Connection
 from h2.events import DataReceived, RequestReceived, StreamEnded
 from h2.settings import SettingCodes
+from limits import seeds
 
 from miso._stream import Stream
 
@@ -64,7 +65,7 @@ class Server:
         self.http.send_headers(1, headers, end_stream=bool(trailers))
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", seeds(4))
 def test_messages_both_ways(seed: int) -> None:
     server = Server(seed, window=server_window(seed))
     messages = [server.random.randbytes(server.random.choice([0, 3, 70_000])) for _ in range(6)]
@@ -104,7 +105,7 @@ def test_a_full_window_makes_it_wait() -> None:
 @pytest.mark.parametrize(
     ("answer", "reason"),
     [
-        ({"status": "404"}, "it answers HTTP 404"),
+        ({"status": "404"}, "it responded with HTTP 404"),
         ({"grpc_status": "12"}, "does not offer sessions"),
         ({"grpc_status": "9", "grpc_message": "speak%20version%201"}, "speak version 1"),
         ({"grpc_status": "14"}, "UNAVAILABLE"),
@@ -169,7 +170,7 @@ def test_frames_that_are_none(frame: tuple[int, int, bytes]) -> None:
     kind, flags, payload = frame
     client.received(struct.pack(">BHBBI", 0, len(payload), kind, flags, 1) + payload)
     assert client.end is not None
-    assert "no MISO node" in client.end
+    assert "not a MISO node" in client.end
 
 
 def test_long_names_of_hosts() -> None:

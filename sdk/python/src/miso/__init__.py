@@ -1,4 +1,4 @@
-"""Shared state for functions: Stateful Objects on the MISO node of this machine.
+"""Shared state for serverless functions: Stateful Objects on the local MISO node.
 
 ::
 
@@ -6,7 +6,7 @@
         total = node.stateful_object().pn_counter("total")
         total.add(5)
 
-:mod:`miso.aio` has the same for ``asyncio``.
+:mod:`miso.aio` provides the same API for ``asyncio``. Durations are seconds or a ``timedelta``.
 """
 
 from __future__ import annotations
@@ -33,6 +33,7 @@ from .blocking import (
     RWSet,
     StatefulObject,
     Watch,
+    WithTtl,
     connect,
 )
 from .elements import Elements, ElementType, element_type
@@ -98,6 +99,7 @@ __all__ = [
     "Unconfirmed",
     "Watch",
     "WhileAway",
+    "WithTtl",
     "WrongType",
     "__version__",
     "connect",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta, timezone
 
+from ._durations import Duration, seconds_of
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest
 
@@ -26,20 +27,27 @@ def lasting(operation: wire.Operation, end: wire.Expire) -> wire.Operation:
     return wire.Operation(lasting=wire.Lasting(operation=operation, end=end))
 
 
-def after(seconds: float) -> wire.Expire:
+def after(ttl: Duration) -> wire.Expire:
+    seconds = seconds_of("after_ms", ttl)
     if not 0.001 <= seconds < 2**63 / 1000:
         raise InvalidRequest(
-            "after_ms", f"after_ms: the time must be from 0.001 s to 2**63 ms, not {seconds} s"
+            "after_ms", f"after_ms: the TTL must be from 0.001 s to 2**63 ms, not {seconds} s"
         )
     return wire.Expire(after_ms=round(seconds * 1000))
 
 
 def at(moment: datetime) -> wire.Expire:
+    if not isinstance(moment, datetime):
+        raise InvalidRequest(
+            "at_ms", f"at_ms: expected a datetime, not {moment!r}; use expire_after() for a TTL"
+        )
     if moment.utcoffset() is None:
-        raise InvalidRequest("at_ms", f"at_ms: {moment} has no time zone, and so is no moment")
+        raise InvalidRequest(
+            "at_ms", f"at_ms: {moment} has no time zone; add one, such as tzinfo=timezone.utc"
+        )
     at_ms = (moment - _EPOCH) // _MILLISECOND
     if at_ms <= 0:
-        raise InvalidRequest("at_ms", f"at_ms: the moment must be after 1970, not {moment}")
+        raise InvalidRequest("at_ms", f"at_ms: the expiry time must be after 1970, not {moment}")
     return wire.Expire(at_ms=at_ms)
 
 

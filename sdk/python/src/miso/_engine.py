@@ -31,6 +31,10 @@ _LONGEST_TICK = 0.05
 #: How long to wait for the last answers.
 _CLOSING_TIME = 1.0
 
+#: The last part of the closing time. The close frame is sent then even if responses are missing,
+#: because the node would otherwise keep the session for minutes.
+_FAREWELL_TIME = 0.1
+
 #: A connection on which nothing came for so long is asked whether it lives.
 _QUIET = 20.0
 
@@ -69,10 +73,11 @@ class Engine:
         self._tick = min(_LONGEST_TICK, settings.call_timeout / 10)
         self._tick_at = now
         self._end_at = math.inf
+        self._farewell_at = math.inf
         #: Whether everything is over, for good.
         self.is_over = False
         #: Why the last connection broke, or none came about.
-        self.failure = "no answer"
+        self.failure = "no response"
 
     @property
     def has_stream(self) -> bool:
@@ -108,9 +113,12 @@ class Engine:
 
     def leave(self, now: float) -> None:
         """Says farewell once what is under way is answered, for a moment, then cuts it off."""
+        if self.is_over or self._end_at < math.inf:
+            return
         self._session.leave()
-        if self.is_up:
+        if self.has_stream:  # during the handshake, the node may already have the session
             self._end_at = now + _CLOSING_TIME
+            self._farewell_at = self._end_at - _FAREWELL_TIME
         else:
             self.end(CLOSED, now)
 
@@ -118,6 +126,7 @@ class Engine:
         """Ends everything that has no answer yet."""
         self._stream = None
         self.is_over = True
+        self.failure = reason
         self._session.end(reason, now)
 
     # Of the connection.
@@ -161,7 +170,7 @@ class Engine:
                     self._welcome_until = math.inf
                     self._pause = _SHORTEST_PAUSE
         except (ProtocolFault, DecodeError) as fault:
-            self._fault(f"the node broke the protocol: {fault}", now)
+            self._fault(f"the node violated the session protocol: {fault}", now)
             return
         if stream.end is not None and stream.is_refused:
             self._refused(stream.end, now)
@@ -217,24 +226,27 @@ class Engine:
     # The time.
 
     def tick(self, now: float) -> None:
+        if now >= self._farewell_at:
+            self._farewell_at = math.inf
+            self._session.leave(at_once=True)
         if now >= self._end_at and not self.is_over:
             self.end(CLOSED, now)
         if now >= self._welcome_until and self._stream and not self.is_up:
-            self.broke(f"no answer within {self._settings.connect_timeout * 1000:.0f} ms", now)
+            self.broke(f"no response within {self._settings.connect_timeout * 1000:.0f} ms", now)
         if self._stream and self.is_up:
             quiet, patience = self._patience(now)
             if self._pinged_at is None:
                 if now - self._heard_at >= quiet:
                     self._ping(self._stream, now)
             elif now - self._pinged_at >= patience:
-                self.broke(f"no sign of life for {now - self._heard_at:.0f} s", now)
+                self.broke(f"no response to a ping; silent for {now - self._heard_at:.0f} s", now)
         if now >= self._tick_at:
             self._tick_at = now + self._tick
             self._session.tick(now)
 
     def due(self, now: float) -> float:
         """When to call :meth:`tick`, at the latest, or :meth:`dials`."""
-        due = min(self._end_at, self._welcome_until)
+        due = min(self._farewell_at, self._end_at, self._welcome_until)
         if self._session.is_busy:
             due = min(due, self._tick_at)
         if self._stream is None:

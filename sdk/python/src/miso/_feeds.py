@@ -7,16 +7,28 @@ from collections.abc import Callable, Hashable
 from enum import Enum
 from typing import Any, Generic, TypeVar
 
-from ._core.differences import Differences, Fields, I, Items, Told, ToldMap, ToldSet, field_key
-from ._core.rules import refused
+from ._core.differences import (
+    Delta,
+    Differences,
+    Fields,
+    I,
+    Items,
+    Told,
+    ToldMap,
+    ToldSet,
+    field_key,
+)
+from ._core.rules import checked
 from ._core.watches import Watching
-from ._places import OR_MAP, SETS, TYPES, Place, map_value, told_change, told_value
+from ._places import OR_MAP, SETS, Place, kind_of, map_value, told_change, told_value
 from ._wire import session_pb2 as wire
-from .elements import ANY, Elements, ElementType
+from .elements import ANY, DECODE_ERRORS, Elements, ElementType
 from .errors import MisoError
 from .results import Change, MapChange, SetChange
 
 T = TypeVar("T")
+
+INHERITED = "this watch belongs to the parent process; start a new watch after the fork"
 
 
 class Mark(Enum):
@@ -30,12 +42,31 @@ class Mark(Enum):
 
 _Event = wire.Change | tuple[wire.Change, Differences] | MisoError | Mark
 
+#: How a CRDT reads that was deleted or never written.
+_ABSENT = wire.Result(done=wire.Done())
+
+
+class _Taken:
+    """An event that is being turned into a value."""
+
+    def __init__(self, event: _Event) -> None:
+        self.event = event
+        #: Whether an earlier attempt was interrupted, possibly after it recorded the value as read.
+        self.is_retry = False
+        #: What the event changes in a set or map, compared before the first attempt applied it.
+        self.delta: Delta[Any] | None = None
+
 
 class Feed(Generic[T]):
     """Keeps the latest of each CRDT until it is taken: one who is slow is told fewer values.
 
     A session tells it, from a thread of its own; one other takes from it.
+
+    If a signal handler interrupts :meth:`take`, the next call processes the same event again, so
+    the reader still gets the latest value and every difference.
     """
+
+    _of: ElementType[Any] = ANY
 
     def __init__(
         self, ready: Callable[[], object], complete: Callable[[], object] | None = None
@@ -50,6 +81,8 @@ class Feed(Generic[T]):
         self._lock = threading.Lock()
         self._waiting: dict[object, _Event] = {}
         self._is_over = False
+        self._reading = threading.RLock()
+        self._taken: _Taken | None = None
 
     def changed(self, change: wire.Change) -> None:
         key = change.name, change.type
@@ -84,27 +117,71 @@ class Feed(Generic[T]):
 
     def take(self) -> T | Mark:
         """The next value, NOTHING or OVER; raises why one cannot be told, or the watch ended."""
-        while not self._is_over:
-            with self._lock:
-                if not self._waiting:
-                    return Mark.NOTHING
-                event = self._waiting.pop(next(iter(self._waiting)))
-            if isinstance(event, MisoError):
-                self._is_over = True
-                raise event
+        returning = None
+        try:
+            with self._reading:
+                while not self._is_over:
+                    if self._taken is not None:
+                        self._taken.is_retry = True
+                    elif not self._take_event():
+                        return Mark.NOTHING
+                    value = self._read_taken()
+                    if value is not Mark.NOTHING:
+                        returning, self._taken = self._taken, None
+                        return value
+                    self._taken = None
+                return Mark.OVER
+        except BaseException:
+            if returning is not None:  # interrupted while releasing the lock
+                self._taken = returning
+            raise
+
+    def _take_event(self) -> bool:
+        with self._lock:
+            for key, event in self._waiting.items():
+                self._taken = _Taken(event)
+                del self._waiting[key]
+                return True
+        return False
+
+    def _read_taken(self) -> T | Mark:
+        assert self._taken is not None
+        event = self._taken.event
+        if isinstance(event, MisoError):
+            self._is_over = True
+            raise event
+        try:
             if isinstance(event, Mark):
-                value = self._completed()
-            elif isinstance(event, tuple):
-                value = self._difference(*event)
-            else:
-                value = self._value(event)
-            if value is not Mark.NOTHING:
-                return value
-        return Mark.OVER
+                return self._completed()
+            if isinstance(event, tuple):
+                return self._difference(*event)
+            return self._value(event)
+        except MisoError:  # this event is unreadable, but later ones may be readable
+            self._taken = None
+            raise
+        except Exception as error:
+            # It comes from a signal handler, or from the user's decoder, which would fail for ever.
+            if not self._of._is_builtin and (self._is_retry or isinstance(error, DECODE_ERRORS)):
+                self._taken = None
+            raise
+
+    @property
+    def _is_retry(self) -> bool:
+        return self._taken is not None and self._taken.is_retry
+
+    def _apply(self, content: Told[I], differences: Differences) -> Delta[I]:
+        """Applies differences to a set or map; returns what changed, also in a retry."""
+        taken = self._taken
+        assert taken is not None
+        if taken.delta is None:
+            taken.delta = content.compare(differences)
+        content.apply(differences)
+        return taken.delta
 
     def _completed(self) -> T | Mark:
-        if self._complete is not None:
-            self._complete()
+        complete, self._complete = self._complete, None
+        if complete is not None:
+            complete()
         return Mark.NOTHING
 
     def _value(self, change: wire.Change) -> T | Mark:
@@ -132,21 +209,23 @@ class ObjectFeed(Feed[Any]):
         before = self._last.pop(key, None)
         if not change.value.HasField("done"):
             self._last[key] = change.value
-        return Mark.NOTHING if change.value == before else told_change(change)
+        if change.value == before and not self._is_retry:
+            return Mark.NOTHING
+        return told_change(change)
 
     def _difference(self, change: wire.Change, differences: Differences) -> Any:
         key = change.name, change.type
         self._last.pop(key, None)
         told = self._large.get(key) or (ToldMap() if change.type == wire.OR_MAP else ToldSet())
         self._large[key] = told
-        if not any(told.apply(differences)):
+        if not any(self._apply(told, differences)):
             return Mark.NOTHING
         value = (
             map_value(told.in_order(), ANY)
             if isinstance(told, ToldMap)
             else Elements.told(told.items, ANY)
         )
-        return Change(change.name, TYPES[change.type].name, value)
+        return Change(change.name, kind_of(change.type).name, value)
 
 
 class _PlaceFeed(Feed[T]):
@@ -155,10 +234,12 @@ class _PlaceFeed(Feed[T]):
     def __init__(
         self,
         place: Place,
+        of: ElementType[Any],
         ready: Callable[[], object],
         complete: Callable[[], object] | None = None,
     ) -> None:
         super().__init__(ready, complete)
+        self._of = of
         self._place = place
 
     def _difference(self, _change: wire.Change, differences: Differences) -> T | Mark:
@@ -181,26 +262,27 @@ class ValueFeed(_PlaceFeed[T]):
         ready: Callable[[], object],
         complete: Callable[[], object] | None = None,
     ) -> None:
-        super().__init__(place, ready, complete)
-        self._of = of
+        super().__init__(place, of, ready, complete)
         self._last: wire.Result | None = None
 
     def _completed(self) -> T | Mark:
-        if self._last is None:  # never written: told first, and asked again for the mark
-            self._waiting[Mark.COMPLETE] = Mark.COMPLETE
-            return self._told(wire.Result())
+        if self._last is None or (self._is_retry and self._last == _ABSENT):
+            # Never written: report the empty value first, and queue the mark again.
+            self._put(Mark.COMPLETE, Mark.COMPLETE)
+            return self._told(_ABSENT)
         return super()._completed()
 
     def _value(self, change: wire.Change) -> T | Mark:
         return self._told(self._place.told(change))
 
     def _told(self, result: wire.Result) -> T | Mark:
-        if result.HasField("done"):
-            result = wire.Result()
-        if result == self._last:
+        if result == self._last and not self._is_retry:
             return Mark.NOTHING
         self._last = result
-        value: T = told_value(self._place.kind, result, self._of)
+        kind = self._place.kind
+        value: T = (
+            kind.read(result, self._of) if result == _ABSENT else told_value(kind, result, self._of)
+        )
         return value
 
 
@@ -210,28 +292,32 @@ class ContentFeed(_PlaceFeed[T], Generic[I, T]):
     def __init__(
         self,
         place: Place,
+        of: ElementType[Any],
         content: Told[I],
         read: Callable[[dict[Hashable, I], dict[Hashable, I], dict[Hashable, I]], T | Mark],
         ready: Callable[[], object],
         complete: Callable[[], object] | None = None,
     ) -> None:
-        super().__init__(place, ready, complete)
+        super().__init__(place, of, ready, complete)
         self._read = read
         self._content = content
         #: None until there is something to tell, False after what cannot be told.
         self._is_told: bool | None = None
 
     def _completed(self) -> T | Mark:
-        if self._is_told is None:  # never written: told first, and asked again for the mark
-            self._waiting[Mark.COMPLETE] = Mark.COMPLETE
-            return self._told(Differences.all(wire.Result()))
+        if self._is_told is None or (self._is_retry and not self._content.items):
+            # Never written: report the empty value first, and queue the mark again.
+            self._put(Mark.COMPLETE, Mark.COMPLETE)
+            return self._told(Differences.all(_ABSENT))
         return super()._completed()
 
     def _value(self, change: wire.Change) -> T | Mark:
         value = self._place.told(change)
-        if value.HasField("refusal"):
+        try:
+            checked(value, (self._place.kind.result, "done"))
+        except MisoError:
             self._is_told = False
-            raise refused(value.refusal)
+            raise
         return self._told(Differences.all(value))
 
     def _difference(self, change: wire.Change, differences: Differences) -> T | Mark:
@@ -240,8 +326,8 @@ class ContentFeed(_PlaceFeed[T], Generic[I, T]):
         return self._told(differences)
 
     def _told(self, differences: Differences) -> T | Mark:
-        added, removed = self._content.apply(differences)
-        if self._is_told and not added and not removed:
+        added, removed = self._apply(self._content, differences)
+        if self._is_told and not added and not removed and not self._is_retry:
             return Mark.NOTHING
         self._is_told = True
         return self._read(added, removed, self._content.items)
@@ -278,9 +364,9 @@ def value_feed(
         return MapChange(map_value(here, of), Elements(gone, of))
 
     if place.kind in SETS:
-        return ContentFeed(place, ToldSet(), change if changes else whole, ready, complete)
+        return ContentFeed(place, of, ToldSet(), change if changes else whole, ready, complete)
     if place.kind == OR_MAP:
-        return ContentFeed(place, fields, map_change if changes else whole_map, ready, complete)
+        return ContentFeed(place, of, fields, map_change if changes else whole_map, ready, complete)
     return ValueFeed(place, of, ready, complete)
 
 

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from datetime import datetime
 from typing import Any
 
+from ._durations import Duration
 from ._ends import after, lasting
 from ._places import BOUNDED_COUNTER, TYPES, Ask, Place
 from ._wire import session_pb2 as wire
@@ -17,8 +18,8 @@ _EXPIRING = {kind.name: kind for kind in TYPES.values() if kind is not BOUNDED_C
 class Renewal:
     """Sets with each change of content when the CRDT is over."""
 
-    def __init__(self, seconds: float) -> None:
-        self._end = after(seconds)
+    def __init__(self, ttl: Duration) -> None:
+        self._end = after(ttl)
 
     def ask(self, ask: Ask[Any]) -> None:
         """Has an operation do so as well, if it is such a change."""

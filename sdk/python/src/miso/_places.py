@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Hashable, Iterable
 from datetime import datetime
 from typing import Any, Generic, NamedTuple, TypeVar
 
 from ._core.calls import Call, Crdt, Told
-from ._core.rules import refused
+from ._core.differences import field_key
+from ._core.rules import checked, unexpected
 from ._ends import lasting, moment
 from ._settings import named
 from ._wire import session_pb2 as wire
-from .elements import ANY, Elements, ElementType, Plain, decode, encode
+from .elements import ANY, Elements, ElementType, Plain, decode, encode, identity
 from .errors import InvalidRequest, MisoError, WrongType
 from .results import Change, MapValue
 
@@ -23,27 +24,35 @@ K = TypeVar("K")
 _NODE_ID = re.compile("[0-9a-f]{32}")
 _MOST = 2**63 - 1
 
+# The types of results that operations expect.
+_COUNT, _FLAG, _DONE = ("count",), ("flag",), ("done",)
+
 
 class Ask(Call, Generic[T]):
     """An operation, and how to read what it is answered with."""
 
-    __slots__ = ("read",)
+    __slots__ = ("expected", "read")
 
     def __init__(
         self,
         crdt: Crdt,
         read: Callable[[Any], T],
+        expected: Container[str | None],
         amount: int = 0,
         operation: wire.Operation | None = None,
         changes: bool = True,
     ) -> None:
         super().__init__(crdt, amount, operation, changes)
         self.read = read
+        self.expected = expected
 
     def answer(self, told: Told) -> T:
         """The answer, or the error raised."""
         if isinstance(told, MisoError):
             raise told
+        kind = "count" if isinstance(told, int) else told.WhichOneof("kind")
+        if kind not in self.expected:
+            raise unexpected(kind, self.changes)
         return self.read(told)
 
     def encoded(self) -> wire.Operation:
@@ -76,13 +85,11 @@ def _map(told: wire.Result, of: ElementType[K]) -> MapValue[K]:
 
 
 def map_value(told: Iterable[wire.Entry], of: ElementType[K]) -> MapValue[K]:
-    entries: dict[bytes, tuple[Plain, dict[str, Any]]] = {}
+    entries: dict[Hashable, tuple[Plain, dict[str, Any]]] = {}
     for entry in told:
-        key = entry.field.key
-        _, values = entries.setdefault(key.SerializeToString(), (decode(key), {}))
-        kind = TYPES.get(entry.field.type)
-        if kind is not None:
-            values[kind.name] = told_value(kind, entry.value)
+        key, kind = decode(entry.field.key), kind_of(entry.field.type)
+        _, values = entries.setdefault(identity(key), (key, {}))
+        values[kind.name] = told_value(kind, entry.value)
     return MapValue(entries.values(), of)
 
 
@@ -94,6 +101,8 @@ class Kind(NamedTuple):
     type: wire.CrdtType
     #: Its value, from the result of a read; nothing reads as what was never written.
     read: Callable[[wire.Result, ElementType[Any]], Any]
+    #: The type of that result.
+    result: str
 
 
 def _count(told: wire.Result, _of: ElementType[Any]) -> int:
@@ -104,19 +113,19 @@ def _flag(told: wire.Result, _of: ElementType[Any]) -> bool:
     return told.flag
 
 
-G_COUNTER = Kind("GCounter", wire.GCOUNTER, _count)
-PN_COUNTER = Kind("PNCounter", wire.PNCOUNTER, _count)
-BOUNDED_COUNTER = Kind("BoundedCounter", wire.BOUNDED_COUNTER, _count)
-G_SET = Kind("GSet", wire.GSET, _values)
-OR_SET = Kind("ORSet", wire.OR_SET, _values)
-RW_SET = Kind("RWSet", wire.RW_SET, _values)
-MV_REGISTER = Kind("MVRegister", wire.MV_REGISTER, _values)
-LWW_REGISTER = Kind("LWWRegister", wire.LWW_REGISTER, _single)
-MAX_REGISTER = Kind("MaxRegister", wire.MAX_REGISTER, _single)
-MIN_REGISTER = Kind("MinRegister", wire.MIN_REGISTER, _single)
-EW_FLAG = Kind("EWFlag", wire.EW_FLAG, _flag)
-DW_FLAG = Kind("DWFlag", wire.DW_FLAG, _flag)
-OR_MAP = Kind("ORMap", wire.OR_MAP, _map)
+G_COUNTER = Kind("GCounter", wire.GCOUNTER, _count, "count")
+PN_COUNTER = Kind("PNCounter", wire.PNCOUNTER, _count, "count")
+BOUNDED_COUNTER = Kind("BoundedCounter", wire.BOUNDED_COUNTER, _count, "count")
+G_SET = Kind("GSet", wire.GSET, _values, "values")
+OR_SET = Kind("ORSet", wire.OR_SET, _values, "values")
+RW_SET = Kind("RWSet", wire.RW_SET, _values, "values")
+MV_REGISTER = Kind("MVRegister", wire.MV_REGISTER, _values, "values")
+LWW_REGISTER = Kind("LWWRegister", wire.LWW_REGISTER, _single, "values")
+MAX_REGISTER = Kind("MaxRegister", wire.MAX_REGISTER, _single, "values")
+MIN_REGISTER = Kind("MinRegister", wire.MIN_REGISTER, _single, "values")
+EW_FLAG = Kind("EWFlag", wire.EW_FLAG, _flag, "flag")
+DW_FLAG = Kind("DWFlag", wire.DW_FLAG, _flag, "flag")
+OR_MAP = Kind("ORMap", wire.OR_MAP, _map, "map")
 
 _COUNTERS = (G_COUNTER, PN_COUNTER, BOUNDED_COUNTER)
 SETS = (G_SET, OR_SET, RW_SET)
@@ -127,17 +136,23 @@ TYPES: dict[int, Kind] = {
 }
 
 
+def kind_of(number: int) -> Kind:
+    kind = TYPES.get(number)
+    if kind is None:
+        raise WrongType(
+            f"the node returned a CRDT of unknown type {number}; upgrade the SDK to the version of"
+            " the node"
+        )
+    return kind
+
+
 def told_value(kind: Kind, told: wire.Result, of: ElementType[Any] = ANY) -> Any:
     """The value of a CRDT, or the reason why it cannot be told raised."""
-    if told.HasField("refusal"):
-        raise refused(told.refusal)
-    return kind.read(told, of)
+    return kind.read(checked(told, (kind.result,)), of)
 
 
 def told_change(change: wire.Change) -> Change:
-    kind = TYPES.get(change.type)
-    if kind is None:
-        raise WrongType(f"'{change.name}' is of a type that this SDK does not know")
+    kind = kind_of(change.type)
     if change.value.HasField("done"):
         return Change(change.name, kind.name, None, deleted=True)
     return Change(change.name, kind.name, told_value(kind, change.value))
@@ -183,84 +198,90 @@ class Place:
 
     def _count(self, amount: int) -> Ask[int]:
         if not self.path:
-            return Ask(self.crdt, read_count, amount)
-        return self._change(wire.Operation(add=amount), read_count)
+            return Ask(self.crdt, read_count, _COUNT, amount)
+        return self._change(wire.Operation(add=amount), read_count, _COUNT)
 
     def transfer(self, node_id: str, amount: int) -> Ask[None]:
         if not _NODE_ID.fullmatch(node_id):
             raise InvalidRequest(
-                "to_node_id", f"to_node_id: a node id has 32 hex digits, not '{node_id}'"
+                "to_node_id", f"to_node_id: expected a node id of 32 hex digits, not '{node_id}'"
             )
         given = wire.Transfer(to_node_id=node_id, amount=_amount("amount", amount))
-        return self._change(wire.Operation(transfer=given), _read_nothing)
+        return self._change(wire.Operation(transfer=given), _read_nothing, _COUNT + _DONE)
 
     def rights(self) -> Ask[int]:
         operation = wire.Operation(read_rights=wire.ReadRights())
-        return Ask(self.crdt, read_count, operation=operation, changes=False)
+        return Ask(self.crdt, read_count, _COUNT, operation=operation, changes=False)
 
     def add_element(self, element: Plain) -> Ask[None]:
-        return self._change(wire.Operation(add_element=encode(element)), _read_nothing)
+        return self._change(wire.Operation(add_element=encode(element)), _read_nothing, _DONE)
 
     def remove_element(self, element: Plain) -> Ask[None]:
-        return self._change(wire.Operation(remove_element=encode(element)), _read_nothing)
+        return self._change(wire.Operation(remove_element=encode(element)), _read_nothing, _DONE)
 
     def assign(self, value: Plain) -> Ask[None]:
-        return self._change(wire.Operation(assign=encode(value)), _read_nothing)
+        return self._change(wire.Operation(assign=encode(value)), _read_nothing, _DONE)
 
     def enable(self, enabled: bool) -> Ask[None]:
         if not isinstance(enabled, bool):
-            raise InvalidRequest("value", f"value: a flag is a bool, not {enabled!r}")
-        return self._change(wire.Operation(enable=enabled), _read_nothing)
+            raise InvalidRequest("value", f"value: expected a bool, not {enabled!r}")
+        return self._change(wire.Operation(enable=enabled), _read_nothing, _DONE)
 
     def remove_key(self, key: Plain) -> Ask[None]:
-        return self._change(wire.Operation(remove_key=encode(key)), _read_nothing)
+        return self._change(wire.Operation(remove_key=encode(key)), _read_nothing, _DONE)
 
     def contains(self, element: Plain) -> Ask[bool]:
-        return self._read(wire.Read(contains=encode(element)), _read_flag)
+        return self._read(wire.Read(contains=encode(element)), _read_flag, _FLAG)
 
     def size(self) -> Ask[int]:
-        return self._read(wire.Read(count=wire.Count()), read_count)
+        return self._read(wire.Read(count=wire.Count()), read_count, _COUNT)
 
     def range(self, asked: wire.Range, read: Callable[[wire.Result], T]) -> Ask[T]:
         """Some elements of a set, or keys of a map."""
-        return self._read(wire.Read(range=asked), read)
+        return self._read(wire.Read(range=asked), read, ("range", self.kind.result))
 
     def expire(self, end: wire.Expire) -> Ask[bool]:
-        return self._change(wire.Operation(expire=end), _read_flag)
+        return self._change(wire.Operation(expire=end), _read_flag, _FLAG)
 
     def end(self) -> Ask[datetime | None]:
         operation = wire.Operation(read_end=wire.ReadEnd(path=self.path))
         return Ask(
             self.crdt,
             lambda told: moment(read_count(told)),
+            _COUNT,
             operation=operation,
             changes=False,
         )
 
     def value(self, read: Callable[[wire.Result], T]) -> Ask[T]:
-        return self._read(wire.Read(), read)
+        return self._read(wire.Read(), read, (self.kind.result,))
 
     def told(self, change: wire.Change) -> wire.Result:
         """The value here, from a change that tells all of the CRDT."""
         value = change.value
         for field in self.path:
-            if value.HasField("refusal"):
+            if not value.HasField("map"):
                 return value
-            inside = (entry.value for entry in value.map.entries if entry.field == field)
-            value = next(inside, wire.Result())
+            key = field_key(field)  # equal keys can have different encodings, such as 5 and 5.0
+            inside = (entry.value for entry in value.map.entries if field_key(entry.field) == key)
+            value = next(inside, wire.Result(done=wire.Done()))
         return value
 
-    def _change(self, operation: wire.Operation, read: Callable[[Any], T]) -> Ask[T]:
+    def _change(
+        self, operation: wire.Operation, read: Callable[[Any], T], expected: Container[str | None]
+    ) -> Ask[T]:
         for level, field in reversed(list(enumerate(self.path))):
             if self.renewal and self.renewal[0] == level:
                 operation = lasting(operation, self.renewal[1])
             update = wire.UpdateField(field=field, operation=operation)
             operation = wire.Operation(update_field=update)
-        return Ask(self.crdt, read, operation=operation)
+        return Ask(self.crdt, read, expected, operation=operation)
 
-    def _read(self, read: wire.Read, answer: Callable[[Any], T]) -> Ask[T]:
+    def _read(
+        self, read: wire.Read, answer: Callable[[Any], T], expected: Container[str | None]
+    ) -> Ask[T]:
         read.path.extend(self.path)
-        return Ask(self.crdt, answer, operation=wire.Operation(read=read), changes=False)
+        return Ask(self.crdt, answer, expected, operation=wire.Operation(read=read), changes=False)
 
     def __repr__(self) -> str:
         keys = "".join(f" / {decode(field.key)!r}" for field in self.path)
@@ -269,7 +290,7 @@ class Place:
 
 def _amount(field: str, amount: int) -> int:
     if not isinstance(amount, int) or isinstance(amount, bool):
-        raise InvalidRequest(field, f"{field}: an amount is an int, not {amount!r}")
+        raise InvalidRequest(field, f"{field}: the amount must be an int, not {amount!r}")
     if not 0 < amount <= _MOST:
         raise InvalidRequest(
             field, f"{field}: the amount must be from 1 to 2**63 - 1, not {amount}"

@@ -7,11 +7,12 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Generic, TypeVar
 
 from ._core.calls import Question
-from ._core.rules import ProtocolFault, refused
-from ._places import TYPES, Ask
+from ._core.rules import refused, unexpected
+from ._durations import Duration, seconds_of
+from ._places import TYPES, Ask, kind_of
 from ._wire import node_pb2
 from ._wire import session_pb2 as wire
-from .errors import InvalidRequest, MisoError
+from .errors import InvalidRequest, MisoError, Unavailable, Unconfirmed
 from .results import CrdtEntry, DeliveryReport, Node, SyncResult
 
 T = TypeVar("T")
@@ -21,71 +22,77 @@ _LONGEST_WAIT = 600.0
 class Inquiry(Question, Generic[T]):
     """A question, and how to read the response."""
 
-    __slots__ = ("read",)
+    __slots__ = ("expected", "read")
 
     def __init__(
         self,
         request: wire.Request,
+        expected: str,
         read: Callable[[wire.Response], T],
         timeout: float,
         changes: bool = True,
     ) -> None:
         super().__init__(request, changes, timeout)
+        self.expected = expected
         self.read = read
 
     def answer(self, told: wire.Response | MisoError) -> T:
         """The answer, or the error raised."""
         if isinstance(told, MisoError):
             raise told
+        kind = told.WhichOneof("kind")
+        if kind != self.expected:
+            raise unexpected(kind, self.changes)
         return self.read(told)
 
 
 def delete_name(object_id: str, name: str, timeout: float) -> Inquiry[bool]:
     request = wire.Request(delete_name=wire.DeleteName(object_id=object_id, name=name))
-    return Inquiry(request, lambda told: told.deleted, timeout)
+    return Inquiry(request, "deleted", lambda told: told.deleted, timeout)
 
 
 def delete_object(object_id: str, timeout: float) -> Inquiry[int]:
     request = wire.Request(delete_object=wire.DeleteObject(object_id=object_id))
-    return Inquiry(request, lambda told: told.deleted_count, timeout)
+    return Inquiry(request, "deleted_count", lambda told: told.deleted_count, timeout)
 
 
 def list_object(object_id: str, timeout: float) -> Inquiry[Sequence[CrdtEntry]]:
     def read(told: wire.Response) -> Sequence[CrdtEntry]:
-        known = (each for each in told.list.crdts if each.type in TYPES)
-        return [CrdtEntry(each.name, TYPES[each.type].name) for each in known]
+        return [CrdtEntry(each.name, kind_of(each.type).name) for each in told.list.crdts]
 
     request = wire.Request(list=wire.ListObject(object_id=object_id))
-    return Inquiry(request, read, timeout, changes=False)
+    return Inquiry(request, "list", read, timeout, changes=False)
 
 
-def sync(object_id: str, wait: float, timeout: float) -> Inquiry[SyncResult]:
+def sync(object_id: str, wait: Duration, timeout: float) -> Inquiry[SyncResult]:
     def read(told: wire.Response) -> SyncResult:
         nodes = told.sync
         return SyncResult(
             _nodes(nodes.acknowledged), _nodes(nodes.missing), _nodes(nodes.unreachable)
         )
 
-    request = wire.Request(sync=wire.Sync(object_id=object_id, timeout_ms=millis(wait)))
-    return Inquiry(request, read, wait + timeout, changes=False)
+    wait_ms = millis(wait)
+    request = wire.Request(sync=wire.Sync(object_id=object_id, timeout_ms=wait_ms))
+    return Inquiry(request, "sync", read, wait_ms / 1000 + timeout, changes=False)
 
 
 def register(timeout: float) -> Inquiry[bool]:
     request = wire.Request(register=wire.Register())
-    return Inquiry(request, lambda told: told.registered, timeout)
+    return Inquiry(request, "registered", lambda told: told.registered, timeout)
 
 
 def unregister(timeout: float) -> Inquiry[bool]:
     request = wire.Request(unregister=wire.Unregister())
-    return Inquiry(request, lambda told: told.unregistered, timeout)
+    return Inquiry(request, "unregistered", lambda told: told.unregistered, timeout)
 
 
-def millis(wait: float) -> int:
+def millis(timeout: Duration) -> int:
+    wait = seconds_of("timeout_ms", timeout)
     if not 0.001 <= wait <= _LONGEST_WAIT:
         raise InvalidRequest(
-            "timeout_ms", f"timeout_ms: the timeout must be from 0.001 to 600 s, not {wait}"
+            "timeout_ms", f"timeout_ms: the timeout must be from 0.001 to 600 s, not {wait} s"
         )
-    return int(wait * 1000)
+    return round(wait * 1000)
 
 
 def _nodes(labels: Iterable[node_pb2.NodeLabel]) -> Sequence[Node]:
@@ -95,9 +102,11 @@ def _nodes(labels: Iterable[node_pb2.NodeLabel]) -> Sequence[Node]:
 class Reporting:
     """What a delivery asks for, and how to read who has it."""
 
-    def __init__(self, nodes: int | None, wait: float) -> None:
+    def __init__(self, nodes: int | None, wait: Duration) -> None:
         if nodes is not None and not 0 < nodes < 2**32:
-            raise InvalidRequest("nodes", f"nodes must be above 0, not {nodes}")
+            raise InvalidRequest(
+                "nodes", f"nodes must be greater than 0 (or None for all), not {nodes}"
+            )
         self._nodes = nodes or 0
         self._millis = millis(wait)
 
@@ -115,7 +124,7 @@ class Reporting:
             reason = wire.Refusal()
             reason.CopyFrom(told.refusal)
             reason.message = (
-                f"the change was applied, and nobody waits for others: {reason.message}"
+                f"the change was applied, but there is no delivery report: {reason.message}"
             )
             raise refused(reason)
         acknowledged, missing = _nodes(told.acknowledged), _nodes(told.missing)
@@ -126,24 +135,33 @@ class Reporting:
         return DeliveryReport(is_enough, acknowledged, missing, unreachable)
 
 
+def report_lost() -> MisoError:
+    return Unavailable(
+        "no delivery report: the change was sent by another session, such as that of the parent"
+        " process; call sync() to find out which nodes have it"
+    )
+
+
 def combined(reports: Sequence[DeliveryReport]) -> DeliveryReport:
     """One report on all changes of a delivery."""
     if not reports:
-        raise RuntimeError("nothing was changed through this delivery")
+        raise RuntimeError("no report: make a change through this delivery before calling report()")
     return functools.reduce(DeliveryReport.both, reports)
 
 
 class Outcome(Generic[T]):
-    """What an operation of a batch is answered with, once the batch is applied."""
+    """The result of one operation in a batch, available after the batch is applied."""
 
     def __init__(self, ask: Ask[T]) -> None:
         self._ask = ask
         self._told: wire.Result | MisoError | None = None
 
     def result(self) -> T:
-        """The answer, or the error raised."""
+        """Returns the result of the operation, or raises its error."""
         if self._told is None:
-            raise RuntimeError("the batch is not applied yet")
+            raise RuntimeError(
+                "the batch has not been applied yet; call result() after the 'with' block"
+            )
         return self._ask.answer(self._told)
 
 
@@ -179,46 +197,64 @@ class Gathering:
             else:
                 add(name=name, type=kind, operation=ask.operation)
             changes = changes or ask.changes
-        return Inquiry(request, self._settle, timeout, changes)
+        return Inquiry(request, "batch", self._settle, timeout, changes)
 
-    def fail(self, error: MisoError) -> None:
+    def fail(self, error: BaseException) -> None:
+        """Records why applying the batch failed, or was interrupted or cancelled."""
+        if not isinstance(error, MisoError):
+            error = Unconfirmed(
+                f"applying the batch was interrupted by {type(error).__name__};"
+                " the batch may or may not have been applied"
+            )
         for outcome in self._outcomes:
             outcome._told = error
 
     def _settle(self, response: wire.Response) -> None:
         results = response.batch.results
         if len(results) != len(self._outcomes):
-            raise ProtocolFault(f"{len(results)} results of a batch of {len(self._outcomes)}")
+            raise Unconfirmed(
+                f"the node returned {len(results)} results for {len(self._outcomes)} operations;"
+                " the batch may or may not have been applied"
+            )
         if self._is_refused(results):
             error = self._refusal(results)
             self.fail(error)
             raise error
         for outcome, result in zip(self._outcomes, results, strict=True):
-            refusal = result.refusal if result.HasField("refusal") else None
-            outcome._told = refused(refusal) if refusal else result
+            kind = result.WhichOneof("kind")
+            if kind != "refusal" and kind not in outcome._ask.expected:
+                raise unexpected(kind, any(each._ask.changes for each in self._outcomes))
+            outcome._told = refused(result.refusal) if kind == "refusal" else result
 
     def _is_refused(self, results: Sequence[wire.Result]) -> bool:
-        """Where one of several is refused, the others are told that it was for the batch."""
-        if len(results) > 1:
-            return any(
-                result.HasField("refusal") and result.refusal.reason == wire.Refusal.BATCH
-                for result in results
-            )
-        refusal = results[0].refusal
-        is_about_value = refusal.reason in (wire.Refusal.OUT_OF_RANGE, wire.Refusal.TOO_LARGE)
-        is_told_alone = is_about_value and not self._outcomes[0]._ask.changes
-        return results[0].HasField("refusal") and not (refusal.applied or is_told_alone)
+        """Returns whether the node rejected the batch, and not just the results of some reads."""
+        if not all(result.HasField("refusal") for result in results):
+            return any(result.refusal.reason == wire.Refusal.BATCH for result in results)
+        is_refused = False
+        for outcome, result in zip(self._outcomes, results, strict=True):
+            refusal = result.refusal
+            is_about_value = refusal.reason in (wire.Refusal.OUT_OF_RANGE, wire.Refusal.TOO_LARGE)
+            if refusal.reason == wire.Refusal.BATCH:
+                return True
+            if refusal.applied:
+                return False
+            if outcome._ask.changes or not is_about_value:
+                is_refused = True
+        return is_refused
 
     def _refusal(self, results: Sequence[wire.Result]) -> MisoError:
         for outcome, result in zip(self._outcomes, results, strict=True):
-            if result.refusal.reason != wire.Refusal.BATCH:
+            if result.HasField("refusal") and result.refusal.reason != wire.Refusal.BATCH:
                 _, name, kind = outcome._ask.crdt
                 refusal = wire.Refusal()
                 refusal.CopyFrom(result.refusal)
                 refusal.message = f"{TYPES[kind].name} '{name}': {refusal.message}"
-                return refused(refusal, True, "; nothing of the batch was applied")
-        raise ProtocolFault("a batch that was refused for none of its operations")
+                return refused(refusal, True, "; no operation of the batch was applied")
+        return Unconfirmed(
+            "the node rejected the batch without naming an operation;"
+            " the batch may or may not have been applied"
+        )
 
     def _require_open(self) -> None:
         if self._is_applied:
-            raise RuntimeError("this batch was applied; begin another")
+            raise RuntimeError("this batch has already been applied; create a new one with batch()")

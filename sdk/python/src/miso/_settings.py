@@ -5,9 +5,11 @@ from __future__ import annotations
 import os
 import re
 import socket
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TypedDict, TypeVar
+from typing import Any, TypedDict, TypeVar
 
+from ._durations import Duration, seconds_of
 from .errors import InvalidRequest
 
 _HOST_NAME = re.compile(r"[^\s:/?#@,%\[\]]+")
@@ -17,29 +19,34 @@ _N = TypeVar("_N", int, float)
 
 @dataclass(frozen=True)
 class WhileAway:
-    """What becomes of operations that find no connection to the node."""
+    """The policy for operations that are called while there is no connection to the node."""
 
-    #: How many may wait.
+    #: The maximum number of operations in the offline queue.
     operations: int
-    #: How long each may, in seconds.
+    #: How long each operation may wait, in seconds.
     time: float
-    #: Whether they end once an attempt to connect has failed.
+    #: Whether queued operations fail as soon as a connection attempt fails.
     until_refused: bool = False
 
     def __post_init__(self) -> None:
+        object.__setattr__(self, "time", seconds_of("time", self.time))
         for field, number in (("operations", self.operations), ("time", self.time)):
             if not number >= 0:
-                raise InvalidRequest(field, f"{field} must not be below 0, not {number}")
+                raise InvalidRequest(field, f"{field} must not be negative, but is {number}")
 
     @classmethod
     def fail_fast(cls) -> WhileAway:
-        """They are ``Unavailable`` at once."""
+        """Operations raise ``Unavailable`` immediately."""
         return cls(0, 0.0, until_refused=True)
 
     @classmethod
-    def buffer(cls, operations: int, time: float) -> WhileAway:
-        """So many wait for so many seconds, through failed attempts, and are sent in order."""
-        return cls(operations, time)
+    def buffer(cls, operations: int, time: Duration) -> WhileAway:
+        """Operations are queued across failed connection attempts, and then sent in order.
+
+        :param operations: the maximum size of the queue; further operations raise ``Unavailable``
+        :param time: how long each operation may wait, in seconds or as a ``timedelta``
+        """
+        return cls(operations, seconds_of("time", time))
 
 
 @dataclass(frozen=True)
@@ -71,44 +78,52 @@ class Settings:
 
 
 class Options(TypedDict, total=False):
-    """What can be chosen beside the function, with the variable or the value that it defaults to.
+    """The keyword arguments of ``connect()`` and ``Miso()``.
 
-    Times are in seconds.
+    An argument overrides its environment variable. Timeouts are seconds or a ``timedelta``.
     """
 
-    #: ``MISO_HOST_IP``, or 127.0.0.1.
+    #: The address of the daemon. Default: ``MISO_HOST_IP``, or 127.0.0.1.
     host: str
-    #: ``MISO_HOST_PORT``, or 5001.
+    #: The port of the daemon. Default: ``MISO_HOST_PORT``, or 5001.
     port: int
-    #: ``MISO_NODE_NAME``; a label for registrations.
+    #: A label for the registration of this instance. Default: ``MISO_NODE_NAME``.
     node_name: str
-    #: ``MISO_REPLICA_ID``, or the host name; names this instance in registrations, nothing more.
+    #: Names this instance in registrations, and has no other effect. Default:
+    #: ``MISO_REPLICA_ID``, or the host name.
     replica_id: str
-    #: ``MISO_TOKEN_FILE``; the file with the token that proves which function this is, where the
-    #: node asks for one. It is read at each attempt to connect, so that a new one needs no restart.
-    token_file: str
-    #: 5: how long to try to connect, and how long a call waits for a connection.
-    connect_timeout: float
-    #: 10: how long a call may take.
-    call_timeout: float
-    #: What becomes of operations that find no connection.
+    #: The file with the function's token, if the node requires one. It is read on every connection
+    #: attempt, so a new token needs no restart. Default: ``MISO_TOKEN_FILE``.
+    token_file: str | os.PathLike[str]
+    #: How long ``connect()`` tries, and how long a call waits for a connection. Default: 5 s.
+    connect_timeout: Duration
+    #: How long a call may take. Default: 10 s.
+    call_timeout: Duration
+    #: The policy for operations that are called while there is no connection.
     while_away: WhileAway
-    #: True: the session goes on after a broken connection.
+    #: Whether the session is resumed after a lost connection. Default: True.
     resume: bool
-    #: 4096: how many operations are sent without an answer; the node may allow fewer.
+    #: How many operations may be in flight (sent, without a response yet). The node may allow
+    #: fewer. Default: 4,096.
+    max_in_flight: int
+    #: How many operations may wait to be sent. Further ones raise ``Unavailable`` immediately.
+    #: Default: 100,000.
+    max_queued: int
+    #: Alias of ``max_in_flight``.
     unanswered: int
-    #: 100,000: how many operations wait to be sent; those beyond are ``Unavailable`` at once.
+    #: Alias of ``max_queued``.
     waiting: int
 
 
 def settings(function: str | None, options: Options) -> Settings:
     unknown = set(options) - set(Options.__annotations__)
     if unknown:
-        raise TypeError(f"there is no option {sorted(unknown)[0]!r}")
+        raise TypeError(f"unknown option {sorted(unknown)[0]!r}; see miso.Options")
     port = options.get("port")
-    connect_timeout = positive("connect_timeout", options.get("connect_timeout", 5.0))
-    waiting = positive("waiting", options.get("waiting", 100_000))
+    connect_timeout = _timeout("connect_timeout", options.get("connect_timeout", 5.0))
+    waiting = _limit(options, "max_queued", "waiting", 100_000)
     while_away = options.get("while_away")
+    token_file = os.fspath(options.get("token_file") or "")
 
     def chosen(given: str | None, variable: str, otherwise: str = "") -> str:
         return well_formed(variable, given or os.environ.get(variable, "").strip() or otherwise)
@@ -120,32 +135,48 @@ def settings(function: str | None, options: Options) -> Settings:
         node_name=chosen(options.get("node_name"), "MISO_NODE_NAME"),
         replica_id=chosen(options.get("replica_id"), "MISO_REPLICA_ID", socket.gethostname()),
         connect_timeout=connect_timeout,
-        call_timeout=positive("call_timeout", options.get("call_timeout", 10.0)),
+        call_timeout=_timeout("call_timeout", options.get("call_timeout", 10.0)),
         while_away=while_away or WhileAway(waiting, connect_timeout, until_refused=True),
         resume=options.get("resume", True),
-        unanswered=positive("unanswered", options.get("unanswered", 4_096)),
+        unanswered=_limit(options, "max_in_flight", "unanswered", 4_096),
         waiting=waiting,
-        token_file=_token_file(chosen(options.get("token_file"), "MISO_TOKEN_FILE")),
+        token_file=_token_file(chosen(token_file, "MISO_TOKEN_FILE")),
     )
 
 
+def _timeout(field: str, duration: Duration) -> float:
+    return positive(field, seconds_of(field, duration))
+
+
+def _limit(options: Mapping[str, Any], name: str, alias: str, default: int) -> int:
+    if name in options and alias in options and options[name] != options[alias]:
+        raise InvalidRequest(
+            name, f"{name} and its alias {alias} have different values; pass only {name}"
+        )
+    used = name if name in options else alias
+    limit: int = positive(used, options.get(used, default))
+    return limit
+
+
 def read_token(file: str) -> str:
-    """The token in a file; raises InvalidRequest where there is none, or others can read it."""
+    """Returns the token in a file; raises InvalidRequest if there is none, or it is exposed."""
     if file.startswith("eyJ"):
-        raise _no_token("it is a token itself, and has to name the file with it")
+        raise _no_token("the value is a token; save it in a file, and pass the path of that file")
     try:
         with open(file, "rb") as opened:
             data = opened.read(_MOST_TOKEN + 1)
         mode = os.stat(file).st_mode
     except (OSError, ValueError) as error:
-        raise _no_token(f"{file} cannot be read: {error}") from error
-    # A token is ASCII, which has a zero beside each letter in UTF-16; editors put marks around it.
+        raise _no_token(f"cannot read {file}: {error}") from error
+    # A token is printable ASCII. Dropping all other bytes removes byte order marks, line breaks and
+    # the zero bytes of UTF-16 and UTF-32.
     token = re.sub(rb"[^!-~]", b"", data).decode("ascii")
     if not token or len(data) > _MOST_TOKEN:
-        raise _no_token(f"{file} has no token")
-    # Who placed it where this program cannot write, as with mounted secrets, chose who reads it.
+        raise _no_token(f"{file} contains no token; create one with 'miso ca function'")
+    # The permissions of a file that this process cannot write, such as a mounted secret, are
+    # the platform's choice.
     if os.name == "posix" and mode & 0o004 and os.access(file, os.W_OK):
-        raise _no_token(f"{file} can be read by everybody here: run 'chmod 600 {file}'")
+        raise _no_token(f"{file} is readable by all users; run 'chmod 600 {file}'")
     return token
 
 
@@ -162,7 +193,7 @@ def _no_token(message: str) -> InvalidRequest:
 def named(field: str, name: str) -> str:
     """Passes on a name, which must not be empty."""
     if not isinstance(name, str):
-        raise InvalidRequest(field, f"{field}: a name is a str, not {type(name).__name__}")
+        raise InvalidRequest(field, f"{field}: expected a str, not {type(name).__name__}")
     if not name:
         raise InvalidRequest(field, f"{field}: must not be empty")
     return well_formed(field, name)
@@ -174,7 +205,7 @@ def well_formed(field: str, text: str) -> str:
         text.encode()
     except UnicodeEncodeError:
         raise InvalidRequest(
-            field, f"{field}: half of a character (a lone surrogate), which has no encoding"
+            field, f"{field}: the text contains a lone surrogate, which is not valid Unicode"
         ) from None
     return text
 
@@ -182,7 +213,7 @@ def well_formed(field: str, text: str) -> str:
 def positive(field: str, number: _N) -> _N:
     """Passes on a number above 0."""
     if not number > 0:
-        raise InvalidRequest(field, f"{field} must be above 0, not {number}")
+        raise InvalidRequest(field, f"{field} must be greater than 0, not {number}")
     return number
 
 
@@ -202,8 +233,8 @@ def _host(text: str) -> str:
     if not plain:
         raise InvalidRequest(
             "MISO_HOST_IP",
-            f"MISO_HOST_IP: '{text}' is neither the name nor the address of a host"
-            " (without a port)",
+            f"MISO_HOST_IP: '{text}' is not a host name or an IP address;"
+            " set the port separately, in MISO_HOST_PORT",
         )
     return plain
 

@@ -5,13 +5,17 @@ from __future__ import annotations
 import socket
 from time import monotonic
 
+from ._durations import LONGEST_TIMEOUT
 from ._settings import Settings
 
 
 def connected_socket(settings: Settings) -> socket.socket:
     """Tries every address of the host, for ``connect_timeout`` in all; blocks."""
-    until = monotonic() + settings.connect_timeout
-    addresses = socket.getaddrinfo(settings.host, settings.port, type=socket.SOCK_STREAM)
+    until = monotonic() + min(settings.connect_timeout, LONGEST_TIMEOUT)
+    try:
+        addresses = socket.getaddrinfo(settings.host, settings.port, type=socket.SOCK_STREAM)
+    except UnicodeError as error:  # a label of the name is empty or too long
+        raise socket.gaierror(str(error)) from error
     for index, (family, kind, protocol, _, address) in enumerate(addresses, 1):
         connection = socket.socket(family, kind, protocol)
         try:
@@ -31,9 +35,9 @@ def connected_socket(settings: Settings) -> socket.socket:
 def reason_of(error: OSError, settings: Settings) -> str:
     """One sentence for a person."""
     if isinstance(error, ConnectionRefusedError):
-        return "the connection was refused: nothing listens there"
+        return "connection refused: nothing listens there"
     if isinstance(error, socket.gaierror):
-        return f"the name '{settings.host}' does not resolve"
+        return f"the host name '{settings.host}' cannot be resolved"
     if isinstance(error, TimeoutError):
-        return f"no answer within {settings.connect_timeout * 1000:.0f} ms"
+        return f"no response within {settings.connect_timeout * 1000:.0f} ms"
     return error.strerror or str(error)

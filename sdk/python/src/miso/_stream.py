@@ -141,7 +141,7 @@ class Stream:
         try:
             self._read_frames()
         except _Fault as fault:
-            self.end = f"what listens there is no MISO node: {fault}"
+            self.end = f"the server is not a MISO node: {fault}"
         if self._unacknowledged > _WINDOW // 4:
             self._frame(_WINDOW_UPDATE, 0, 0, _NUMBER.pack(self._unacknowledged))
             self._frame(_WINDOW_UPDATE, 0, _STREAM, _NUMBER.pack(self._unacknowledged))
@@ -157,13 +157,13 @@ class Stream:
             if not self._is_greeted and kind != _SETTINGS:
                 raise _Fault("it does not speak HTTP/2")
             if length > _LARGEST_FRAME:
-                raise _Fault(f"a frame of {length} bytes")
+                raise _Fault(f"it sent an oversized HTTP/2 frame of {length} bytes")
             end = start + _FRAME.size + length
             if len(received) < end:
                 break
             self._is_greeted = True
             if self._block is not None and kind != _CONTINUATION:
-                raise _Fault("headers that do not go on")
+                raise _Fault("it sent an incomplete header block")
             handler = self._handlers.get(kind)
             if handler is not None:  # there may be others, to be passed over
                 handler(flags, stream, bytes(received[start + _FRAME.size : end]))
@@ -187,7 +187,7 @@ class Stream:
 
     def _continuation(self, flags: int, _stream: int, payload: bytes) -> None:
         if self._block is None or len(self._block) > _LARGEST_FRAME * 4:
-            raise _Fault("headers without a beginning or an end")
+            raise _Fault("it sent a malformed or oversized header block")
         self._block += payload
         if not flags & _END_HEADERS:
             return
@@ -206,10 +206,10 @@ class Stream:
             for block in self._headers:
                 headers.update((str(name), str(value)) for name, value in decoder.decode(block))
         except HPACKError as error:
-            raise _Fault(f"headers that cannot be read: {error}") from error
+            raise _Fault(f"it sent headers that cannot be decoded: {error}") from error
         status = headers.get(":status")
         if status != "200":
-            self.end = f"what listens there is no MISO node: it answers HTTP {status}"
+            self.end = f"the server is not a MISO node: it responded with HTTP {status}"
         elif self._ends_stream or "grpc-status" in headers:
             self.end = _reason(headers)
             self.is_refused = headers.get("grpc-status") in ("7", "16")
@@ -254,7 +254,7 @@ class Stream:
         while len(received) - start >= _PREFIX.size:
             compressed, length = _PREFIX.unpack_from(received, start)
             if compressed or length > _LARGEST_MESSAGE:
-                self.end = f"a message of {length} bytes that cannot be read"
+                self.end = f"the node sent a compressed or oversized message ({length} bytes)"
                 break
             end = start + _PREFIX.size + length
             if len(received) < end:
@@ -309,13 +309,13 @@ def _unpadded(flags: int, payload: bytes) -> bytes:
     if not flags & _PADDED:
         return payload
     if not payload or payload[0] >= len(payload):
-        raise _Fault("a frame with more padding than it has bytes")
+        raise _Fault("it sent an HTTP/2 frame with invalid padding")
     return payload[1 : len(payload) - payload[0]]
 
 
 def _number(payload: bytes) -> int:
     if len(payload) < _NUMBER.size:
-        raise _Fault("a frame that is too short")
+        raise _Fault("it sent a truncated HTTP/2 frame")
     number: int = _NUMBER.unpack_from(payload)[0]
     return number
 
@@ -324,9 +324,7 @@ def _reason(headers: dict[str, str]) -> str:
     """Why the stream ended, from its trailers."""
     code = headers.get("grpc-status", "")
     if code == "12":
-        return (
-            "what listens there does not offer sessions; it has to be a MISO node of this version"
-        )
+        return "the server does not offer sessions; check that it is a MISO node, and upgrade it"
     message = unquote(headers.get("grpc-message", ""))
     if message or code == "0":
         return message or "the node ended the stream"

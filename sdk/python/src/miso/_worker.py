@@ -1,8 +1,13 @@
-"""A session on a thread of its own, for callers that block."""
+"""Runs a session on a background thread, for the blocking API.
+
+A signal handler can raise an exception between any two steps of a caller. Callers therefore share
+only primitives that are implemented in C with the thread (a deque, plain locks, a SimpleQueue), and
+never hold state that the thread depends on. ``threading.Event`` is not such a primitive.
+"""
 
 from __future__ import annotations
 
-import atexit
+import errno
 import os
 import selectors
 import socket
@@ -10,9 +15,12 @@ import threading
 import weakref
 from collections import deque
 from contextlib import suppress
+from queue import Empty, SimpleQueue
 from time import monotonic
 from typing import Generic, TypeVar
 
+from . import _process
+from ._durations import LONGEST_TIMEOUT
 from ._engine import CLOSED, Engine, Input
 from ._settings import Settings
 from ._sockets import connected_socket, reason_of
@@ -21,84 +29,116 @@ T = TypeVar("T")
 _READ = 1 << 16
 _LONGEST_SLEEP = 3600.0
 
+#: The engine closes within a second; this bounds the wait if its thread gets no CPU.
+_CLOSE_TIMEOUT = 3.0
+
 
 class Answer(Generic[T]):
-    """What threads wait for and another one brings."""
+    """A value that one thread provides, and that other threads wait for."""
 
-    __slots__ = ("_lock", "_told")
+    __slots__ = ("_lock", "_told", "is_done")
 
     def __init__(self) -> None:
+        self.is_done = False
         self._lock = threading.Lock()
         self._lock.acquire()
 
     def __call__(self, told: T) -> None:
-        self._told = told
-        self._lock.release()
+        if not self.is_done:
+            self._told = told
+            self.is_done = True
+            self._lock.release()
 
     def wait(self) -> T:
+        if self.is_done:
+            return self._told
         with self._lock:
             return self._told
 
+    def arrives_within(self, seconds: float) -> bool:
+        if not self.is_done and self._lock.acquire(timeout=min(seconds, LONGEST_TIMEOUT)):
+            self._lock.release()
+        return self.is_done
+
+
+class Wakeup:
+    """Wakes a thread that waits, or else the next one that is about to."""
+
+    def __init__(self) -> None:
+        self._queue: SimpleQueue[None] = SimpleQueue()
+
+    def __call__(self) -> None:
+        if self._queue.empty():
+            self._queue.put(None)
+
+    def wait(self, seconds: float | None) -> bool:
+        """Returns False if the time passed without a wakeup."""
+        try:
+            self._queue.get(timeout=None if seconds is None else min(seconds, LONGEST_TIMEOUT))
+        except Empty:
+            return False
+        return True
+
 
 class ThreadedSession:
-    """Connects with the first call. A process that is forked off opens a session of its own."""
+    """Starts a worker on the first call, and another one on the first call in a forked child."""
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
-        self._worker: _Worker | None = None
-        self._starting = threading.Lock()
-        self.is_closed = False
-        _SESSIONS.add(self)
+        self._worker: Worker | None = None
+        self._is_closed = False
 
-    def hand(self, given: Input) -> None:
-        (self._worker or self._start()).hand(given)
-
-    def unwatch(self, number: int) -> None:
-        """Ends a watch, unless everything has ended."""
+    def worker(self) -> Worker:
+        """Returns the worker of this process."""
         worker = self._worker
-        if worker is not None:
-            worker.hand(number)
+        if worker is None or self._is_closed or not worker.is_usable():
+            return self._start()
+        return worker
 
     def connect(self) -> None:
-        """Waits for the first welcome."""
-        worker = self._worker or self._start()
-        if not worker.is_answered.wait(self.settings.connect_timeout) or worker.engine.is_refused:
+        """Waits for the first handshake."""
+        worker = self.worker()
+        is_done = worker.handshake.arrives_within(self.settings.connect_timeout)
+        if not is_done or worker.engine.is_refused or worker.engine.is_over:
             raise worker.engine.unreached()
 
-    def _start(self) -> _Worker:
-        with self._starting:
-            if self.is_closed:
+    def _start(self) -> Worker:
+        with _process.lock():
+            if self._is_closed:
                 raise RuntimeError(CLOSED)
-            if self._worker is None:
-                self._worker = _Worker(self.settings)
-                # Whoever has nothing left of a Miso wants it no longer.
-                weakref.finalize(self, self._worker.hand, None).atexit = False
-            return self._worker
+            if self._worker is not None and self._worker.is_usable():
+                return self._worker
+            worker = Worker(self.settings)
+            try:
+                worker.start()
+                weakref.finalize(self, worker.begin_closing).atexit = False
+                self._worker = worker
+            finally:
+                if self._worker is not worker or self._is_closed:  # by a signal handler
+                    worker.begin_closing()
+            return worker
 
     def close(self) -> None:
-        with self._starting:
-            self.is_closed = True
-            worker, self._worker = self._worker, None
+        with _process.lock():
+            self._is_closed = True
+            worker = self._worker
         if worker is not None:
             worker.close()
 
-    def forked(self) -> None:
-        """This is a new process: the connection is the parent's, and its thread is not here."""
-        self._starting = threading.Lock()
-        worker, self._worker = self._worker, None
-        if worker is not None:
-            worker.release()
 
-
-class _Worker:
-    """The thread, what it reads and writes, and the one way to it."""
+class Worker:
+    """Owns the thread, the engine and the socket of one session."""
 
     def __init__(self, settings: Settings) -> None:
+        self.pid = os.getpid()
         self.engine = Engine(settings, monotonic())
-        self.is_answered = threading.Event()
+        #: Done once the node has accepted or rejected the session, or the worker has ended.
+        self.handshake: Answer[None] = Answer()
+        self._ended: Answer[None] = Answer()
         self._settings = settings
         self._given: deque[Input | socket.socket | OSError | None] = deque()
         self._is_asleep = False
+        self._is_closing = False
         self._has_ended = False
         self._bell, self._ringer = socket.socketpair()
         self._bell.setblocking(False)
@@ -108,40 +148,74 @@ class _Worker:
         self._socket: socket.socket | None = None
         self._unsent = memoryview(b"")
         self._thread = threading.Thread(target=self._run, name="miso", daemon=True)
+
+    def start(self) -> None:
         self._thread.start()
 
+    def is_inherited(self) -> bool:
+        """Returns whether the worker belongs to the process from which this one was forked."""
+        return self.pid != os.getpid()
+
+    def is_usable(self) -> bool:
+        return not self._is_closing and self.pid == os.getpid()
+
     def hand(self, given: Input | socket.socket | OSError | None) -> None:
-        """Thread-safe; None asks for the end."""
-        self._given.append(given)
-        if self._is_asleep:
-            self._is_asleep = False
-            with suppress(BlockingIOError):  # it was rung for often enough
-                self._ringer.send(b"\0")
+        """Passes input to the thread; None closes the session. Safe in any thread or finalizer."""
+        try:
+            self._given.append(given)
+            self._wake()
+        except BaseException:
+            self._wake()  # or the input would wait for the next call
+            raise
         if self._has_ended:
             self._refuse_all()
 
-    def close(self) -> None:
-        self.hand(None)
-        if threading.current_thread() is not self._thread:
-            self._thread.join(timeout=3)
+    def _wake(self) -> None:
+        # Only the thread clears the flag: a caller could be interrupted before it rings.
+        if self._is_asleep:
+            try:
+                self._ringer.send(b"\0")
+            except OSError as error:
+                # The thread has been woken already, or has ended. Other errors are not ours to
+                # hide: a signal handler may raise TimeoutError, which is an OSError.
+                if error.errno not in (errno.EAGAIN, errno.EBADF, errno.EPIPE):
+                    raise
 
-    def release(self) -> None:
-        """Closes what it has open in this process, and says nothing to anybody."""
+    def unwatch(self, number: int) -> None:
+        if self.is_usable():
+            self.hand(number)
+
+    def begin_closing(self) -> None:
+        if not self.is_inherited():
+            self._is_closing = True
+            self.hand(None)
+
+    def close(self) -> None:
+        self.begin_closing()
+        if not self.is_inherited() and threading.current_thread() is not self._thread:
+            self._ended.arrives_within(_CLOSE_TIMEOUT)
+
+    def close_at_exit(self) -> None:
+        self.close()
+
+    def abandon(self) -> None:
+        self._is_closing = True
         self._is_asleep = False
         self._selector.close()
         for each in (self._bell, self._ringer, self._socket):
             if each is not None:
                 each.close()
 
-    # From here on, everything is on its thread.
+    # The methods below run on the worker's thread.
 
     def _run(self) -> None:
         engine = self.engine
         try:
+            _process.opened(self)
             while not engine.is_over:
                 self._turn(monotonic())
         except BaseException as fault:
-            engine.end(f"a fault of the SDK: {fault!r}", monotonic())
+            engine.end(f"internal error in the SDK: {fault!r}", monotonic())
             raise
         finally:
             self._end()
@@ -193,7 +267,7 @@ class _Worker:
         if data:
             self.engine.received(data, monotonic())
             if self.engine.is_up or self.engine.is_refused:
-                self.is_answered.set()
+                self.handshake(None)
         else:
             self.engine.broke("the node closed the connection", monotonic())
 
@@ -225,7 +299,7 @@ class _Worker:
             self._unsent = memoryview(b"")
 
     def _dial(self) -> None:
-        """On a thread of its own, since looking up a name cannot be interrupted."""
+        """Runs on its own thread, because a DNS lookup cannot be interrupted."""
         try:
             result: socket.socket | OSError = connected_socket(self._settings)
         except OSError as error:
@@ -234,13 +308,15 @@ class _Worker:
 
     def _end(self) -> None:
         self._hang_up()
+        self.abandon()
         self._has_ended = True
-        self._is_asleep = False
         self._refuse_all()
-        self.release()
+        _process.closed(self)
+        self.handshake(None)
+        self._ended(None)
 
     def _refuse_all(self) -> None:
-        """What came too late; on any thread."""
+        """Fails input that arrived after the thread ended. Runs on any thread."""
         with suppress(IndexError):
             while True:
                 given = self._given.popleft()
@@ -248,21 +324,3 @@ class _Worker:
                     given.close()
                 elif given is not None and not isinstance(given, OSError):
                     self.engine.take(given, monotonic())
-
-
-_SESSIONS: weakref.WeakSet[ThreadedSession] = weakref.WeakSet()
-
-
-def _after_fork() -> None:
-    for session in list(_SESSIONS):
-        session.forked()
-
-
-def _at_exit() -> None:
-    for session in list(_SESSIONS):
-        session.close()
-
-
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_after_fork)
-atexit.register(_at_exit)

@@ -1,4 +1,4 @@
-"""The same for ``asyncio``: what waits for the node is awaited.
+"""The asyncio API: every method that calls the node is a coroutine.
 
 ::
 
@@ -6,14 +6,15 @@
         total = node.stateful_object().pn_counter("total")
         await total.add(5)
 
-What the classes of :mod:`miso` say of their methods holds here as well. An operation leaves when it
-is awaited; where that is cancelled, it may be applied all the same.
+The methods behave like those of the same name in :mod:`miso`, which documents them. An operation is
+sent when it is awaited. If its task is cancelled, the operation may still be applied.
 """
 
 from __future__ import annotations
 
 import asyncio
 import itertools
+import weakref
 from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Callable, Generator, Sequence
 from contextlib import AbstractAsyncContextManager
@@ -26,8 +27,10 @@ from . import _ends as ends
 from . import _lasting as lasting
 from . import _places as places
 from . import _requests as requests
-from ._feeds import Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
-from ._looped import LoopedSession
+from ._core.watches import Watching
+from ._durations import Duration
+from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
+from ._looped import Connection, LoopedSession, Wakeup
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
@@ -57,27 +60,35 @@ class _Way(Protocol):
 
 
 class Watch(AsyncIterator[T], AbstractAsyncContextManager["Watch[T]"]):
-    """Tells values for as long as it is iterated over, or until it is closed."""
+    """An async iterator over the values of a watch. Close it, or use it with ``async with``."""
 
-    def __init__(self, close: Callable[[], None]) -> None:
-        self._ready = asyncio.Event()
-        self._close = close
-        self._feed: Feed[T]
+    def __init__(
+        self, session: LoopedSession, ready: Wakeup, feed: Feed[T], watching: Watching
+    ) -> None:
+        self._session = session  # keeps it open
+        self._connection = session.connection()
+        self._ready = ready
+        self._feed = feed
+        self._number = watching.watch.watch
+        weakref.finalize(self, self._connection.unwatch, self._number).atexit = False
+        self._connection.hand(watching)
 
     async def __anext__(self) -> T:
+        if self._connection.is_inherited():
+            raise RuntimeError(INHERITED)
         while True:
-            self._ready.clear()
             value = self._feed.take()
+            if value.__class__ is not Mark:  # not a call, after which a signal could drop the value
+                return value  # type: ignore[return-value]
             if value is Mark.OVER:
                 raise StopAsyncIteration
-            if not isinstance(value, Mark):
-                return value
-            await self._ready.wait()
+            await self._connection.wait(self._ready)
 
     def close(self) -> None:
-        """Ends it, also for a task that waits for the next value."""
-        self._feed.close()
-        self._close()
+        """Ends the watch, and the iteration in any task that is waiting for a value."""
+        if not self._connection.is_inherited():
+            self._feed.close()
+            self._connection.unwatch(self._number)
 
     async def __aexit__(
         self,
@@ -102,7 +113,7 @@ class _Bound:
 class _Expiring(_Bound):
     __slots__ = ()
 
-    async def expire_after(self, seconds: float) -> bool:
+    async def expire_after(self, seconds: Duration) -> bool:
         return await self._way.ask(self._place.expire(ends.after(seconds)))
 
     async def expire_at(self, moment: datetime) -> bool:
@@ -147,10 +158,14 @@ class _Counter(_Expiring):
 
 
 class GCounter(_Counter):
+    """A grow-only counter."""
+
     __slots__ = ()
 
 
 class PNCounter(_Counter):
+    """A counter that can be incremented and decremented."""
+
     __slots__ = ()
 
     async def subtract(self, amount: int = 1) -> int:
@@ -158,6 +173,8 @@ class PNCounter(_Counter):
 
 
 class BoundedCounter(PNCounter):
+    """A counter that never goes below 0, even during a network partition."""
+
     __slots__ = ()
 
     async def rights(self) -> int:
@@ -168,10 +185,12 @@ class BoundedCounter(PNCounter):
 
 
 class GSet(_Typed[E]):
+    """A grow-only set."""
+
     __slots__ = ()
 
     async def add(self, element: E) -> None:
-        await self._way.ask(self._place.add_element(self._of.encode(element)))
+        await self._way.ask(self._place.add_element(self._of._for_write(element)))
 
     async def contains(self, element: E) -> bool:
         return await self._way.ask(self._place.contains(self._of.encode(element)))
@@ -196,6 +215,8 @@ class GSet(_Typed[E]):
 
 
 class ORSet(GSet[E]):
+    """A set in which an addition wins over a concurrent removal."""
+
     __slots__ = ()
 
     async def remove(self, element: E) -> None:
@@ -203,14 +224,18 @@ class ORSet(GSet[E]):
 
 
 class RWSet(ORSet[E]):
+    """A set in which a removal wins over a concurrent addition."""
+
     __slots__ = ()
 
 
 class MVRegister(_Typed[E]):
+    """A multi-value register, which keeps all values that were assigned concurrently."""
+
     __slots__ = ()
 
     async def assign(self, value: E) -> None:
-        await self._way.ask(self._place.assign(self._of.encode(value)))
+        await self._way.ask(self._place.assign(self._of._for_write(value)))
 
     async def value(self) -> Elements[E]:
         value: Elements[E] = await self._value()
@@ -221,10 +246,12 @@ class MVRegister(_Typed[E]):
 
 
 class LWWRegister(_Typed[E]):
+    """A last-writer-wins register: the latest assignment wins, by the clocks of the nodes."""
+
     __slots__ = ()
 
     async def assign(self, value: E) -> None:
-        await self._way.ask(self._place.assign(self._of.encode(value)))
+        await self._way.ask(self._place.assign(self._of._for_write(value)))
 
     async def value(self) -> E | None:
         value: E | None = await self._value()
@@ -235,14 +262,20 @@ class LWWRegister(_Typed[E]):
 
 
 class MaxRegister(LWWRegister[E]):
+    """A register that keeps the greatest value ever assigned."""
+
     __slots__ = ()
 
 
 class MinRegister(LWWRegister[E]):
+    """A register that keeps the smallest value ever assigned."""
+
     __slots__ = ()
 
 
 class EWFlag(_Expiring):
+    """An enable-wins flag: True wins over a concurrent False."""
+
     __slots__ = ()
 
     async def assign(self, enabled: bool) -> None:
@@ -256,10 +289,14 @@ class EWFlag(_Expiring):
 
 
 class DWFlag(EWFlag):
+    """A disable-wins flag: False wins over a concurrent True."""
+
     __slots__ = ()
 
 
 class Crdts(ABC, Generic[K]):
+    """Gives access to CRDTs by name in an object, or by key in a map."""
+
     _way: _Way
 
     @abstractmethod
@@ -335,11 +372,17 @@ class Crdts(ABC, Generic[K]):
 
 
 class ORMap(_Typed[K], Crdts[K]):
-    def _at(self, key: K, kind: Kind) -> Place:
-        return self._place.field(self._of.encode(key), kind)
+    """A map from keys to CRDTs of any type except BoundedCounter, including nested maps."""
 
-    def lasting(self, seconds: float) -> Crdts[K]:
-        return ORMap(self._way, self._place.lasting(ends.after(seconds)), self._of)
+    def _at(self, key: K, kind: Kind) -> Place:
+        return self._place.field(self._of._for_write(key), kind)
+
+    def with_ttl(self, ttl: Duration) -> Crdts[K]:
+        return ORMap(self._way, self._place.lasting(ends.after(ttl)), self._of)
+
+    def lasting(self, seconds: Duration) -> Crdts[K]:
+        """Alias of :meth:`with_ttl`."""
+        return self.with_ttl(seconds)
 
     async def remove(self, key: K) -> None:
         await self._way.ask(self._place.remove_key(self._of.encode(key)))
@@ -381,11 +424,19 @@ class _Named(Crdts[str]):
         return BoundedCounter(self._way, self._at(key, places.BOUNDED_COUNTER))
 
 
-class Lasting(_Named):
+class WithTtl(_Named):
+    """A view of an object in which every write also sets the TTL of the CRDT that it changes."""
+
     _way: _Renewing
 
 
+#: Alias of :class:`WithTtl`.
+Lasting = WithTtl
+
+
 class Delivery(_Named):
+    """A view of an object whose writes are replicated immediately; see :meth:`report`."""
+
     _way: _Delivering
 
     async def report(self) -> DeliveryReport:
@@ -393,7 +444,7 @@ class Delivery(_Named):
 
 
 class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
-    """Operations that are applied all or none at the end of ``async with``."""
+    """Collects operations on one object, and applies them atomically after ``async with``."""
 
     def __init__(self, direct: _Direct, object_id: str) -> None:
         super().__init__(object_id)
@@ -405,7 +456,7 @@ class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
             return
         try:
             await self._direct.inquire(inquiry)
-        except MisoError as error:
+        except BaseException as error:
             self._gathering.fail(error)
             raise
 
@@ -420,6 +471,8 @@ class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
 
 
 class StatefulObject(_Named):
+    """A named group of CRDTs that belongs to one function."""
+
     _way: _Direct
 
     @property
@@ -444,10 +497,14 @@ class StatefulObject(_Named):
     async def list(self) -> Sequence[CrdtEntry]:
         return await self._way.inquire(requests.list_object(self._object_id, self._timeout))
 
-    def lasting(self, seconds: float) -> Lasting:
-        return Lasting(_Renewing(self._way, lasting.Renewal(seconds)), self._object_id)
+    def with_ttl(self, ttl: Duration) -> WithTtl:
+        return WithTtl(_Renewing(self._way, lasting.Renewal(ttl)), self._object_id)
 
-    async def expire_after(self, seconds: float) -> int:
+    def lasting(self, seconds: Duration) -> WithTtl:
+        """Alias of :meth:`with_ttl`."""
+        return self.with_ttl(seconds)
+
+    async def expire_after(self, seconds: Duration) -> int:
         return await self._expire(ends.after(seconds))
 
     async def expire_at(self, moment: datetime) -> int:
@@ -464,7 +521,7 @@ class StatefulObject(_Named):
         asks = lasting.all_over(self._object_id, await self.list(), end)
         return sum(await self._way.ask_all(asks))
 
-    async def sync(self, timeout: float = 5.0) -> SyncResult:
+    async def sync(self, timeout: Duration = 5.0) -> SyncResult:
         return await self._way.inquire(requests.sync(self._object_id, timeout, self._timeout))
 
     async def register(self) -> bool:
@@ -476,7 +533,7 @@ class StatefulObject(_Named):
     def batch(self) -> Batch:
         return Batch(self._way, self._object_id)
 
-    def delivery(self, nodes: int | None = None, timeout: float = 5.0) -> Delivery:
+    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
         way = _Delivering(self._way, requests.Reporting(nodes, timeout))
         return Delivery(way, self._object_id)
 
@@ -485,10 +542,10 @@ class StatefulObject(_Named):
 
 
 class Miso:
-    """A session with the daemon of this machine, on the event loop of its callers.
+    """A session with the local daemon that runs on the event loop of its callers.
 
-    It connects with the first call. Where that loop was closed, as by the end of ``asyncio.run``,
-    it goes on with the next one. A process that is forked off opens a session of its own.
+    It connects on the first call. If that event loop is closed, as at the end of ``asyncio.run``,
+    the session continues on the next one. A forked child process opens its own session.
     """
 
     def __init__(self, function: str | None = None, **options: Unpack[Options]) -> None:
@@ -496,7 +553,7 @@ class Miso:
         self._way = _Direct(self._session)
 
     def stateful_object(self, id: str = "") -> StatefulObject:
-        return StatefulObject(self._way, named("object_id", id) if id else "")
+        return StatefulObject(self._way, "" if id in ("", None) else named("object_id", id))
 
     async def connect(self) -> None:
         await self._session.connect()
@@ -517,7 +574,7 @@ class Miso:
 
 
 class connect(AbstractAsyncContextManager[Miso]):  # noqa: N801 - used as a function
-    """Connects to the daemon of this machine: to be awaited, or to be used with ``async with``.
+    """Connects to the local daemon. Await it, or use it with ``async with``.
 
     See :func:`miso.connect`.
     """
@@ -557,35 +614,28 @@ class _Direct:
         self.session = session
 
     async def ask(self, ask: Ask[T]) -> T:
-        future, ask.reply = self.session.answer()
-        self.session.hand(ask)
-        return ask.answer(await future)
+        return ask.answer(await self.session.connection().ask(ask))
 
     async def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         return await asyncio.gather(*map(self.ask, asks))
 
     async def inquire(self, inquiry: requests.Inquiry[T]) -> T:
-        future, inquiry.reply = self.session.answer()
-        self.session.hand(inquiry)
-        return inquiry.answer(await future)
+        return inquiry.answer(await self.session.connection().ask(inquiry))
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
-        number = next(self._numbers)
-        watch: Watch[Any] = Watch(lambda: self.session.unwatch(number))
-        watch._feed = value_feed(place, of, watch._ready.set, complete, changes)
-        self.session.hand(watching_value(number, place, watch._feed))
-        return watch
+        ready = Wakeup()
+        feed = value_feed(place, of, ready, complete, changes)
+        return Watch(self.session, ready, feed, watching_value(next(self._numbers), place, feed))
 
     def watch_object(
         self, object_id: str, prefix: str, complete: _Complete | None
     ) -> Watch[Change]:
-        number = next(self._numbers)
-        watch: Watch[Change] = Watch(lambda: self.session.unwatch(number))
-        watch._feed = ObjectFeed(watch._ready.set, complete)
-        self.session.hand(watching_object(number, object_id, prefix, watch._feed))
-        return watch
+        ready = Wakeup()
+        feed = ObjectFeed(ready, complete)
+        watching = watching_object(next(self._numbers), object_id, prefix, feed)
+        return Watch(self.session, ready, feed, watching)
 
 
 class _Renewing:
@@ -605,18 +655,38 @@ class _Renewing:
         return self._direct.watch(place, of, complete, changes)
 
 
+class _Report:
+    """The delivery report of one change. It survives cancelled waits and closed event loops."""
+
+    def __init__(self, connection: Connection) -> None:
+        self._connection = connection
+        self._arrived = Wakeup()
+        self._told: wire.Delivered | MisoError | None = None
+
+    def __call__(self, told: wire.Delivered | MisoError) -> None:
+        self._told = told
+        self._arrived()
+
+    async def wait(self) -> wire.Delivered | MisoError:
+        while self._told is None:
+            if self._connection.is_over():
+                return requests.report_lost()
+            await self._connection.wait(self._arrived)
+        return self._told
+
+
 class _Delivering:
     """As directly; changes also tell who has them."""
 
     def __init__(self, direct: _Direct, reporting: requests.Reporting) -> None:
         self._direct = direct
         self._reporting = reporting
-        self._reports: list[asyncio.Future[Any]] = []
+        self._reports: list[_Report] = []
 
     async def ask(self, ask: Ask[T]) -> T:
         if ask.changes:
             self._reporting.ask(ask)
-            report, ask.report = self._direct.session.answer()
+            report = ask.report = _Report(self._direct.session.connection())
             self._reports.append(report)
         return await self._direct.ask(ask)
 
@@ -626,4 +696,6 @@ class _Delivering:
         return self._direct.watch(place, of, complete, changes)
 
     async def report(self) -> DeliveryReport:
-        return requests.combined([self._reporting.read(await each) for each in self._reports])
+        return requests.combined(
+            [self._reporting.read(await each.wait()) for each in self._reports]
+        )

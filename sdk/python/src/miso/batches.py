@@ -1,4 +1,4 @@
-"""CRDTs in a batch: operations have an outcome, which tells more once the batch is applied."""
+"""The CRDTs of a batch. Each operation returns an outcome whose result is available later."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from typing import Any, Generic, TypeVar
 
 from . import _ends as ends
 from . import _places as places
+from ._durations import Duration
 from ._places import Kind, Place
 from ._requests import Gathering, Outcome
 from .elements import ANY, ElementType, element_type
@@ -23,12 +24,12 @@ class _Gathered:
         self._of = of
 
     def value(self) -> Outcome[Any]:
-        """What it is once the batch is applied."""
+        """Reads the value as part of the batch."""
         kind, of = self._place.kind, self._of
         return self._gathering.add(self._place.value(lambda told: kind.read(told, of)))
 
-    def expire_after(self, seconds: float) -> Outcome[bool]:
-        """Refused by a BoundedCounter, as every end is."""
+    def expire_after(self, seconds: Duration) -> Outcome[bool]:
+        """Sets the TTL. A BoundedCounter rejects this operation."""
         return self._gathering.add(self._place.expire(ends.after(seconds)))
 
     def expire_at(self, moment: datetime) -> Outcome[bool]:
@@ -48,7 +49,7 @@ class BatchCounter(_Gathered):
         return self._gathering.add(self._place.add(amount))
 
     def subtract(self, amount: int = 1) -> Outcome[int]:
-        """Refused by a GCounter."""
+        """Subtracts a positive amount. A GCounter rejects this operation."""
         return self._gathering.add(self._place.subtract(amount))
 
 
@@ -56,10 +57,10 @@ class BatchSet(_Gathered):
     __slots__ = ()
 
     def add(self, element: Any) -> Outcome[None]:
-        return self._gathering.add(self._place.add_element(self._of.encode(element)))
+        return self._gathering.add(self._place.add_element(self._of._for_write(element)))
 
     def remove(self, element: Any) -> Outcome[None]:
-        """Refused by a GSet."""
+        """Removes an element. A GSet rejects this operation."""
         return self._gathering.add(self._place.remove_element(self._of.encode(element)))
 
     def contains(self, element: Any) -> Outcome[bool]:
@@ -73,7 +74,7 @@ class BatchRegister(_Gathered):
     __slots__ = ()
 
     def assign(self, value: Any) -> Outcome[None]:
-        return self._gathering.add(self._place.assign(self._of.encode(value)))
+        return self._gathering.add(self._place.assign(self._of._for_write(value)))
 
 
 class BatchFlag(_Gathered):
@@ -84,7 +85,7 @@ class BatchFlag(_Gathered):
 
 
 class _Crdts(Generic[K]):
-    """See :class:`miso.Crdts`."""
+    """See :class:`miso.blocking.Crdts`."""
 
     _gathering: Gathering
 
@@ -130,7 +131,7 @@ class _Crdts(Generic[K]):
 
 class BatchMap(_Gathered, _Crdts[Any]):
     def _at(self, key: Any, kind: Kind) -> Place:
-        return self._place.field(self._of.encode(key), kind)
+        return self._place.field(self._of._for_write(key), kind)
 
     def remove(self, key: Any) -> Outcome[None]:
         return self._gathering.add(self._place.remove_key(self._of.encode(key)))
@@ -143,7 +144,7 @@ class BatchMap(_Gathered, _Crdts[Any]):
 
 
 class BatchCrdts(_Crdts[str]):
-    """CRDTs of an object, for operations that are applied all or none."""
+    """The CRDTs of an object, for operations that are applied atomically."""
 
     def __init__(self, object_id: str) -> None:
         self._object_id = object_id

@@ -1,14 +1,14 @@
-"""The blocking form: every method that asks the node waits for its answer."""
+"""The blocking API: every method that calls the node waits for the response."""
 
 from __future__ import annotations
 
 import itertools
+import weakref
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from hashlib import sha256
-from threading import Event
 from time import monotonic
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
@@ -17,15 +17,16 @@ from . import _ends as ends
 from . import _lasting as lasting
 from . import _places as places
 from . import _requests as requests
-from ._feeds import Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
+from ._core.watches import Watching
+from ._durations import Duration, seconds_of
+from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
 from ._wire import session_pb2 as wire
-from ._worker import Answer, ThreadedSession
+from ._worker import Answer, ThreadedSession, Wakeup, Worker
 from .batches import BatchCrdts
 from .elements import ANY, Elements, ElementType, element_type
-from .errors import MisoError
 from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
 
 if TYPE_CHECKING:
@@ -48,43 +49,54 @@ class _Way(Protocol):
 
 
 class Watch(Iterator[T], AbstractContextManager["Watch[T]"]):
-    """Tells values for as long as it is iterated over, or until it is closed.
+    """An iterator over the values of a watch. Close it, or use it as a context manager.
 
-    What is read slowly is told with its latest value, and not with those between.
+    A slow reader gets the latest value and skips those in between. A watch cannot be used in a
+    forked child process.
     """
 
-    def __init__(self, close: Callable[[], None]) -> None:
-        self._ready = Event()
-        self._close = close
-        self._feed: Feed[T]
+    def __init__(
+        self, session: ThreadedSession, ready: Wakeup, feed: Feed[T], watching: Watching
+    ) -> None:
+        self._session = session  # keeps it open
+        self._worker = session.worker()
+        self._ready = ready
+        self._feed = feed
+        self._number = watching.watch.watch
+        weakref.finalize(self, self._worker.unwatch, self._number).atexit = False
+        self._worker.hand(watching)
 
     def __next__(self) -> T:
         return self.next()
 
-    def next(self, timeout: float | None = None) -> T:
-        """The next value.
+    def next(self, timeout: Duration | None = None) -> T:
+        """Waits for the next value and returns it.
 
-        :param timeout: how many seconds to wait for one; without it, for ever
-        :raises TimeoutError: if none came
+        :param timeout: how long to wait; by default without a limit
+        :raises TimeoutError: if no value arrived in time
         :raises StopIteration: if the watch is closed
-        :raises MisoError: if a value cannot be told, after which others may come, or the node ended
-            the watch
+        :raises MisoError: if a value cannot be read (later values may still arrive), or if the node
+            ended the watch
         """
-        until = None if timeout is None else monotonic() + timeout
+        if self._worker.is_inherited():
+            raise RuntimeError(INHERITED)
+        seconds = None if timeout is None else seconds_of("timeout", timeout)
+        until = None if seconds is None else monotonic() + seconds
         while True:
-            self._ready.clear()
             value = self._feed.take()
+            if value.__class__ is not Mark:  # not a call, after which a signal could drop the value
+                return value  # type: ignore[return-value]
             if value is Mark.OVER:
+                self._ready()  # other threads may wait as well
                 raise StopIteration
-            if not isinstance(value, Mark):
-                return value
             if not self._ready.wait(None if until is None else max(until - monotonic(), 0)):
-                raise TimeoutError(f"nothing changed within {timeout} s")
+                raise TimeoutError(f"the watch reported no change within {seconds} s")
 
     def close(self) -> None:
-        """Ends it, also for a thread that waits for the next value."""
-        self._feed.close()
-        self._close()
+        """Ends the watch, and the iteration in any thread that is waiting for a value."""
+        if not self._worker.is_inherited():
+            self._feed.close()
+            self._worker.unwatch(self._number)
 
     def __exit__(
         self,
@@ -107,37 +119,37 @@ class _Bound:
 
 
 class _Expiring(_Bound):
-    """What can be over at some time.
+    """A CRDT that can expire.
 
-    From then on it is on every node as though nobody had written it. Whoever writes afterwards
-    begins anew, without an end. Changes made until then, on whatever node, are over with it. Of
-    ends set at the same time on several nodes the latest counts. What is under a key of a map is
-    over with the map, or earlier where it has an end of its own; what is in a map in a map has
-    none.
+    After its expiry time the CRDT reads on every node as if it had never been written, and all
+    earlier writes are discarded. The next write creates a new CRDT without a TTL. If several nodes
+    set an expiry time concurrently, the latest time wins. A field of a map expires with the map, or
+    earlier if it has its own TTL. A field of a nested map cannot have its own TTL.
     """
 
     __slots__ = ()
 
-    def expire_after(self, seconds: float) -> bool:
-        """Has it be over so long after the node is asked.
+    def expire_after(self, seconds: Duration) -> bool:
+        """Sets the TTL, counted from when the node applies the operation.
 
-        :return: whether there was anything: what is over already stays so
+        :param seconds: the TTL, in seconds or as a ``timedelta``
+        :return: whether the CRDT existed; an expired CRDT is not revived
         """
         return self._way.ask(self._place.expire(ends.after(seconds)))
 
     def expire_at(self, moment: datetime) -> bool:
-        """Has it be over at a time, at once where that has passed; see :meth:`expire_after`.
+        """Sets the expiry time; returns whether the CRDT existed.
 
-        :param moment: with a time zone
+        :param moment: a timezone-aware time; if it is in the past, the CRDT expires immediately
         """
         return self._way.ask(self._place.expire(ends.at(moment)))
 
     def persist(self) -> bool:
-        """Takes the end away: it stays. Answers as :meth:`expire_after`."""
+        """Removes the TTL; returns whether the CRDT existed."""
         return self._way.ask(self._place.expire(ends.NEVER))
 
     def expires_at(self) -> datetime | None:
-        """When it is over, by the clocks of the nodes; None where it stays, or is not there."""
+        """Returns the expiry time in UTC, or None if the CRDT has no TTL or does not exist."""
         return self._way.ask(self._place.end())
 
 
@@ -162,199 +174,212 @@ class _Counter(_Expiring):
     __slots__ = ()
 
     def add(self, amount: int = 1) -> int:
-        """Adds an amount above 0; answers the value on this node after it."""
+        """Adds a positive amount, and returns the new value on this node."""
         return self._way.ask(self._place.add(amount))
 
     def value(self) -> int:
-        """The value on this node; 0 if it was never written."""
+        """Returns the value on this node, or 0 if the counter was never written."""
         return self._way.ask(self._place.value(places.read_count))
 
     def watch(self, complete: _Complete | None = None) -> Watch[int]:
-        """Tells the value as it is, then whenever it differs.
+        """Watches the value: yields the current value, and then each new one.
 
-        :param complete: called, where the watch is iterated over, once the first value was told
+        :param complete: called during iteration, after the initial value has been yielded
         """
         return self._way.watch(self._place, ANY, complete)
 
 
 class GCounter(_Counter):
-    """A counter that only grows."""
+    """A grow-only counter."""
 
     __slots__ = ()
 
 
 class PNCounter(_Counter):
-    """A counter that goes up and down."""
+    """A counter that can be incremented and decremented."""
 
     __slots__ = ()
 
     def subtract(self, amount: int = 1) -> int:
-        """Subtracts an amount above 0; answers the value on this node after it."""
+        """Subtracts a positive amount, and returns the new value on this node."""
         return self._way.ask(self._place.subtract(amount))
 
 
 class BoundedCounter(PNCounter):
-    """A counter that is never below 0, on any node, whatever the connections do.
+    """A counter that never goes below 0, even during a network partition.
 
-    A node can subtract what it has the rights to, and asks other nodes for more:
-    :class:`InsufficientRights` where they have not enough, or cannot be reached. It does not
-    expire: an end is :class:`InvalidRequest`.
+    Each node may subtract as much as it holds rights for, and asks other nodes for more rights if
+    necessary. ``subtract`` raises :class:`InsufficientRights` if they have too few or are
+    unreachable. A BoundedCounter cannot expire: setting a TTL raises :class:`InvalidRequest`.
     """
 
     __slots__ = ()
 
     def rights(self) -> int:
-        """How much this node may subtract without asking others."""
+        """Returns how much this node may subtract without asking other nodes."""
         return self._way.ask(self._place.rights())
 
     def transfer(self, node_id: str, amount: int) -> None:
-        """Gives rights of this node to another one, which must have added to the counter before.
+        """Transfers rights from this node to another node.
 
-        :param node_id: 32 hex digits, as ``sync`` tells it
+        That node must have added to the counter, or received rights, before.
+
+        :param node_id: 32 hex digits, as in the result of ``sync``
         """
         self._way.ask(self._place.transfer(node_id, amount))
 
 
 class GSet(_Typed[E]):
-    """A set that only grows."""
+    """A grow-only set."""
 
     __slots__ = ()
 
     def add(self, element: E) -> None:
-        self._way.ask(self._place.add_element(self._of.encode(element)))
+        """Adds an element."""
+        self._way.ask(self._place.add_element(self._of._for_write(element)))
 
     def contains(self, element: E) -> bool:
+        """Returns whether the set contains the element, without reading the whole set."""
         return self._way.ask(self._place.contains(self._of.encode(element)))
 
     def size(self) -> int:
-        """How many elements it has; they are not sent."""
+        """Returns the number of elements, without reading them."""
         return self._way.ask(self._place.size())
 
     def value(self) -> Elements[E]:
-        """All elements on this node."""
+        """Returns all elements on this node."""
         value: Elements[E] = self._value()
         return value
 
     def scan(
         self, from_: E | None = None, until: E | None = None, *, starting_with: str = ""
     ) -> Iterator[E]:
-        """The elements on this node in order, read in parts while they are iterated over.
+        """Iterates over the elements on this node in order, and fetches them page by page.
 
-        Neither side holds them all. It is no picture of one moment: what is there all the time
-        comes once; what is added or removed meanwhile may come or not. The order is: booleans,
-        numbers, text by UTF-16 code units, bytes, lists, dicts.
+        A scan is not a snapshot. An element that is in the set during the whole scan is returned
+        once; one that is added or removed meanwhile may or may not be returned. The order is:
+        bools, numbers, text (by UTF-16 code units), bytes, lists, dicts.
 
-        :param from_: only from this one on, whether it is there or not
-        :param until: only what comes before this one
-        :param starting_with: only text that begins so
+        :param from_: the inclusive lower bound, which need not be in the set
+        :param until: the exclusive upper bound
+        :param starting_with: returns only strings with this prefix
         """
         return _scanned(self._way, Scan(self._place, self._of, from_, until, starting_with))
 
     def watch(self, complete: _Complete | None = None) -> Watch[Elements[E]]:
-        """See :meth:`GCounter.watch`."""
+        """Watches the set: yields all elements now and after each change.
+
+        :param complete: called during iteration, after the initial value has been yielded
+        """
         return self._way.watch(self._place, self._of, complete)
 
     def watch_changes(self, complete: _Complete | None = None) -> Watch[SetChange[E]]:
-        """Tells only what is new and what is gone, beginning with all that is there.
+        """Watches the set: yields only the elements that were added and removed.
 
-        :param complete: called, where the watch is iterated over, once that was told
+        If the set is not empty, the first change adds all current elements.
+
+        :param complete: called during iteration, after the initial content has been yielded
         """
         return self._way.watch(self._place, self._of, complete, changes=True)
 
 
 class ORSet(GSet[E]):
-    """A set in which an addition wins over a removal made at the same time."""
+    """A set in which an addition wins over a concurrent removal."""
 
     __slots__ = ()
 
     def remove(self, element: E) -> None:
-        """Changes nothing if it is not in."""
+        """Removes an element. Does nothing if the set does not contain it."""
         self._way.ask(self._place.remove_element(self._of.encode(element)))
 
 
 class RWSet(ORSet[E]):
-    """A set in which a removal wins over an addition made at the same time."""
+    """A set in which a removal wins over a concurrent addition."""
 
     __slots__ = ()
 
 
 class MVRegister(_Typed[E]):
-    """A register that keeps every value that was assigned at the same time."""
+    """A multi-value register, which keeps all values that were assigned concurrently."""
 
     __slots__ = ()
 
     def assign(self, value: E) -> None:
-        self._way.ask(self._place.assign(self._of.encode(value)))
+        """Replaces all values that this node has seen."""
+        self._way.ask(self._place.assign(self._of._for_write(value)))
 
     def value(self) -> Elements[E]:
-        """No value, one, or several where assignments were concurrent."""
+        """Returns the values: none if never written, several after concurrent assignments."""
         value: Elements[E] = self._value()
         return value
 
     def watch(self, complete: _Complete | None = None) -> Watch[Elements[E]]:
-        """See :meth:`GCounter.watch`."""
+        """Watches the values; see :meth:`GCounter.watch`."""
         return self._way.watch(self._place, self._of, complete)
 
 
 class LWWRegister(_Typed[E]):
-    """A register with the value that was assigned last, by the clocks of the nodes."""
+    """A last-writer-wins register: the latest assignment wins, by the clocks of the nodes."""
 
     __slots__ = ()
 
     def assign(self, value: E) -> None:
-        self._way.ask(self._place.assign(self._of.encode(value)))
+        """Assigns a value. A MaxRegister ignores a smaller one, a MinRegister a greater one."""
+        self._way.ask(self._place.assign(self._of._for_write(value)))
 
     def value(self) -> E | None:
-        """None if it was never written."""
+        """Returns the value, or None if the register was never written."""
         value: E | None = self._value()
         return value
 
     def watch(self, complete: _Complete | None = None) -> Watch[E | None]:
-        """See :meth:`GCounter.watch`."""
+        """Watches the value; see :meth:`GCounter.watch`."""
         return self._way.watch(self._place, self._of, complete)
 
 
 class MaxRegister(LWWRegister[E]):
-    """A register with the greatest value that was ever assigned."""
+    """A register that keeps the greatest value ever assigned."""
 
     __slots__ = ()
 
 
 class MinRegister(LWWRegister[E]):
-    """A register with the least value that was ever assigned."""
+    """A register that keeps the smallest value ever assigned."""
 
     __slots__ = ()
 
 
 class EWFlag(_Expiring):
-    """A flag for which true wins over a false assigned at the same time."""
+    """An enable-wins flag: True wins over a concurrent False."""
 
     __slots__ = ()
 
     def assign(self, enabled: bool) -> None:
+        """Enables or disables the flag."""
         self._way.ask(self._place.enable(enabled))
 
     def value(self) -> bool:
-        """False if it was never written."""
+        """Returns the value, or False if the flag was never written."""
         return self._way.ask(self._place.value(lambda told: told.flag))
 
     def watch(self, complete: _Complete | None = None) -> Watch[bool]:
-        """See :meth:`GCounter.watch`."""
+        """Watches the value; see :meth:`GCounter.watch`."""
         return self._way.watch(self._place, ANY, complete)
 
 
 class DWFlag(EWFlag):
-    """A flag for which false wins over a true assigned at the same time."""
+    """A disable-wins flag: False wins over a concurrent True."""
 
     __slots__ = ()
 
 
 class Crdts(ABC, Generic[K]):
-    """CRDTs by their names in an object, or by their keys in a map.
+    """Gives access to CRDTs by name in an object, or by key in a map.
 
-    To get one sends nothing; the first write creates it. Where there is a parameter ``of``, it is
-    the type of the elements: str, int, float, bool, bytes, list, dict, an enum, a dataclass, or an
-    :class:`ElementType` of your own. Without it elements are taken as they are.
+    Getting a CRDT sends nothing to the node; the first write creates it. The parameter ``of`` is
+    the type of the elements (or of a map's keys): str, int, float, bool, bytes, list, dict, an
+    enum, a dataclass, or an :class:`ElementType`. Without it, elements of any stored type are
+    accepted and returned unconverted.
     """
 
     _way: _Way
@@ -432,59 +457,70 @@ class Crdts(ABC, Generic[K]):
 
 
 class ORMap(_Typed[K], Crdts[K]):
-    """A map from keys to CRDTs of any type but BoundedCounter, maps among them.
+    """A map from keys to CRDTs of any type except BoundedCounter, including nested maps.
 
-    What is under a key is got and used as in an object. A key is in the map while something under
-    it has content. Removing it takes away what this node has seen under it; what others write there
-    at the same time survives.
+    Use its CRDTs like those of an object. A key is in the map while a CRDT under it has content.
+    Removing a key removes the content that this node has seen; concurrent writes on other nodes
+    survive.
     """
 
     def _at(self, key: K, kind: Kind) -> Place:
-        return self._place.field(self._of.encode(key), kind)
+        return self._place.field(self._of._for_write(key), kind)
 
-    def lasting(self, seconds: float) -> Crdts[K]:
-        """What is in this map, to last so long after each change that is made through it.
+    def with_ttl(self, ttl: Duration) -> Crdts[K]:
+        """Returns a view in which every write also sets the TTL of the field that it changes.
 
-        Each value has an end of its own, and is over before the map is.
+        Each field expires on its own, and the map remains.
+
+        :param ttl: in seconds or as a ``timedelta``
         """
-        return ORMap(self._way, self._place.lasting(ends.after(seconds)), self._of)
+        return ORMap(self._way, self._place.lasting(ends.after(ttl)), self._of)
+
+    def lasting(self, seconds: Duration) -> Crdts[K]:
+        """Alias of :meth:`with_ttl`."""
+        return self.with_ttl(seconds)
 
     def remove(self, key: K) -> None:
-        """Removes what is under a key, of whatever type."""
+        """Removes a key with all CRDTs under it."""
         self._way.ask(self._place.remove_key(self._of.encode(key)))
 
     def contains(self, key: K) -> bool:
+        """Returns whether the map contains the key, without reading the whole map."""
         return self._way.ask(self._place.contains(self._of.encode(key)))
 
     def size(self) -> int:
-        """How many keys it has; they are not sent."""
+        """Returns the number of keys, without reading them."""
         return self._way.ask(self._place.size())
 
     def keys(self) -> Elements[K]:
-        """The keys; costs as much as :meth:`value`."""
+        """Returns the keys. This reads the whole map; use :meth:`scan_keys` for a large one."""
         return self.value().elements()
 
     def scan_keys(
         self, from_: K | None = None, until: K | None = None, *, starting_with: str = ""
     ) -> Iterator[K]:
-        """The keys in order, read in parts and without the values; see :meth:`GSet.scan`."""
+        """Iterates over the keys in order, without reading the values; see :meth:`GSet.scan`."""
         return _scanned(self._way, Scan(self._place, self._of, from_, until, starting_with))
 
     def value(self) -> MapValue[K]:
-        """All that is in the map, of one moment."""
+        """Returns a snapshot of the whole map."""
         value: MapValue[K] = self._value()
         return value
 
     def watch(self, complete: _Complete | None = None) -> Watch[MapValue[K]]:
-        """See :meth:`GCounter.watch`."""
+        """Watches the map: yields a snapshot now and after each change.
+
+        :param complete: called during iteration, after the initial value has been yielded
+        """
         return self._way.watch(self._place, self._of, complete)
 
     def watch_changes(self, complete: _Complete | None = None) -> Watch[MapChange[K]]:
-        """Tells the keys under which something changes, and those that are gone.
+        """Watches the map: yields only the keys that were changed or removed.
 
-        It begins with the whole map. For large maps, of which :meth:`watch` tells all each time.
+        If the map is not empty, the first change contains all of it. Prefer this method to
+        :meth:`watch` for a large map.
 
-        :param complete: called, where the watch is iterated over, once that was told
+        :param complete: called during iteration, after the initial content has been yielded
         """
         return self._way.watch(self._place, self._of, complete, changes=True)
 
@@ -503,41 +539,46 @@ class _Named(Crdts[str]):
         return BoundedCounter(self._way, self._at(key, places.BOUNDED_COUNTER))
 
 
-class Lasting(_Named):
-    """The CRDTs of an object, each of which lasts for a time after each change made here."""
+class WithTtl(_Named):
+    """A view of an object in which every write also sets the TTL of the CRDT that it changes."""
 
     _way: _Renewing
 
 
+#: Alias of :class:`WithTtl`.
+Lasting = WithTtl
+
+
 class Delivery(_Named):
-    """The CRDTs of an object, for changes that others should have; see :meth:`report`."""
+    """A view of an object whose writes are replicated immediately; see :meth:`report`."""
 
     _way: _Delivering
 
     def report(self) -> DeliveryReport:
-        """Waits until enough nodes have all changes that were made through this delivery.
+        """Waits until enough nodes have all changes of this delivery, or until its timeout.
 
-        The changes stand, whatever it says. :class:`Unavailable` where nobody can tell, as after a
-        broken connection.
+        The changes stay applied regardless of the report.
+
+        :raises Unavailable: if there is no report, for example after a lost connection
         """
         return self._way.report()
 
 
 class Batch(BatchCrdts, AbstractContextManager["Batch"]):
-    """CRDTs of an object, for operations that are applied all or none at the end of ``with``."""
+    """Collects operations on one object, and applies them atomically at the end of ``with``."""
 
     def __init__(self, direct: _Direct, object_id: str) -> None:
         super().__init__(object_id)
         self._direct = direct
 
     def apply(self) -> None:
-        """Applies them at once; raises what one of them was refused for, and then applies none."""
+        """Applies all operations. If the node rejects one, applies none and raises its error."""
         inquiry = self._gathering.inquiry(self._direct.session.settings.call_timeout)
         if inquiry is None:
             return
         try:
             self._direct.inquire(inquiry)
-        except MisoError as error:
+        except BaseException as error:
             self._gathering.fail(error)
             raise
 
@@ -552,17 +593,18 @@ class Batch(BatchCrdts, AbstractContextManager["Batch"]):
 
 
 class StatefulObject(_Named):
-    """A named group of CRDTs of one function."""
+    """A named group of CRDTs that belongs to one function."""
 
     _way: _Direct
 
     @property
     def id(self) -> str:
-        """That of the default object is the hex SHA-256 of the function's name."""
+        """The object's id. For the default object, the hex SHA-256 of the function's name."""
         return self._object_id or sha256(self.function.encode()).hexdigest()
 
     @property
     def function(self) -> str:
+        """The name of the function that owns the object."""
         return self._way.session.settings.function
 
     @property
@@ -570,112 +612,130 @@ class StatefulObject(_Named):
         return self._way.session.settings.call_timeout
 
     def delete_crdt(self, name: str) -> bool:
-        """Deletes what this node has seen under a name, everywhere; whether there was anything."""
+        """Deletes a CRDT on all nodes; returns whether it existed.
+
+        Concurrent writes that this node has not seen survive the deletion.
+        """
         named("name", name)
         return self._way.inquire(requests.delete_name(self._object_id, name, self._timeout))
 
     def delete(self) -> int:
-        """Deletes every CRDT of the object; answers how many there were."""
+        """Deletes every CRDT of the object; returns how many there were."""
         return self._way.inquire(requests.delete_object(self._object_id, self._timeout))
 
     def list(self) -> Sequence[CrdtEntry]:
-        """The CRDTs with content on this node, by name."""
+        """Returns the CRDTs that have content on this node, sorted by name."""
         return self._way.inquire(requests.list_object(self._object_id, self._timeout))
 
-    def lasting(self, seconds: float) -> Lasting:
-        """The CRDTs of this object, to last so long after each change that is made through it.
+    def with_ttl(self, ttl: Duration) -> WithTtl:
+        """Returns a view in which every write also sets the TTL of the CRDT that it changes.
 
-        No node ever has such a change without its end. A BoundedCounter refuses it.
+        The write and the TTL are applied and replicated atomically. A BoundedCounter rejects such a
+        write.
+
+        :param ttl: in seconds or as a ``timedelta``
         """
-        return Lasting(_Renewing(self._way, lasting.Renewal(seconds)), self._object_id)
+        return WithTtl(_Renewing(self._way, lasting.Renewal(ttl)), self._object_id)
 
-    def expire_after(self, seconds: float) -> int:
-        """Has every CRDT that there is in this object be over after a time, but BoundedCounters.
+    def lasting(self, seconds: Duration) -> WithTtl:
+        """Alias of :meth:`with_ttl`."""
+        return self.with_ttl(seconds)
 
-        :return: how many there were
+    def expire_after(self, seconds: Duration) -> int:
+        """Sets the TTL of every existing CRDT in the object, except BoundedCounters.
+
+        :param seconds: the TTL, in seconds or as a ``timedelta``
+        :return: the number of CRDTs that got the TTL
         """
         return self._expire(ends.after(seconds))
 
     def expire_at(self, moment: datetime) -> int:
-        """As :meth:`expire_after`, at a time; at once where that has passed.
+        """Like :meth:`expire_after`, but sets an expiry time.
 
-        :param moment: with a time zone
+        :param moment: a timezone-aware time; if it is in the past, the CRDTs expire immediately
         """
         return self._expire(ends.at(moment))
 
     def persist(self) -> int:
-        """Takes the end of every CRDT of this object away; fields of maps keep their own.
+        """Removes the TTL of every CRDT in the object. Map fields keep their own TTLs.
 
-        :return: as :meth:`expire_after`
+        :return: the number of CRDTs, not counting BoundedCounters
         """
         return self._expire(ends.NEVER)
 
     def expires_at(self) -> datetime | None:
-        """When the last CRDT of this object is over.
+        """Returns the latest expiry time of the object's CRDTs.
 
-        None where there is none, or one of them stays, as a BoundedCounter always does.
+        Returns None if the object is empty or one of its CRDTs has no TTL. A BoundedCounter never
+        has one.
         """
         return lasting.latest(self._way.ask_all(lasting.all_ends(self._object_id, self.list())))
 
     def _expire(self, end: wire.Expire) -> int:
         return sum(self._way.ask_all(lasting.all_over(self._object_id, self.list(), end)))
 
-    def sync(self, timeout: float = 5.0) -> SyncResult:
-        """Waits until every node that runs the function, and can be reached, has what this one has.
+    def sync(self, timeout: Duration = 5.0) -> SyncResult:
+        """Waits until every reachable node that runs the function has this node's changes.
 
-        :param timeout: in seconds, 600 at most; who did not answer by then is named
+        :param timeout: at most 600 s; nodes that have not responded by then are ``missing``
         """
         return self._way.inquire(requests.sync(self._object_id, timeout, self._timeout))
 
     def register(self) -> bool:
-        """Registers this instance again, as any operation does; whether it was new."""
+        """Registers this instance, as every operation does; returns whether it was new."""
         return self._way.inquire(requests.register(self._timeout))
 
     def unregister(self) -> bool:
-        """Takes this instance from the node; whether it was registered."""
+        """Unregisters this instance from the node; returns whether it was registered."""
         return self._way.inquire(requests.unregister(self._timeout))
 
     def batch(self) -> Batch:
-        """For operations that are applied all or none."""
+        """Starts a batch, whose operations are applied atomically: all of them or none."""
         return Batch(self._way, self._object_id)
 
-    def delivery(self, nodes: int | None = None, timeout: float = 5.0) -> Delivery:
-        """For changes that others should have: so many other nodes, or all that run the function.
+    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
+        """Returns a view whose writes are replicated immediately, with a delivery report.
 
-        :param timeout: how many seconds to wait for them after each change, 600 at most
+        :param nodes: how many other nodes must have the changes; by default all that run the
+            function
+        :param timeout: how long to wait for them after each change; at most 600 s
         """
         way = _Delivering(self._way, requests.Reporting(nodes, timeout))
         return Delivery(way, self._object_id)
 
     def watch(self, prefix: str = "", complete: _Complete | None = None) -> Watch[Change]:
-        """Tells every CRDT whose name begins so, then each change.
+        """Watches the CRDTs whose names start with a prefix: yields each, and then each change.
 
-        :param complete: called, where the watch is iterated over, once all that there was was told
+        :param complete: called during iteration, after the initial content has been yielded
         """
         return self._way.watch_object(self._object_id, prefix, complete)
 
 
 class Miso:
-    """A session with the daemon of this machine; thread-safe: have one for each process.
+    """A session with the local daemon. It is thread-safe: create one per process and share it.
 
-    It connects with the first call. A process that is forked off opens a session of its own.
+    It connects on the first call. A forked child process opens its own session.
     """
 
     def __init__(self, function: str | None = None, **options: Unpack[Options]) -> None:
-        """Names the function, unless ``MISO_FUNCTION_NAME`` does; see :class:`Options`."""
+        """Creates a session without connecting.
+
+        :param function: the function's name; by default ``MISO_FUNCTION_NAME``
+        :param options: see :class:`Options`
+        """
         self._session = ThreadedSession(settings(function, options))
         self._way = _Direct(self._session)
 
     def stateful_object(self, id: str = "") -> StatefulObject:
-        """One of the function's objects; without an id, its default object."""
-        return StatefulObject(self._way, named("object_id", id) if id else "")
+        """Returns the function's object with the given id, or its default object."""
+        return StatefulObject(self._way, "" if id in ("", None) else named("object_id", id))
 
     def connect(self) -> None:
-        """Waits for the daemon; :class:`Unavailable` if it does not answer in time."""
+        """Waits for the daemon; raises :class:`Unavailable` after ``connect_timeout``."""
         self._session.connect()
 
     def close(self) -> None:
-        """Waits for what is under way, a second at most, and says farewell."""
+        """Closes the session, after waiting at most a second for operations in flight."""
         self._session.close()
 
     def __enter__(self) -> Miso:
@@ -691,11 +751,11 @@ class Miso:
 
 
 def connect(function: str | None = None, **options: Unpack[Options]) -> Miso:
-    """Connects to the daemon of this machine.
+    """Connects to the local daemon.
 
-    :param function: its name, unless ``MISO_FUNCTION_NAME`` has it
+    :param function: the function's name; by default ``MISO_FUNCTION_NAME``
     :param options: see :class:`miso.Options`
-    :raises Unavailable: if the daemon does not answer within ``connect_timeout``
+    :raises Unavailable: if the daemon does not respond within ``connect_timeout``
     """
     miso = Miso(function, **options)
     try:
@@ -717,7 +777,7 @@ class _Direct:
     def ask(self, ask: Ask[T]) -> T:
         answer: Answer[Any] = Answer()
         ask.reply = answer
-        self.session.hand(ask)
+        self.session.worker().hand(ask)
         return ask.answer(answer.wait())
 
     def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
@@ -726,33 +786,30 @@ class _Direct:
         for ask in asks:
             answer: Answer[Any] = Answer()
             ask.reply = answer
-            self.session.hand(ask)
+            self.session.worker().hand(ask)
             answers.append(answer)
         return [ask.answer(answer.wait()) for ask, answer in zip(asks, answers, strict=True)]
 
     def inquire(self, inquiry: requests.Inquiry[T]) -> T:
         answer: Answer[Any] = Answer()
         inquiry.reply = answer
-        self.session.hand(inquiry)
+        self.session.worker().hand(inquiry)
         return inquiry.answer(answer.wait())
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
-        number = next(self._numbers)
-        watch: Watch[Any] = Watch(lambda: self.session.unwatch(number))
-        watch._feed = value_feed(place, of, watch._ready.set, complete, changes)
-        self.session.hand(watching_value(number, place, watch._feed))
-        return watch
+        ready = Wakeup()
+        feed = value_feed(place, of, ready, complete, changes)
+        return Watch(self.session, ready, feed, watching_value(next(self._numbers), place, feed))
 
     def watch_object(
         self, object_id: str, prefix: str, complete: _Complete | None
     ) -> Watch[Change]:
-        number = next(self._numbers)
-        watch: Watch[Change] = Watch(lambda: self.session.unwatch(number))
-        watch._feed = ObjectFeed(watch._ready.set, complete)
-        self.session.hand(watching_object(number, object_id, prefix, watch._feed))
-        return watch
+        ready = Wakeup()
+        feed = ObjectFeed(ready, complete)
+        watching = watching_object(next(self._numbers), object_id, prefix, feed)
+        return Watch(self.session, ready, feed, watching)
 
 
 class _Renewing:
@@ -778,15 +835,20 @@ class _Delivering:
     def __init__(self, direct: _Direct, reporting: requests.Reporting) -> None:
         self._direct = direct
         self._reporting = reporting
-        self._reports: list[Answer[Any]] = []
+        self._reports: list[tuple[Worker, Answer[Any]]] = []
 
     def ask(self, ask: Ask[T]) -> T:
-        if ask.changes:
-            self._reporting.ask(ask)
-            report: Answer[Any] = Answer()
-            ask.report = report
-            self._reports.append(report)
-        return self._direct.ask(ask)
+        if not ask.changes:
+            return self._direct.ask(ask)
+        self._reporting.ask(ask)
+        answer: Answer[Any] = Answer()
+        report: Answer[Any] = Answer()
+        ask.reply, ask.report = answer, report
+        worker = self._direct.session.worker()
+        worker.hand(ask)
+        # Only now: report() would wait for ever for a change that was never handed over.
+        self._reports.append((worker, report))
+        return ask.answer(answer.wait())
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
@@ -794,4 +856,6 @@ class _Delivering:
         return self._direct.watch(place, of, complete, changes)
 
     def report(self) -> DeliveryReport:
-        return requests.combined([self._reporting.read(each.wait()) for each in self._reports])
+        if any(worker.is_inherited() and not each.is_done for worker, each in self._reports):
+            raise requests.report_lost()
+        return requests.combined([self._reporting.read(each.wait()) for _, each in self._reports])

@@ -1,13 +1,13 @@
-"""Why an operation has no answer. The class says what to do next; the message is for a person."""
+"""The errors of the SDK. Handle them by class; the messages are for people, and may change."""
 
 from __future__ import annotations
 
 
 class MisoError(Exception):
-    """What every other one here is.
+    """The base class of the SDK's errors.
 
-    Nothing was applied, unless it is an :class:`Unconfirmed`, or an :class:`OutOfRange` or a
-    :class:`LimitExceeded` whose message says so.
+    The operation was not applied, unless the error is :class:`Unconfirmed`, or is an
+    :class:`OutOfRange` or :class:`LimitExceeded` whose message says that it was.
     """
 
     def __init__(self, message: str) -> None:
@@ -16,12 +16,12 @@ class MisoError(Exception):
 
 
 class InvalidRequest(MisoError, ValueError):
-    """A value that is never accepted: change the program."""
+    """An argument or a setting is invalid. Retrying does not help; fix the program."""
 
     def __init__(self, field: str, message: str) -> None:
         super().__init__(message)
-        #: The parameter or variable at fault, such as ``value`` or ``MISO_FUNCTION_NAME``; empty
-        #: where the node did not say.
+        #: The invalid parameter or variable, such as ``value`` or ``MISO_FUNCTION_NAME``. Empty
+        #: if the node did not name one.
         self.field = field
 
     def __reduce__(self) -> tuple[type[InvalidRequest], tuple[str, str]]:
@@ -29,44 +29,45 @@ class InvalidRequest(MisoError, ValueError):
 
 
 class WrongType(MisoError):
-    """The name has a CRDT, or elements, of another type.
+    """The name holds a CRDT of another type, or an element has another type than requested.
 
-    Use that type, or another name, or delete it first.
+    Use the stored type, choose another name, or delete the CRDT first.
     """
 
 
 class NotAllowed(MisoError):
-    """This program has no token, or one that does not grant what it asks for.
+    """The client has no token, or its token does not permit the operation.
 
-    Have ``MISO_TOKEN_FILE`` name the file with the function's token, or have more granted.
+    Set ``MISO_TOKEN_FILE`` to the file with the function's token, or get a token that permits the
+    operation.
     """
 
 
 class LimitExceeded(MisoError):
-    """A limit of the node, which the message names: store less, or have it raised."""
+    """The operation exceeds a limit that the message names. Store less, or raise the limit."""
 
 
 class OutOfRange(MisoError):
-    """A counter does not fit 64 bits. The message says whether an addition was applied.
+    """A counter's value does not fit in 64 bits.
 
-    Do not repeat it.
+    The message says whether the addition was applied. Do not retry it.
     """
 
 
 class InsufficientRights(MisoError):
-    """A BoundedCounter has not as much left on this node and those that it reaches.
+    """This node and the nodes that it can reach have too few rights for a subtraction.
 
-    Ask for less, or again once the others are reachable.
+    Subtract less from the BoundedCounter, or retry when the other nodes are reachable.
     """
 
 
 class Unavailable(MisoError):
-    """The node was not reached, or is starting or leaving: try again after a pause."""
+    """The node is unreachable, starting or shutting down. Retry with backoff."""
 
 
 class Unconfirmed(MisoError):
-    """Sent, and no answer came: the change may or may not have been applied.
+    """The change was sent, but no response arrived. It may or may not have been applied.
 
-    Adding to a set, assigning and deleting may be repeated without harm. For a counter, decide
-    whether counting twice or not at all is worse.
+    Adding to a set, assigning and deleting are safe to retry. For a counter, decide whether
+    counting twice or not counting is worse.
     """

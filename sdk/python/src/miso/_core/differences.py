@@ -17,6 +17,9 @@ Items = dict[Hashable, Plain]
 #: Fields of a map with what is in them, by what tells them apart.
 Fields = dict[Hashable, wire.Entry]
 
+#: The items that were added or changed, and the items that were removed.
+Delta = tuple[dict[Hashable, I], dict[Hashable, I]]
+
 
 def field_key(field: wire.Field) -> Hashable:
     """What tells a field from the others of its map."""
@@ -85,8 +88,8 @@ class Told(Generic[I]):
     def __init__(self) -> None:
         self.items: dict[Hashable, I] = {}
 
-    def apply(self, told: Differences) -> tuple[dict[Hashable, I], dict[Hashable, I]]:
-        """Answers what is new or has another value, and what is gone."""
+    def compare(self, told: Differences) -> Delta[I]:
+        """Returns the items that the differences add or change, and those that they remove."""
         before, changes = self.items, self._changes(told)
         changed = {
             key: item
@@ -94,12 +97,21 @@ class Told(Generic[I]):
             if item is not None and not (key in before and self._is_same(before[key], item))
         }
         if told.is_beginning:
-            self.items = {key: item for key, item in changes.items() if item is not None}
-            return changed, {key: item for key, item in before.items() if key not in self.items}
+            return changed, {key: item for key, item in before.items() if changes.get(key) is None}
         gone = [key for key, item in changes.items() if item is None and key in before]
-        removed = {key: before.pop(key) for key in gone}
-        before.update(changed)
-        return changed, removed
+        return changed, {key: before[key] for key in gone}
+
+    def apply(self, told: Differences) -> None:
+        """Updates the items. Applying the same differences again changes nothing."""
+        changes = self._changes(told)
+        if told.is_beginning:
+            self.items = {key: item for key, item in changes.items() if item is not None}
+            return
+        for key, item in changes.items():
+            if item is None:
+                self.items.pop(key, None)
+            else:
+                self.items[key] = item
 
     def _changes(self, told: Differences) -> Mapping[Hashable, I | None]:
         raise NotImplementedError

@@ -123,7 +123,7 @@ class Lane:
 
     def awaited(self) -> Call:
         if not self.under_way:
-            raise ProtocolFault(f"a result of operation {self.head}, which was not sent")
+            raise ProtocolFault(f"received a result for operation {self.head}, which was not sent")
         return self.sent[0]
 
     def rewind(self) -> None:
@@ -176,7 +176,7 @@ class References:
 
     def lane(self, reference: int) -> Lane:
         if reference >= len(self._lanes):
-            raise ProtocolFault(f"reference {reference} is unknown")
+            raise ProtocolFault(f"unknown CRDT reference {reference}")
         return self._lanes[reference]
 
     def use(self, lane: Lane) -> None:
@@ -328,7 +328,7 @@ class Lanes:
 
     def _refuse_too_large(self, lane: Lane, overhead: int, most: int) -> None:
         if lane.under_way < len(lane.sent):
-            raise ProtocolFault("what fit a frame of this session does so no more")
+            raise ProtocolFault("the node lowered the frame size limit of a resumed session")
         call = lane.fresh.popleft()
         self.unsent -= 1
         self._settle(lane)
@@ -351,8 +351,8 @@ class Lanes:
         counts, results = told.counts, told.results
         if told.first != lane.head or bool(counts) == bool(results):
             raise ProtocolFault(
-                f"results from {told.first} on, {len(counts)} and {len(results)},"
-                f" where {lane.head} comes next"
+                f"received {len(counts)} counts and {len(results)} results starting at operation"
+                f" {told.first}, but expected operation {lane.head}"
             )
         patience = now + self._call_timeout
         for count in counts:
@@ -396,7 +396,7 @@ class Lanes:
                 if call.deadline > now:
                     break
                 if call.reply is not None:  # it stays, so that the numbers do
-                    call.fail(self._endings.no_answer(call.changes, "the deadline passed"))
+                    call.fail(self._endings.no_answer(call.changes, "the call timed out"))
             while lane.fresh and lane.fresh[0].deadline <= now:
                 self.unsent -= 1
                 lane.fresh.popleft().fail(unsent())

@@ -13,6 +13,9 @@ def joined(parts: Sequence[wire.Result]) -> wire.Result:
     kind = last.WhichOneof("kind")
     if len(parts) == 1 or kind not in ("values", "map"):
         return last  # a refusal in place of the rest
+    for part in parts:
+        if not part.HasField(kind):
+            return wire.Result()  # of no known type, which every reader rejects
     whole = wire.Result()
     if kind == "values":
         whole.values.SetInParent()

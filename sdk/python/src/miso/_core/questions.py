@@ -87,7 +87,9 @@ class Questions:
             size = question.request.ByteSize() + FRAME_BYTES
             if size > frame_bytes:
                 if question.number:
-                    raise ProtocolFault("what fit a frame of this session does so no more")
+                    raise ProtocolFault(
+                        "the node lowered the frame size limit of a resumed session"
+                    )
                 question.end(self._endings.too_large(size, frame_bytes - FRAME_BYTES))
                 continue
             if not question.number:
@@ -118,7 +120,7 @@ class Questions:
     def response(self, response: wire.Response) -> None:
         question = self._numbered.get(response.number)
         if question is None or not question.is_under_way:
-            raise ProtocolFault(f"a response to request {response.number}, which was not sent")
+            raise ProtocolFault(f"got a response to request {response.number}, which was not sent")
         del self._numbered[response.number]
         self._changing.pop(response.number, None)
         self._window.free += question.weight
@@ -136,7 +138,7 @@ class Questions:
         """
         for question in self._numbered.values():
             if question.deadline <= now and question.reply is not None:  # the number stays
-                question.end(self._endings.no_answer(question.changes, "the deadline passed"))
+                question.end(self._endings.no_answer(question.changes, "the call timed out"))
         self._drop(unsent, now)
 
     def drop_unsent(self, unsent: Callable[[], MisoError]) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
 from enum import Enum, auto
 
 from .._settings import WhileAway
@@ -100,7 +101,7 @@ class Link:
         self._endings = endings
         self._state = State.CONNECTING
         self.is_up = False
-        self.reason = "no answer yet"
+        self.reason = "no response yet"
         #: Until when the node is expected, which said that it goes on in another process.
         self._expected_until: float | None = None
 
@@ -147,18 +148,23 @@ class Link:
         if self.is_up:
             if waiting < self._most:
                 return None
-            return self._endings.not_sent(f"{waiting} operations wait already")
+            return self._endings.not_sent(
+                f"the queue is full ({waiting} operations); retry later or raise max_queued"
+            )
         if self.is_hopeless:
             return self.unsent()
         if waiting < self._while_away.operations:
             return None
-        return self._endings.not_connected(f"{self.reason}; {waiting} operations wait already")
+        return self._endings.not_connected(
+            f"{self.reason}; the offline queue is full with {waiting} operations"
+        )
 
     def unsent(self) -> MisoError:
         """Why something that was never sent ends."""
         if self.is_up:
             return self._endings.not_sent(
-                "the deadline passed; more is unanswered than the session allows"
+                "the call timed out in the queue, because too many operations are in flight;"
+                " retry later"
             )
         return self._endings.not_connected(self.reason)
 
@@ -173,34 +179,39 @@ class Endings:
 
     def not_connected(self, reason: str) -> MisoError:
         if self.is_refused:
-            return NotAllowed(f"the node at {self._address} refuses this program: {reason}")
+            return NotAllowed(f"the node at {self._address} rejected this client: {reason}")
         return Unavailable(
-            f"no MISO node reached at {self._address} ({reason}); check that the daemon runs on"
-            " this machine or node, and that MISO_HOST_IP and MISO_HOST_PORT name it"
+            f"no MISO node reached at {self._address} ({reason}); check that the daemon is"
+            " running, and that MISO_HOST_IP and MISO_HOST_PORT point to it"
         )
 
     def not_sent(self, reason: str) -> MisoError:
-        return Unavailable(f"not sent to the node at {self._address}: {reason}")
+        return Unavailable(f"the operation was not sent to the node at {self._address}: {reason}")
 
     def no_answer(self, changes: bool, reason: str) -> MisoError:
         if self.is_refused and not changes:
             return self.not_connected(reason)
-        message = f"no answer from the node at {self._address}: {reason}"
+        message = f"no response from the node at {self._address}: {reason}"
         if changes:
             return Unconfirmed(f"{message}; the change may or may not have been applied")
         return Unavailable(message)
 
     def too_large(self, size: int, most: int) -> MisoError:
         return LimitExceeded(
-            f"a request of {size} bytes is too large: the node at {self._address} takes {most}"
+            f"the request is too large: it has {size} bytes, and the node at {self._address}"
+            f" accepts at most {most}; send smaller values or split the batch"
         )
 
     def too_many_watches(self, most: int) -> MisoError:
-        return LimitExceeded(f"the node at {self._address} takes {most} watches of one session")
+        return LimitExceeded(
+            f"too many watches: the node at {self._address} allows {most} per session;"
+            " close unused watches or raise miso.sessions.watches"
+        )
 
     def not_reported(self) -> MisoError:
         return Unavailable(
-            f"the change was applied; the node at {self._address} did not tell who has it"
+            f"the change was applied, but the node at {self._address} sent no delivery report;"
+            " call sync() to find out which nodes have the change"
         )
 
 
@@ -213,6 +224,28 @@ _REFUSALS: dict[int, type[MisoError]] = {
     wire.Refusal.RIGHTS: InsufficientRights,
     wire.Refusal.UNAVAILABLE: Unavailable,
 }
+
+
+def unexpected(kind: str | None, changes: bool) -> MisoError:
+    """Returns the error for a result of an unknown or wrong type, which is never a success.
+
+    :param changes: whether the operation may have changed something
+    """
+    found = f"an unexpected result of type '{kind}'" if kind else "a result of an unknown type"
+    message = f"the node returned {found}; upgrade the SDK to the version of the node"
+    if changes:
+        return Unconfirmed(f"{message}; the change may or may not have been applied")
+    return Unavailable(message)
+
+
+def checked(result: wire.Result, expected: Container[str | None]) -> wire.Result:
+    """Returns the result of a read; raises its error if it is a rejection or of another type."""
+    kind = result.WhichOneof("kind")
+    if kind == "refusal":
+        raise refused(result.refusal)
+    if kind not in expected:
+        raise unexpected(kind, changes=False)
+    return result
 
 
 def refused(refusal: wire.Refusal, changes: bool = False, note: str = "") -> MisoError:

@@ -41,6 +41,7 @@ class Session:
         self._limits = wire.Limits()
         self._is_turn_of_questions = False
         self._is_leaving = False
+        self._leaves_at_once = False
         self._is_moving = False
         #: Whether the farewell was said, or nobody is there to hear it and nothing to wait for.
         self.has_left = False
@@ -110,9 +111,10 @@ class Session:
     def unwatch(self, number: int) -> None:
         self._watches.remove(number)
 
-    def leave(self) -> None:
-        """Nothing more is wanted: once everything is answered, the session says farewell."""
+    def leave(self, at_once: bool = False) -> None:
+        """Sends the close frame once all responses have arrived, or without waiting for them."""
         self._is_leaving = True
+        self._leaves_at_once |= at_once
 
     # What streams bring.
 
@@ -146,7 +148,7 @@ class Session:
         """
         kind = frame.WhichOneof("frame")
         if kind is None or (kind == "welcome") == self.is_up:
-            raise ProtocolFault(f"a frame where it has no place: {kind}")
+            raise ProtocolFault(f"unexpected frame: {kind or 'unknown type'}")
         self._handlers[kind](frame, now)
         self._commit = frame.commit or self._commit
 
@@ -162,7 +164,7 @@ class Session:
             self._questions.lost()
             self._watches.lost()
             if not self._settings.resume:
-                self._restart(f"the connection broke ({reason})")
+                self._restart(f"the connection was lost ({reason})")
             self._new_deadlines(now)
         self._drop_hopeless()
 
@@ -201,7 +203,7 @@ class Session:
         frame = first() or second()
         if frame is None:
             frame = self._watches.next_frame(self._limits.watches, self._limits.frame_bytes)
-        if frame is None and self._is_leaving and not self.is_waiting:
+        if frame is None and self._is_leaving and (self._leaves_at_once or not self.is_waiting):
             self.has_left = True
             frame = wire.ClientFrame(farewell=wire.Farewell())
         return frame
@@ -216,11 +218,11 @@ class Session:
         welcome = frame.welcome
         limits = welcome.limits
         if not welcome.token or (welcome.resumed and not self._token):
-            raise ProtocolFault("a welcome to no session")
+            raise ProtocolFault("the handshake names no valid session")
         if not (limits.unanswered and limits.frame_bytes and limits.references):
-            raise ProtocolFault(f"a limit of 0: {limits}")
+            raise ProtocolFault(f"the handshake contains a limit of 0: {limits}")
         if not welcome.resumed:
-            self._restart("the node was restarted, or gave up the session")
+            self._restart("the node restarted, or the session expired")
         self._token = welcome.token
         self._limits = limits
         self._link.hears("welcomed")

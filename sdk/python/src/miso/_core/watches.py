@@ -151,7 +151,12 @@ class Watches:
         watching = self._by_number.get(changes.watch)
         if watching is None or not watching.is_sent:
             return  # its user has ended it
-        watching.changes(changes)
+        try:
+            watching.changes(changes)
+        except MisoError as unreadable:  # a type of element that this SDK does not know
+            self.remove(changes.watch)
+            watching.watcher.ended(unreadable)
+            return
         if changes.HasField("refusal"):
             del self._by_number[changes.watch]
             self._sent -= 1
