@@ -1,4 +1,4 @@
-"""AllReduce on OpenFaaS: each call adds its part, and any may ask for the sum."""
+"""AllReduce on OpenFaaS: a call either adds its partial sum or reads the total."""
 
 import json
 

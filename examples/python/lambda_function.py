@@ -1,8 +1,8 @@
-"""A handler in the manner of AWS Lambda, whose process is frozen between calls."""
+"""A handler for AWS Lambda, which freezes the process between calls."""
 
 import miso
 
-# Connects with the first call, and is there for those after it.
+# Connects on the first call. Later calls reuse the connection.
 visits = miso.Miso("visits").stateful_object().pn_counter("visits")
 
 

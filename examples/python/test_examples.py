@@ -1,4 +1,4 @@
-"""With the fixtures of miso-sdk: a daemon of their own, and an empty state for each test."""
+"""The SDK's pytest fixtures start a daemon, and give each test an empty state."""
 
 import json
 import signal
