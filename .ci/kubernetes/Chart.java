@@ -30,6 +30,8 @@ final class Chart {
       Map.entry("env: {MISO_GRPC_PORT: \"5002\"}", "env.MISO_GRPC_PORT"),
       Map.entry("security: {openTo: [everybody]}", "/security/openTo/0"),
       Map.entry("security: {open: false}", "security.existingSecret"),
+      Map.entry("security: {certManager: {issuerRef: {name: ca}}}", "security.functionKeys"),
+      Map.entry("{image: {tag: 0.2.0}, security: {existingSecret: files, revoked: a1}}", "0.3.0 or later"),
       Map.entry("tolerations: [{operater: Exists}]", "/tolerations/0"),
       Map.entry("serviceMonitor: {interval: 15}", "/serviceMonitor/interval"),
       Map.entry("{network: host, networkPolicy: {enabled: true}}", "networkPolicy.enabled"));
@@ -50,6 +52,7 @@ final class Chart {
     checked.lint();
     checked.variants();
     checked.refusals();
+    checked.securityFiles();
     checked.warning();
     checked.archive();
     checked.manifests(args.length > 2 && args[2].equals("--write"));
@@ -86,6 +89,16 @@ final class Chart {
       }
     }
     Files.delete(values);
+  }
+
+  /** Kubernetes lets a later source of a projected volume replace the files of an earlier one. */
+  private void securityFiles() throws IOException {
+    String rendered = Files.readString(out.resolve("cert-manager.yaml"));
+    for (String item : List.of("key: revoked\\s+path: revoked.d/", "key: trusted-cas.pem\\s+path: ca.d/", "\\n  trusted-cas.pem: ", "\\n  revoked: ")) {
+      if (!Pattern.compile(item).matcher(rendered).find()) {
+        faults.add("the chart must add its CAs and revocations to the Secret's, but nothing matches " + item);
+      }
+    }
   }
 
   private void warning() {

@@ -15,10 +15,10 @@ spec:
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
-      # The new node starts beside the old one, takes its data over, and is ready before the old one is gone.
+      # The new node starts next to the old one, takes over its data, and is ready before the old one exits.
       maxSurge: 1
       maxUnavailable: 0
-  # A new node is given time to catch up before the next one goes down.
+  # Gives a new node time to catch up before the next node stops.
   minReadySeconds: 15
   template:
     metadata:
@@ -28,9 +28,9 @@ spec:
     spec:
       serviceAccountName: miso-node
       automountServiceAccountToken: false
-      # Otherwise Kubernetes adds MISO_NODE_PORT and the like for the Service of this namespace, which are no settings of ours.
+      # Otherwise Kubernetes adds variables such as MISO_NODE_PORT for the Service, which the node would report as unknown.
       enableServiceLinks: false
-      # A node that leaves first hands over what is pending; it takes up to about twenty seconds.
+      # A stopping node first replicates its pending writes, which takes up to about 20 seconds.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -40,7 +40,7 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       initContainers:
-        # What the kubelet makes for a hostPath belongs to root, and fsGroup does not apply to it.
+        # The directory that the kubelet creates for a hostPath belongs to root, and fsGroup does not apply to it.
         - name: own-data
           image: miso-node:0.3.0
           imagePullPolicy: IfNotPresent
@@ -78,21 +78,21 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
-            # Every address: functions come in through the Service, the kubelet probes the management port.
+            # All addresses: functions connect through the Service, and the kubelet probes the management port.
             - name: MISO_GRPC_HOST
               value: "0.0.0.0"
             - name: MISO_GRPC_PORT
               value: "5001"
             - name: MISO_MANAGEMENT_PORT
               value: "8558"
-            # What is named finds others at the same time; config stands for MISO_SEEDS.
+            # All listed discovery methods run at the same time; config means MISO_SEEDS.
             - name: MISO_OVERLAY_DISCOVERY_NODE_TYPE
               value: "akka-dns,config"
             - name: MISO_DISCOVERY_SERVICE_NAME
               value: "miso-node-peers.miso.svc.cluster.local"
             - name: MISO_DISCOVERY_PORT_NAME
               value: "grpc"
-            # States, the node's id, and the files that a node writes that was away for 30 days.
+            # Data, the node's id, and the export that a node writes after 30 days offline.
             - name: MISO_DATA_DIR
               value: "/var/lib/miso"
             - name: MISO_TAKE_OVER
@@ -101,7 +101,7 @@ spec:
               value: "-XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError"
             - name: MISO_LOG_FORMAT
               value: "json"
-          # Further variables, MISO_SEEDS above all; those above win.
+          # More variables, such as MISO_SEEDS. Those above take precedence.
           envFrom:
             - configMapRef:
                 name: miso-node
@@ -128,7 +128,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
-          # Often, as functions have no node until it is found to be ready.
+          # Frequent, because functions cannot connect until the probe succeeds.
           readinessProbe:
             httpGet:
               path: /ready

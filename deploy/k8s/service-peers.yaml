@@ -1,5 +1,5 @@
 # Rendered from deploy/helm/miso by .ci/kubernetes/chart --write: change it there.
-# Through its DNS records _grpc._tcp.miso-node-peers.miso.svc.cluster.local the nodes find each other. It has no address of its own.
+# Headless. Nodes discover each other through the DNS records _grpc._tcp.miso-node-peers.miso.svc.cluster.local.
 apiVersion: v1
 kind: Service
 metadata:
@@ -11,7 +11,7 @@ metadata:
 spec:
   type: ClusterIP
   clusterIP: None
-  # A node looks for others before it is ready.
+  # A node discovers its peers before it is ready.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: miso-node

@@ -1,6 +1,6 @@
 # Rendered from deploy/helm/miso by .ci/kubernetes/chart --write: change it there.
-# The stable name under which a function reaches the node of its own machine, never another one:
-# MISO_HOST_IP=miso-node.miso.svc.cluster.local. Where a machine runs no ready node, calls are dropped, not refused.
+# The stable name that connects a function to the node on its own machine, and never to another node:
+# MISO_HOST_IP=miso-node.miso.svc.cluster.local. If a machine has no ready node, packets are dropped, not refused.
 apiVersion: v1
 kind: Service
 metadata:

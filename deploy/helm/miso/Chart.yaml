@@ -1,6 +1,6 @@
 apiVersion: v2
 name: miso
-description: Stateful objects for functions, kept by a node on each machine of the cluster
+description: Replicated state (CRDTs) for serverless functions, with one MISO node on each machine
 type: application
 version: 0.3.0
 appVersion: "0.3.0"

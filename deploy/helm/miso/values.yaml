@@ -1,53 +1,62 @@
 image:
   repository: miso-node
-  # Without one, the version of the application.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# pod: a node has an address of the pod network, and finds the others by DNS.
-# host: it has the machine's address and ports, and finds nodes outside of the cluster by mDNS as well.
+# pod: nodes use the pod network and discover each other by DNS.
+# host: nodes use the machine's address and ports, and also discover nodes outside Kubernetes by mDNS.
 network: pod
 
-# On the pod network, with data on the machine: an update starts the new node beside the old one, which gives its data to it.
-# Without, the old one ends first, as it always does with the host network.
+# During an update, start the new node next to the old one and hand the data over. Needs network: pod and storage.volume: hostPath.
+# Otherwise the old node stops first.
 handOver: true
 
 storage:
-  # hostPath: on the machine; it outlives the pod and the DaemonSet. emptyDir: each update of the pod forgets.
+  # hostPath: data stays on the machine and outlives the pod and the DaemonSet.
+  # emptyDir: every pod update loses the data that no other node has.
   volume: hostPath
   path: /var/lib/miso
-  # A first container, which runs as root, gives the directory to the node's user.
+  # Run an init container as root that makes the node's user the owner of the directory.
   own: true
 
-# By what nodes and functions are known. A first installation needs one of existingSecret, certManager and open; an update keeps what there is. docs/security.md
+# Authentication (docs/security.md). A first installation must set existingSecret, certManager.issuerRef or open.
+# An upgrade that sets none of them keeps the current Secret.
 security:
-  # A Secret with tls.crt, tls.key, ca.crt and functions.pem, and revoked where there is any: the files of `miso ca node`, one directory for all nodes of this cluster.
+  # A Secret with the files from `miso ca node`: tls.crt, tls.key, ca.crt, functions.pem and optionally revoked. All nodes share it.
   existingSecret: ""
-  # cert-manager makes the certificate, which all nodes share, and renews it.
+  # Let cert-manager issue and renew the certificate that all nodes share. Also set functionKeys.
   certManager:
-    # name, and kind where it is no Issuer of this namespace: ClusterIssuer. Its CA has to be in the Secret that it makes, as with issuers of the kinds CA and Vault.
+    # The issuer's name, and `kind: ClusterIssuer` if it is not an Issuer in this namespace. CA and Vault issuers put
+    # their CA into the Secret (ca.crt). If your issuer does not, set trustedCAs.
     issuerRef: {}
-    # Nodes outside of Kubernetes have the same name in their certificates: spiffe://CLUSTER/miso-node.
+    # The certificate's name is spiffe://CLUSTER/miso-node. It must match `miso ca new --cluster`, because tokens
+    # and the certificates of nodes outside Kubernetes contain that name.
     cluster: miso
-  # Public keys by which tokens of functions count (functions.pem), and what counts no more (revoked), where the Secret has none.
+  # The public keys that verify tokens: --set-file security.functionKeys=CA_DIR/functions.pem
+  # Required with certManager. Replaces functions.pem in existingSecret.
   functionKeys: ""
+  # CA certificates (PEM) to trust in addition to ca.crt in the Secret, for example during a CA rotation.
+  trustedCAs: ""
+  # Revoked serial numbers and token ids, one per line, in addition to the file revoked in the Secret.
   revoked: ""
-  # Who is served without proof although there are certificates: some of peers, functions and metrics. With serviceMonitor, metrics are.
+  # What needs no authentication even with certificates: any of peers, functions and metrics. serviceMonitor adds metrics.
   openTo: []
-  # No certificates: whoever reaches a node can read and change everything, of which each warns when it starts.
+  # Run without certificates. Any client that can reach a node can read and change all data, and each node logs a warning.
   open: false
 
 ports:
   grpc: 5001
-  # For nodes with certificates.
+  # Used only with certificates.
   peers: 5002
   management: 8558
 
-# Further variables of the node, MISO_SEEDS for one; each value is text. Those of the ConfigMap miso-node, where there is one, come after these.
+# More environment variables for the node, such as MISO_SEEDS. Values must be strings. They take precedence over
+# the optional ConfigMap miso-node.
 env:
-  # Leaves the rest to threads, network buffers and the JVM itself. A node refuses what would make its heap grow before that is full; where
-  # it runs out of it all the same, it ends at once, to be started again.
+  # The other 40% is for threads, network buffers and the JVM. A node rejects writes before its heap is full. If it
+  # runs out of memory anyway, it exits and Kubernetes restarts it.
   JAVA_TOOL_OPTIONS: "-XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError"
   MISO_LOG_FORMAT: json
 
@@ -58,28 +67,29 @@ resources:
   limits:
     memory: 512Mi
 
-# Which machines get a node. {operator: Exists} tolerates every taint.
+# Select the machines that run a node. {operator: Exists} tolerates every taint.
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 
-# Who reaches the nodes on the pod network, beside the nodes themselves. Does nothing where the network plug-in does not enforce it.
+# Restricts which other pods can reach the nodes on the pod network. Has no effect unless the network plugin enforces it.
 networkPolicy:
   enabled: false
-  # Peers as in a NetworkPolicy; by default all pods of the cluster.
+  # NetworkPolicy peers that may use the gRPC port. The default is all pods in the cluster.
   functions:
     - namespaceSelector: {}
-  # Who may read /alive and /ready; the machine itself always may.
+  # NetworkPolicy peers that may use the management port. Probes from the machine itself always get through.
   management: []
 
-# For the Prometheus Operator, which has to be installed: it asks every node for its metrics. With a networkPolicy, name it under management there.
+# Let the Prometheus Operator, which must be installed, scrape every node. With networkPolicy, list Prometheus under management.
 serviceMonitor:
   enabled: false
   interval: 3s
-  # What the operator picks its monitors by, for example release: prometheus.
+  # Labels by which the operator selects monitors, for example release: prometheus.
   labels: {}
 
 clusterDomain: cluster.local
 
-# Renders the namespace too, with the pod security level that the other values need: for `helm template`. `helm install` has --create-namespace.
+# Also render the namespace, with the pod security level that the other values need. This is for `helm template`;
+# with `helm install`, use --create-namespace.
 createNamespace: false

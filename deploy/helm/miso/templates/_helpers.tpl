@@ -26,11 +26,11 @@ app.kubernetes.io/part-of: miso
 {{- "miso-node-certificate" }}
 {{- else if $security.open }}
 {{- else if not .Release.IsUpgrade }}
-{{- fail "security: by what are nodes and functions to be known? Set security.existingSecret to a Secret with the files of 'miso ca node', or security.certManager.issuerRef, or security.open=true to serve whoever reaches a node" }}
+{{- fail "security: choose how clients authenticate. Set security.existingSecret to a Secret with the files from 'miso ca node', or set security.certManager.issuerRef and security.functionKeys, or set security.open=true to run without authentication" }}
 {{- else }}
 {{- $secret := dig "metadata" "annotations" "miso/certificate" "" (lookup "apps/v1" "DaemonSet" .Release.Namespace "miso-node") }}
 {{- if eq $secret "miso-node-certificate" }}
-{{- fail "security.certManager: the nodes have a certificate from cert-manager; name its issuerRef again, or set security.open=true to serve everybody" }}
+{{- fail "security.certManager: the nodes use a certificate from cert-manager. Set its issuerRef again, or set security.open=true to run without authentication" }}
 {{- end }}
 {{- $secret }}
 {{- end }}

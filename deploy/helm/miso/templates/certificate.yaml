@@ -1,5 +1,5 @@
 {{- if (((.Values.security).certManager).issuerRef).name }}
-# One certificate for all nodes, which cert-manager renews: they read it again while they run.
+# All nodes share this certificate. They reload it when cert-manager renews it.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -21,7 +21,7 @@ spec:
     size: 256
     encoding: PKCS8
     rotationPolicy: Always
-  # Renewed early: a machine may be cut off for months.
+  # Renew early, because a machine may be offline for months.
   duration: 8760h
   renewBefore: 5840h
   issuerRef:

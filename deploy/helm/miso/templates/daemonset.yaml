@@ -1,8 +1,7 @@
-{{- $security := .Values.security | default dict }}
 {{- $certificate := include "miso.certificate" . }}
 {{- range list "MISO_SECURITY_DIR" "MISO_PEER_PORT" "MISO_NODE_NAME" "MISO_NODE_IP" "MISO_GRPC_HOST" "MISO_GRPC_PORT" "MISO_MANAGEMENT_PORT" "MISO_OVERLAY_DISCOVERY_NODE_TYPE" "MISO_DISCOVERY_SERVICE_NAME" "MISO_DISCOVERY_PORT_NAME" "MISO_DATA_DIR" "MISO_TAKE_OVER" }}
 {{- if hasKey $.Values.env . }}
-{{- fail (printf "env.%s: the chart sets this variable itself, from other values" .) }}
+{{- fail (printf "env.%s: the chart sets this variable from other values; remove it from env" .) }}
 {{- end }}
 {{- end }}
 {{- $onMachine := eq .Values.storage.volume "hostPath" }}
@@ -27,18 +26,18 @@ spec:
     type: RollingUpdate
     rollingUpdate:
       {{- if include "miso.takesOver" . }}
-      # The new node starts beside the old one, takes its data over, and is ready before the old one is gone.
+      # The new node starts next to the old one, takes over its data, and is ready before the old one exits.
       maxSurge: 1
       maxUnavailable: 0
       {{- else }}
       # One at a time: functions have no node while theirs is replaced.
-      {{- if $hostNetwork }} Without a surge, as two nodes of one machine would want the same ports.
-      {{- else if $onMachine }} Without a surge, as two nodes of one machine would want the same data.
+      {{- if $hostNetwork }} No surge, because two nodes on one machine would need the same ports.
+      {{- else if $onMachine }} No surge, because two nodes on one machine would need the same data directory.
       {{- end }}
       maxSurge: 0
       maxUnavailable: 1
       {{- end }}
-  # A new node is given time to catch up before the next one goes down.
+  # Gives a new node time to catch up before the next node stops.
   minReadySeconds: 15
   template:
     metadata:
@@ -47,14 +46,14 @@ spec:
     spec:
       serviceAccountName: miso-node
       automountServiceAccountToken: false
-      # Otherwise Kubernetes adds MISO_NODE_PORT and the like for the Service of this namespace, which are no settings of ours.
+      # Otherwise Kubernetes adds variables such as MISO_NODE_PORT for the Service, which the node would report as unknown.
       enableServiceLinks: false
       {{- if $hostNetwork }}
-      # Addresses of machines stay, so that they can be seeds for nodes outside of the cluster, and multicast DNS finds those on the segment.
+      # Machine addresses are stable, so outside nodes can use them as seeds, and mDNS finds nodes on the same LAN segment.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       {{- end }}
-      # A node that leaves first hands over what is pending; it takes up to about twenty seconds.
+      # A stopping node first replicates its pending writes, which takes up to about 20 seconds.
       terminationGracePeriodSeconds: 30
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
@@ -80,7 +79,7 @@ spec:
           type: RuntimeDefault
       {{- if and $onMachine .Values.storage.own }}
       initContainers:
-        # What the kubelet makes for a hostPath belongs to root, and fsGroup does not apply to it.
+        # The directory that the kubelet creates for a hostPath belongs to root, and fsGroup does not apply to it.
         - name: own-data
           image: {{ include "miso.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -119,21 +118,21 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
-            # Every address: functions come in through the Service, the kubelet probes the management port.
+            # All addresses: functions connect through the Service, and the kubelet probes the management port.
             - name: MISO_GRPC_HOST
               value: "0.0.0.0"
             - name: MISO_GRPC_PORT
               value: {{ .Values.ports.grpc | quote }}
             - name: MISO_MANAGEMENT_PORT
               value: {{ .Values.ports.management | quote }}
-            # What is named finds others at the same time; config stands for MISO_SEEDS.
+            # All listed discovery methods run at the same time; config means MISO_SEEDS.
             - name: MISO_OVERLAY_DISCOVERY_NODE_TYPE
               value: {{ if $hostNetwork }}"akka-dns,mdns,config"{{ else }}"akka-dns,config"{{ end }}
             - name: MISO_DISCOVERY_SERVICE_NAME
               value: "miso-node-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}"
             - name: MISO_DISCOVERY_PORT_NAME
               value: "grpc"
-            # States, the node's id, and the files that a node writes that was away for 30 days.
+            # Data, the node's id, and the export that a node writes after 30 days offline.
             - name: MISO_DATA_DIR
               value: "/var/lib/miso"
             {{- if include "miso.takesOver" . }}
@@ -154,7 +153,7 @@ spec:
             - name: {{ $name }}
               value: {{ $value | quote }}
             {{- end }}
-          # Further variables, MISO_SEEDS above all; those above win.
+          # More variables, such as MISO_SEEDS. Those above take precedence.
           envFrom:
             - configMapRef:
                 name: miso-node
@@ -186,7 +185,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 3
             failureThreshold: 6
-          # Often, as functions have no node until it is found to be ready.
+          # Frequent, because functions cannot connect until the probe succeeds.
           readinessProbe:
             httpGet:
               path: /ready
@@ -220,7 +219,7 @@ spec:
             path: {{ .Values.storage.path }}
             type: DirectoryOrCreate
         {{- else }}
-        # Goes with the pod: after each update the node is a new one, which gets from the others what they have. What only it had is lost.
+        # Deleted with the pod. After an update the node is new and fetches data from its peers; data that only it had is lost.
         - name: data
           emptyDir: {}
         {{- end }}
@@ -231,10 +230,17 @@ spec:
             sources:
               - secret:
                   name: {{ $certificate }}
-              {{- if or $security.functionKeys $security.revoked }}
+              # Always mounted, so that a change needs no restart. The node merges ca.d and revoked.d with the Secret's files.
               - configMap:
                   name: miso-node-security
-              {{- end }}
+                  optional: true
+                  items:
+                    - key: functions.pem
+                      path: functions.pem
+                    - key: trusted-cas.pem
+                      path: ca.d/chart.crt
+                    - key: revoked
+                      path: revoked.d/chart
         {{- end }}
         - name: tmp
           emptyDir:

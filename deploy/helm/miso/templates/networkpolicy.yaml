@@ -2,7 +2,7 @@
 {{- if eq .Values.network "host" }}
 {{- fail "networkPolicy.enabled: a NetworkPolicy does not apply to the host network; use network: pod, or a firewall" }}
 {{- end }}
-# Nobody else reaches the nodes.
+# Blocks all other traffic to the nodes.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Through its DNS records _grpc._tcp.miso-node-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }} the nodes find each other. It has no address of its own.
+# Headless. Nodes discover each other through the DNS records _grpc._tcp.miso-node-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}.
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,7 +9,7 @@ metadata:
 spec:
   type: ClusterIP
   clusterIP: None
-  # A node looks for others before it is ready.
+  # A node discovers its peers before it is ready.
   publishNotReadyAddresses: true
   selector:
     {{- include "miso.selector" . | nindent 4 }}

@@ -1,5 +1,5 @@
-# The stable name under which a function reaches the node of its own machine, never another one:
-# MISO_HOST_IP=miso-node.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}. Where a machine runs no ready node, calls are dropped, not refused.
+# The stable name that connects a function to the node on its own machine, and never to another node:
+# MISO_HOST_IP=miso-node.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}. If a machine has no ready node, packets are dropped, not refused.
 apiVersion: v1
 kind: Service
 metadata:

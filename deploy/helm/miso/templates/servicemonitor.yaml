@@ -1,5 +1,5 @@
 {{- if (.Values.serviceMonitor).enabled }}
-# The Prometheus Operator has every node asked for its metrics.
+# Makes the Prometheus Operator scrape every node.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
