@@ -254,7 +254,7 @@ final class NodeLauncher {
     return await(
         server(place.host(), place.port())
             .enableHttps(ConnectionContext.httpsServer(tls::ofCaller))
-            .bind(new PeerDoor(peerRequests(transport, true), tls)),
+            .bind(new PeerDoor(peerRequests(transport, true), tls, settings.clusterName())),
         "cannot listen for peers",
         place);
   }

@@ -71,6 +71,7 @@ final class NodeSecurity {
           transport.askAnew();
         }
       });
+      read.warnOfEnd();
       system.every(Duration.ofDays(1), read::warnOfEnd);
     }
   }

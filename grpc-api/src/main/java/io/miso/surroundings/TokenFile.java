@@ -1,12 +1,13 @@
 package io.miso.surroundings;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The file with the token of a function. */
@@ -15,7 +16,10 @@ public final class TokenFile {
   /** Names the file of a program. */
   public static final String VARIABLE = "MISO_TOKEN_FILE";
 
-  private static final long MOST_BYTES = 64 << 10;
+  private static final int MAX_BYTES = 64 << 10;
+
+  /** A JWT, an operator token, or the value of an Authorization header. */
+  private static final Pattern TOKEN = Pattern.compile("(?s)eyJ.*|(?i:bearer) .*|\\p{XDigit}{64}");
 
   private TokenFile() {}
 
@@ -25,19 +29,13 @@ public final class TokenFile {
    * @throws IllegalArgumentException if there is none, or others can read it; the message says what to do
    */
   public static String read(String file) {
-    if (file.startsWith("eyJ")) {
-      throw invalid("expected the path of a token file, but found a token", null);
+    if (TOKEN.matcher(file).matches() && !new File(file).exists()) {
+      throw invalid(
+          "the value is a token, but it must be the path of a file that contains the token", null);
     }
     try {
       Path path = Path.of(file);
-      if (Files.size(path) > MOST_BYTES) {
-        throw invalid(
-            file + " is too large for a token file (more than " + MOST_BYTES + " bytes)", null);
-      }
-      // A token is ASCII, which has a zero beside each letter in UTF-16; an editor may have put
-      // marks around it.
-      String token = new String(Files.readAllBytes(path), StandardCharsets.ISO_8859_1)
-          .replaceAll("[^!-~]", "");
+      String token = TextFile.read(path, MAX_BYTES).replaceAll("[^!-~]", "");
       if (token.isEmpty()) {
         throw invalid(file + " is empty", null);
       }
@@ -46,7 +44,7 @@ public final class TokenFile {
     } catch (NoSuchFileException e) {
       throw invalid(file + " is missing", e);
     } catch (IOException | InvalidPathException e) {
-      throw invalid(file + " cannot be read: " + e, e);
+      throw invalid("cannot read " + file + ": " + e, e);
     }
   }
 

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ca",
     description = {
-      "Make the certificates with which nodes prove that they belong to a cluster, and the tokens with which functions prove who they are.",
-      "The directory of the CA stays off the nodes. Each gets a directory of its own, to be named by MISO_SECURITY_DIR there."
+      "Create certificates for the nodes of a cluster and tokens for its functions.",
+      "Keep the CA's directory off the nodes. Each node gets its own directory; set MISO_SECURITY_DIR to its path. See docs/security.md."
     },
     subcommands = {
       CaCommand.New.class,
@@ -35,7 +35,7 @@ public final class CaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    throw new Misuse("what is to be made? 'new', 'node', 'function', or 'show' for what there is");
+    throw new Misuse("missing subcommand: use 'new', 'node', 'function' or 'show'");
   }
 
   private interface Task {
@@ -47,45 +47,48 @@ public final class CaCommand implements Callable<Integer> {
       task.run();
       return 0;
     } catch (FileAlreadyExistsException e) {
-      throw new UserFailure(e.getMessage() + " exists already, and is left as it is", e);
+      throw new UserFailure(e.getMessage() + " already exists and was not changed", e);
     } catch (InvalidSettingsException e) {
       throw new UserFailure(String.valueOf(e.getMessage()), e);
     } catch (IllegalArgumentException e) {
       throw new Misuse(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      throw new UserFailure("nothing was made: " + e, e);
+      throw new UserFailure("the command failed: " + e, e);
     }
   }
 
   /** {@code miso ca new}. */
-  @Command(name = "new", description = "Make a CA, which is good for 20 years.")
+  @Command(name = "new", description = "Create a CA that is valid for 20 years.")
   static final class New implements Callable<Integer> {
-    @Parameters(paramLabel = "DIR", description = "Directory to make.")
+    @Parameters(paramLabel = "DIR", description = "Directory to create.")
     private Path directory = Path.of("");
 
     @Option(
         names = "--cluster",
         paramLabel = "NAME",
-        description = "Cluster that its certificates are for (miso).")
+        description = "Cluster name in its certificates and tokens (default: miso).")
     private String cluster = "miso";
 
     @Override
     public Integer call() {
       return done(() -> {
         Authority.create(directory, cluster);
-        System.out.println(
-            directory + " has a new CA for the nodes of cluster " + cluster + "; keep it off them");
+        System.out.println("created a CA for cluster " + cluster + " in " + directory
+            + "; keep this directory off the nodes");
       });
     }
   }
 
   /** {@code miso ca node}. */
-  @Command(name = "node", description = "Make the directory of a node, which is good for 5 years.")
+  @Command(
+      name = "node",
+      description =
+          "Create a node's security directory, with a certificate that is valid for 5 years.")
   static final class Node implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
     private Path directory = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "NODE", description = "Name of the node, for logs.")
+    @Parameters(index = "1", paramLabel = "NODE", description = "Name of the node, shown in logs.")
     private String node = "";
 
     @Override
@@ -93,7 +96,7 @@ public final class CaCommand implements Callable<Integer> {
       return done(() -> {
         Path made = Authority.of(directory).node(node);
         System.out.println(
-            "copy " + made + " to the machine, and have MISO_SECURITY_DIR name it there");
+            "copy " + made + " to the node's machine and set MISO_SECURITY_DIR to its path there");
       });
     }
   }
@@ -102,8 +105,8 @@ public final class CaCommand implements Callable<Integer> {
   @Command(
       name = "function",
       description = {
-        "Write the token of a function, which MISO_TOKEN_FILE names where it runs.",
-        "It may read and change its own objects, and those of others as is said here. The name '*' stands for all functions; whose token may write all is an operator."
+        "Create a token for a function. Set the function's MISO_TOKEN_FILE to the path of the token file.",
+        "The token grants reading and changing the function's own objects; --read and --write add other functions. '*' means all functions, and --write '*' creates an operator token."
       })
   static final class Function implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
@@ -116,39 +119,39 @@ public final class CaCommand implements Callable<Integer> {
         names = "--read",
         paramLabel = "OTHER",
         split = ",",
-        description = "Functions whose objects it may read besides.")
+        description = "Other functions whose objects the token may read.")
     private List<String> reads = List.of();
 
     @Option(
         names = "--write",
         paramLabel = "OTHER",
         split = ",",
-        description = "Functions whose objects it may read and change besides.")
+        description = "Other functions whose objects the token may read and change.")
     private List<String> writes = List.of();
 
     @Option(
         names = "--days",
         paramLabel = "N",
-        description = "How long it counts; for ever where nothing is said.")
+        description = "Days until the token expires (default: never).")
     private @Nullable Integer days;
 
     @Option(
         names = {"-o", "--output"},
         paramLabel = "FILE",
-        description = "File to make for it, which its owner alone can read; '-' prints it (-).")
+        description = "File to create, readable only by its owner. '-' prints the token (default).")
     private String output = "-";
 
     @Override
     public Integer call() {
       return done(() -> {
         if (days != null && days < 1) {
-          throw new Misuse("--days must be above 0, not " + days);
+          throw new Misuse("--days must be greater than 0, not " + days);
         }
         @Nullable
         Instant ends =
             days == null ? null : Clock.systemUTC().instant().plus(Duration.ofDays(days));
         String token = Authority.of(directory).function(function, reads, writes, ends);
-        System.err.println("its id, to revoke it by: " + Authority.id(token));
+        System.err.println("token id (needed to revoke it): " + Authority.id(token));
         if (output.equals("-")) {
           System.out.println(token);
         } else {
@@ -161,9 +164,11 @@ public final class CaCommand implements Callable<Integer> {
   /** {@code miso ca show}. */
   @Command(
       name = "show",
-      description = "List certificates: whose they are, their serial numbers, and when they end.")
+      description = "List certificates with their subject, names, serial number and expiry time.")
   static final class Show implements Callable<Integer> {
-    @Parameters(paramLabel = "PATH", description = "A file, or a directory with all below it.")
+    @Parameters(
+        paramLabel = "PATH",
+        description = "A certificate file, or a directory to search for .crt files.")
     private Path path = Path.of("");
 
     @Override

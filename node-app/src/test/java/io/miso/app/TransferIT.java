@@ -108,12 +108,12 @@ final class TransferIT {
       MisoProcess.await(
           "they know each other", () -> !both.daemon(0).status().getPeersList().isEmpty());
       assertThat(run(0, both.daemon(0), "doctor"))
-          .contains("OK       peers      1 of 1 are reached");
+          .contains("OK       peers      1 of 1 peers are reachable");
       both.daemon(1).process().kill();
       both.daemon(1).process().awaitExit();
       assertThat(run(1, both.daemon(0), "doctor"))
-          .contains("FAULT    peers      0 of 1 are reached", "'node-1' at 127.0.0.1:");
-      assertThat(run(1, both.daemon(1), "doctor")).contains("FAULT    node       nothing answers");
+          .contains("FAULT    peers      0 of 1 peers are reachable", "'node-1' at 127.0.0.1:");
+      assertThat(run(1, both.daemon(1), "doctor")).contains("FAULT    node       nothing responds");
     }
   }
 }

@@ -14,6 +14,7 @@ import akka.stream.ActorMaterializerSettings;
 import akka.stream.Materializer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.miso.node.settings.SettingsFiles;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,7 @@ public final class NodeSystem {
   public static NodeSystem own() {
     Config config = ConfigFactory.defaultOverrides()
         .withFallback(ConfigFactory.parseResources("miso-system.conf"))
-        .withFallback(ConfigFactory.load());
+        .withFallback(SettingsFiles.load());
     return new NodeSystem(ActorSystem.create(Behaviors.empty(), "miso", config), true);
   }
 

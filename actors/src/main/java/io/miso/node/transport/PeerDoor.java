@@ -5,9 +5,12 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.SslSessionInfo;
 import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.headers.RawHeader;
 import akka.japi.function.Function;
 import io.miso.grpc.replication.v1.ReplicationService;
 import io.miso.node.security.NodeTls;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -20,7 +23,14 @@ public final class PeerDoor implements Function<HttpRequest, CompletionStage<Htt
   private final transient PeerRequests streams;
   private final transient NodeTls tls;
 
-  public PeerDoor(PeerRequests streams, NodeTls tls) {
+  /** {@code miso doctor} reads the cluster name from it. */
+  private final transient HttpResponse notFound;
+
+  public PeerDoor(PeerRequests streams, NodeTls tls, String cluster) {
+    this.notFound = HttpResponse.create()
+        .withStatus(StatusCodes.NOT_FOUND)
+        .addHeader(RawHeader.create(
+            NodeTls.CLUSTER_HEADER, URLEncoder.encode(cluster, StandardCharsets.UTF_8)));
     this.streams = streams;
     this.tls = tls;
   }
@@ -28,8 +38,7 @@ public final class PeerDoor implements Function<HttpRequest, CompletionStage<Htt
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) throws Exception {
     if (!request.getUri().path().startsWith("/" + ReplicationService.name + "/")) {
-      return CompletableFuture.completedFuture(
-          HttpResponse.create().withStatus(StatusCodes.NOT_FOUND));
+      return CompletableFuture.completedFuture(notFound);
     }
     boolean isNode = request
         .getAttribute(AttributeKeys.sslSession)

@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,7 @@ public final class Authority {
           directory.resolve(Credentials.TOKEN_KEYS),
           PemFile.write("PUBLIC KEY", tokens.getPublic().getEncoded()));
     } catch (GeneralSecurityException e) {
-      throw new IOException("the new CA cannot be read: " + e.getMessage(), e);
+      throw new IOException("cannot read the new CA: " + e.getMessage(), e);
     }
     return new Authority(directory);
   }
@@ -123,7 +124,7 @@ public final class Authority {
   Path node(String node, String begins, int days) throws IOException {
     requireName("node", node, "[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     Path certificate = directory.resolve(Credentials.AUTHORITIES);
-    X509Certificate authority = Credentials.certificates(certificate).get(0);
+    X509Certificate authority = ownCertificate();
     PrivateKey key = Credentials.key(directory.resolve(KEY), Set.of(authority.getPublicKey()));
     Path home = directory.resolve(node);
     if (Files.exists(home)) {
@@ -151,9 +152,22 @@ public final class Authority {
       Files.copy(certificate, home.resolve(Credentials.AUTHORITIES));
       Files.copy(directory.resolve(Credentials.TOKEN_KEYS), home.resolve(Credentials.TOKEN_KEYS));
     } catch (GeneralSecurityException e) {
-      throw new IOException("the new certificate cannot be read: " + e.getMessage(), e);
+      throw new IOException("cannot read the new certificate: " + e.getMessage(), e);
     }
     return home;
+  }
+
+  /** Returns the certificate that matches the CA's key. During a rotation the file has several. */
+  private X509Certificate ownCertificate() {
+    List<X509Certificate> all =
+        Credentials.certificates(directory.resolve(Credentials.AUTHORITIES));
+    PrivateKey key = Credentials.key(
+        directory.resolve(KEY),
+        all.stream().map(X509Certificate::getPublicKey).collect(Collectors.toSet()));
+    return all.stream()
+        .filter(each -> Credentials.matches(key, each.getPublicKey()))
+        .findFirst()
+        .orElseThrow();
   }
 
   /**
@@ -177,10 +191,9 @@ public final class Authority {
         directory.resolve(TOKEN_KEY),
         Credentials.tokenKeys(directory.resolve(Credentials.TOKEN_KEYS), true));
     try {
-      return new NewToken(Credentials.cluster(authority), function, reads, writes, ends)
-          .signed(key);
+      return new NewToken(cluster(authority), function, reads, writes, ends).signed(key);
     } catch (GeneralSecurityException e) {
-      throw new IOException("the token cannot be signed: " + e.getMessage(), e);
+      throw new IOException("cannot sign the token: " + e.getMessage(), e);
     }
   }
 
@@ -199,16 +212,27 @@ public final class Authority {
     PrivateFile.create(file, secret);
   }
 
+  private static String cluster(X509Certificate authority) {
+    return first(CertificateNames.clusters(authority));
+  }
+
   private static String name(X509Certificate authority) {
-    return PeerRule.name(authority)
-        .orElseThrow(() -> new InvalidSettingsException(
-            Credentials.AUTHORITIES + " names no cluster (subjectAltName)"));
+    return first(CertificateNames.of(authority));
+  }
+
+  private static String first(List<String> names) {
+    return names.stream()
+        .findFirst()
+        .orElseThrow(
+            () -> new InvalidSettingsException(
+                Credentials.AUTHORITIES
+                    + " has no cluster name in subjectAltName; use a directory that 'miso ca new' created"));
   }
 
   private static void requireName(String what, String name, String pattern) {
     if (!name.matches(pattern)) {
       throw new IllegalArgumentException(
-          "the name of the " + what + " has to match " + pattern + ": '" + name + "' does not");
+          "invalid " + what + " name '" + name + "': it must match " + pattern);
     }
   }
 

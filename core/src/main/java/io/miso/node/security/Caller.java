@@ -31,7 +31,7 @@ public record Caller(
       new Caller("operator", Set.of(), Set.of(ALL), "", null, Instant.MAX, "");
 
   /** Of whom nothing is known. */
-  public static final Caller UNKNOWN = nobody("nobody knows who calls");
+  public static final Caller UNKNOWN = nobody("the caller is not authenticated");
 
   /** Somebody who proves nothing. */
   static Caller nobody(String fault) {

@@ -21,38 +21,38 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Who a node is to other nodes, whom it takes for one of them, and whose tokens it takes: the files of its security directory.
+ * The contents of a node's security directory.
  *
- * @param chain the node's certificate, then those between it and its CA
- * @param authorities the CAs whose certificates count
- * @param tokenKeys public keys by which tokens of functions count
- * @param revoked serial numbers, and ids of tokens, as {@link #number} writes them
+ * @param chain the node's certificate, then its intermediate CAs
+ * @param authorities the trusted CAs
+ * @param tokenKeys the public keys that verify tokens
  */
 record Credentials(
     List<X509Certificate> chain,
     PrivateKey key,
     Set<X509Certificate> authorities,
     Set<PublicKey> tokenKeys,
-    Set<String> revoked) {
-  private static final int LONGEST_ID = 64;
-  private static final Pattern CLUSTER = Pattern.compile("spiffe://([^/]+)(/.*)?");
+    RevocationList revoked) {
   static final String CERTIFICATE = "tls.crt";
   static final String KEY = "tls.key";
   static final String AUTHORITIES = "ca.crt";
   static final String TOKEN_KEYS = "functions.pem";
-  static final String REVOKED = "revoked";
+  private static final String MORE_AUTHORITIES = "ca.d";
+  private static final String MORE_REVOKED = "revoked.d";
+
+  /** Notepad adds the extension, and Windows hides it. */
+  private static final List<String> REVOKED = List.of("revoked", "revoked.txt");
 
   /**
    * Reads a directory.
    *
-   * @param wantsTokens whether functions need them, so that there has to be a key for them
-   * @throws InvalidSettingsException with the file and what to do, where one is missing or does not fit the others
+   * @param wantsTokens whether functions need tokens, which makes {@code functions.pem} mandatory
+   * @throws InvalidSettingsException if a file is missing or does not match the others
    */
   static Credentials read(Path directory, boolean wantsTokens, Instant now) {
     Path certificate = directory.resolve(CERTIFICATE);
@@ -61,43 +61,62 @@ record Credentials(
     Credentials all = new Credentials(
         chain,
         key,
-        Set.copyOf(certificates(directory.resolve(AUTHORITIES))),
+        authorities(directory),
         tokenKeys(directory.resolve(TOKEN_KEYS), wantsTokens),
-        revoked(directory.resolve(REVOKED)));
+        revoked(directory));
     try {
-      // One that ended is refused by others. Here functions go on, and what else is in the files
-      // counts.
-      Instant end = chain.get(0).getNotAfter().toInstant();
-      new PeerRule(all).check(chain, now.isBefore(end) ? now : end);
+      // An expired certificate does not stop the node: peers reject it, but it serves functions.
+      Instant expiry = TrustPath.of(chain, all).expiry();
+      new PeerRule(all).check(chain, now.isBefore(expiry) ? now : expiry);
     } catch (CertificateException e) {
       throw new InvalidSettingsException(certificate + ": " + e.getMessage(), e);
     }
     return all;
   }
 
-  /** To what the node belongs, as tokens name it. */
-  String cluster() {
-    return cluster(chain.get(0));
+  /** Returns the certificate on this node's own path that expires first, which may be a CA's. */
+  X509Certificate firstToExpire() {
+    try {
+      return TrustPath.of(chain, this).firstToExpire();
+    } catch (CertificateException e) {
+      throw new IllegalStateException("read() has validated the path", e);
+    }
   }
 
-  /** To what nodes with a certificate belong. */
-  static String cluster(X509Certificate certificate) {
-    String name = PeerRule.name(certificate).orElse("");
-    Matcher uri = CLUSTER.matcher(name);
-    return uri.matches() ? uri.group(1) : name;
-  }
-
-  /** In hexadecimal digits, without zeros in front. */
+  /** Returns a serial number in hexadecimal, without leading zeros. */
   static String serial(BigInteger number) {
     return number.toString(16);
   }
 
-  /** A serial number, or the id of a token, as {@link #serial} writes it, whoever wrote it. */
-  static String number(String text) {
-    return text.toLowerCase(Locale.ROOT)
-        .replaceFirst("^serial=", "")
-        .replaceAll("[:-]", "")
-        .replaceFirst("^(0x)?0*(?=.)", "");
+  private static Set<X509Certificate> authorities(Path directory) {
+    List<Path> files = new ArrayList<>(filesIn(directory.resolve(MORE_AUTHORITIES)));
+    if (files.isEmpty() || Files.exists(directory.resolve(AUTHORITIES))) {
+      files.add(directory.resolve(AUTHORITIES));
+    }
+    return files.stream()
+        .flatMap(file -> certificates(file).stream())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static RevocationList revoked(Path directory) {
+    List<Path> files = new ArrayList<>(filesIn(directory.resolve(MORE_REVOKED)));
+    REVOKED.stream().map(directory::resolve).filter(Files::exists).forEach(files::add);
+    return RevocationList.read(files);
+  }
+
+  /** Lists an optional directory, without hidden files and editors' backups. */
+  private static List<Path> filesIn(Path directory) {
+    if (!Files.exists(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .filter(file -> !file.getFileName().toString().matches("\\..*|.*~"))
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw new InvalidSettingsException("cannot list " + directory + ": " + e, e);
+    }
   }
 
   static List<X509Certificate> certificates(Path file) {
@@ -113,7 +132,7 @@ record Credentials(
     }
     if (certificates.isEmpty()) {
       throw new InvalidSettingsException(file
-          + " has no certificate: it needs a part that begins with -----BEGIN CERTIFICATE-----");
+          + " contains no certificate: it must be in PEM format (-----BEGIN CERTIFICATE-----)");
     }
     return certificates;
   }
@@ -125,7 +144,7 @@ record Credentials(
     if (!Files.exists(file)) {
       throw new InvalidSettingsException(
           file
-              + " is missing, by which tokens of functions count: 'miso ca node' writes it, and MISO_OPEN_TO=functions serves functions without tokens");
+              + " is missing. It contains the public keys that verify tokens. Copy it from the directory that 'miso ca new' created, or set MISO_OPEN_TO=functions to serve functions without tokens");
     }
     Set<PublicKey> keys = new HashSet<>();
     try {
@@ -133,11 +152,11 @@ record Credentials(
         keys.add(KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(part)));
       }
     } catch (GeneralSecurityException e) {
-      throw new InvalidSettingsException(file + " has a key that is none of Ed25519", e);
+      throw new InvalidSettingsException(file + " contains a key that is not an Ed25519 key", e);
     }
     if (keys.isEmpty()) {
       throw new InvalidSettingsException(
-          file + " has no public key: it needs a part that begins with -----BEGIN PUBLIC KEY-----");
+          file + " contains no public key: it must be in PEM format (-----BEGIN PUBLIC KEY-----)");
     }
     return Set.copyOf(keys);
   }
@@ -148,73 +167,55 @@ record Credentials(
     requireSecrecy(file);
     List<byte[]> parts = PemFile.parts(file, text, "PRIVATE KEY");
     if (parts.isEmpty()) {
-      throw new InvalidSettingsException(
-          file + " has no key in PKCS #8 without a password; 'openssl pkcs8 -topk8 -nocrypt -in "
-              + file.getFileName() + "' writes one");
+      throw new InvalidSettingsException(file
+          + " contains no unencrypted PKCS #8 key; convert it with 'openssl pkcs8 -topk8 -nocrypt -in "
+          + file.getFileName() + "'");
     }
     for (PublicKey of : published) {
       try {
         PrivateKey key = KeyFactory.getInstance(of.getAlgorithm())
             .generatePrivate(new PKCS8EncodedKeySpec(parts.get(0)));
-        if (fit(key, of)) {
+        if (matches(key, of)) {
           return key;
         }
       } catch (GeneralSecurityException e) {
         // A key of another kind is none of this one.
       }
     }
-    throw new InvalidSettingsException(file + " is not the key of "
-        + (file.endsWith(KEY) ? CERTIFICATE : "the public one") + " beside it");
+    throw new InvalidSettingsException(file + " does not match "
+        + (file.endsWith(KEY) ? CERTIFICATE : "the public key") + " in the same directory");
   }
 
-  private static boolean fit(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
+  static boolean matches(PrivateKey key, PublicKey certified) {
     String algorithm = switch (certified.getAlgorithm()) {
       case "EC" -> "SHA256withECDSA";
       case "RSA" -> "SHA256withRSA";
       default -> certified.getAlgorithm();
     };
     byte[] probe = {1, 2, 3};
-    Signature signature = Signature.getInstance(algorithm);
-    signature.initSign(key);
-    signature.update(probe);
-    byte[] signed = signature.sign();
-    signature.initVerify(certified);
-    signature.update(probe);
-    return signature.verify(signed);
+    try {
+      Signature signature = Signature.getInstance(algorithm);
+      signature.initSign(key);
+      signature.update(probe);
+      byte[] signed = signature.sign();
+      signature.initVerify(certified);
+      signature.update(probe);
+      return signature.verify(signed);
+    } catch (GeneralSecurityException e) {
+      return false; // the keys are of different types
+    }
   }
 
   private static void requireSecrecy(Path file) {
     try {
       if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
         throw new InvalidSettingsException(
-            file + " can be read by everybody on this machine: run 'chmod 600 " + file + "'");
+            file + " is readable by all users of this machine: run 'chmod 600 " + file + "'");
       }
     } catch (UnsupportedOperationException e) {
       // Elsewhere than on Unix a file has no such permissions.
     } catch (IOException e) {
-      throw new InvalidSettingsException(file + " cannot be looked at: " + e, e);
+      throw new InvalidSettingsException("cannot read the permissions of " + file + ": " + e, e);
     }
-  }
-
-  /** One a line, as OpenSSL, browsers or this program write a serial number; the rest of a line after a blank does not matter. */
-  private static Set<String> revoked(Path file) {
-    if (!Files.exists(file)) {
-      return Set.of();
-    }
-    Set<String> revoked = new HashSet<>();
-    List<String> lines =
-        PemFile.text(file).replace("\u00ef\u00bb\u00bf", "").lines().toList();
-    for (int i = 0; i < lines.size(); i++) {
-      String number = number(lines.get(i).strip().split("[\\s#]", 2)[0]);
-      if (number.length() > LONGEST_ID) {
-        // It may be a token, which is nobody else's business.
-        throw new InvalidSettingsException(file + ": line " + (i + 1)
-            + " has neither a serial number nor the id of a token, which 'miso ca' tells");
-      }
-      if (!number.isEmpty()) {
-        revoked.add(number);
-      }
-    }
-    return Set.copyOf(revoked);
   }
 }

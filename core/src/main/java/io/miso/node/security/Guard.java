@@ -9,7 +9,6 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -47,7 +46,7 @@ public final class Guard {
   private final boolean refuses;
   private final InstantSource clock;
   private final byte[] operatorToken;
-  private final Set<String> told = ConcurrentHashMap.newKeySet();
+  private final RejectionLog rejections = new RejectionLog(LOG, "rejected a client");
   private final Map<String, Tolerated> tolerated = new ConcurrentHashMap<>();
   private volatile @Nullable Known known;
 
@@ -109,12 +108,12 @@ public final class Guard {
     if (before != null) {
       // It counted by the same reading of the files; nothing but its end can have come since.
       @Nullable
-      String refusal = before.ends().isBefore(clock.instant()) ? refusal(now, before) : null;
+      String refusal = clock.instant().isBefore(before.ends()) ? null : refusal(now, before);
       return refusal == null ? before : Caller.nobody(refusal);
     }
     if (token.isEmpty()) {
       return Caller.nobody(
-          "it has no token: MISO_TOKEN_FILE names the file with that of a function, which 'miso ca function' writes");
+          "no token was sent: create one with 'miso ca function' and set MISO_TOKEN_FILE to its path");
     }
     if (operatorToken.length > 0
         && MessageDigest.isEqual(operatorToken, token.getBytes(StandardCharsets.UTF_8))) {
@@ -190,7 +189,7 @@ public final class Guard {
   public void admit(Caller caller) {
     if (refuses && caller.isNobody()) {
       String refusal = "not allowed: " + caller.fault();
-      tell(refusal);
+      rejections.warn(refusal);
       throw new NotAllowedException(refusal, true);
     }
   }
@@ -232,7 +231,7 @@ public final class Guard {
     }
     String refusal = "not allowed: " + words(caller, right, function);
     if (refuses) {
-      tell(refusal);
+      rejections.warn(refusal);
       return refusal;
     }
     if (tolerated.size() < MOST_TOLD || tolerated.containsKey(function)) {
@@ -249,14 +248,8 @@ public final class Guard {
     return switch (right) {
       case READ -> who + "does not grant reading objects of '" + function + "'";
       case WRITE -> who + "does not grant changing objects of '" + function + "'";
-      case OPERATE -> who + "is none of an operator, who alone may ask for that";
+      case OPERATE ->
+        who + "is not an operator token; create one with 'miso ca function --write \"*\"'";
     };
-  }
-
-  /** Who is refused comes again and again, which is worth one line. */
-  private void tell(String why) {
-    if (told.size() < MOST_TOLD && told.add(why)) {
-      LOG.warn("somebody is refused: {}", why);
-    }
   }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * A certificate in a file, for people.
  *
- * @param name what nodes of one cluster have in common; empty where it has none
+ * @param name its URIs and DNS names, separated by commas
  * @param serial as the file {@code revoked} takes it
  */
 public record KnownCertificate(
@@ -25,8 +25,8 @@ public record KnownCertificate(
       for (X509Certificate certificate : Credentials.certificates(file)) {
         found.add(new KnownCertificate(
             file,
-            PeerRule.subject(certificate),
-            PeerRule.name(certificate).orElse(""),
+            CertificateNames.subject(certificate),
+            String.join(", ", CertificateNames.of(certificate)),
             Credentials.serial(certificate.getSerialNumber()),
             certificate.getNotAfter().toInstant()));
       }

@@ -5,8 +5,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Arrays;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -26,12 +24,14 @@ public final class NodeTls {
   /** Of every version: older ones show certificates to whoever listens. */
   public static final String VERSION = "TLSv1.3";
 
-  private static final int MOST_REFUSALS = 100;
+  /** The response header in which the peer port reports its cluster name, URL-encoded. */
+  public static final String CLUSTER_HEADER = "miso-cluster";
+
   private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
 
   private final SecurityFiles files;
   private final InstantSource clock;
-  private final Set<String> refusals = ConcurrentHashMap.newKeySet();
+  private final RejectionLog rejections = new RejectionLog(LOG, "rejected a peer");
 
   public NodeTls(SecurityFiles files, InstantSource clock) {
     this.files = files;
@@ -83,18 +83,11 @@ public final class NodeTls {
           new KeyManager[] {new NodeKey(present)}, new TrustManager[] {trust(present)}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no TLS 1.3", e);
+      throw new IllegalStateException("this JVM does not support TLS 1.3", e);
     }
   }
 
   private PeerTrust trust(Credentials present) {
-    return new PeerTrust(present, clock, this::refused);
-  }
-
-  /** Who is refused comes again and again, which is worth one line. */
-  private void refused(String why) {
-    if (refusals.size() < MOST_REFUSALS && refusals.add(why)) {
-      LOG.warn("another node is refused: {}", why);
-    }
+    return new PeerTrust(present, clock, rejections::warn);
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.security;
 
+import io.miso.surroundings.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ public final class OperatorToken {
   public static final String FILE = "operator.token";
   private static final Logger LOG = LoggerFactory.getLogger(OperatorToken.class);
   private static final int BYTES = 32;
+  private static final int MAX_FILE_BYTES = 64 << 10;
 
   private OperatorToken() {}
 
@@ -31,9 +33,12 @@ public final class OperatorToken {
         Files.move(
             whole, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       }
-      return Files.readString(file).strip();
+      return TextFile.read(file, MAX_FILE_BYTES).strip();
     } catch (IOException e) {
-      LOG.warn("commands on this machine have no token of an operator: {}", e.toString());
+      LOG.warn(
+          "cannot create or read {}: {}. Commands on this machine need MISO_TOKEN_FILE.",
+          file,
+          e.toString());
       return "";
     }
   }

@@ -1,9 +1,8 @@
 package io.miso.node.security;
 
 import io.miso.node.settings.InvalidSettingsException;
+import io.miso.surroundings.TextFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +14,7 @@ import java.util.regex.Pattern;
 /** Certificates and keys as OpenSSL, cert-manager, this program and text editors write them. */
 final class PemFile {
   /** A file with every public CA of the world has a quarter of it. */
-  private static final long MOST_BYTES = 1 << 20;
+  private static final int MOST_BYTES = 1 << 20;
 
   private static final Pattern PART =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
@@ -29,15 +28,12 @@ final class PemFile {
    */
   static String text(Path file) {
     try {
-      if (Files.size(file) > MOST_BYTES) {
-        throw new InvalidSettingsException(file + " has more than " + MOST_BYTES + " bytes");
-      }
-      // All that counts in it is ASCII, which has a zero beside each letter in UTF-16.
-      return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).replace("\0", "");
+      // A tool that takes UTF-16 for UTF-8, such as 'helm upgrade --reuse-values', leaves these.
+      return TextFile.read(file, MOST_BYTES).replaceAll("[\\x00\\ufffd]", "");
     } catch (NoSuchFileException e) {
       throw new InvalidSettingsException(file + " is missing", e);
     } catch (IOException e) {
-      throw new InvalidSettingsException(file + " cannot be read: " + e, e);
+      throw new InvalidSettingsException("cannot read " + file + ": " + e, e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.miso.node.security;
 
 import io.miso.node.settings.InvalidSettingsException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -29,7 +30,6 @@ public final class SecurityFiles {
     this.wantsTokens = wantsTokens;
     this.clock = clock;
     this.credentials = Credentials.read(directory, wantsTokens, clock.instant());
-    warnOfEnd();
   }
 
   Credentials credentials() {
@@ -49,7 +49,9 @@ public final class SecurityFiles {
     } catch (InvalidSettingsException e) {
       String fault = String.valueOf(e.getMessage());
       if (!fault.equals(lastFault)) {
-        LOG.error("{}; until that is mended the node goes on with what it read before", fault);
+        LOG.error(
+            "cannot reload the security files: {}. The node keeps using the previous files.",
+            fault);
         lastFault = fault;
       }
       return false;
@@ -60,29 +62,34 @@ public final class SecurityFiles {
     }
     credentials = latest;
     LOG.info(
-        "the files in {} were read anew; this node's certificate ends on {}", directory, ends());
+        "reloaded the security files in {}; this node's certificate expires at {}",
+        directory,
+        ends());
     warnOfEnd();
     return !latest.authorities().equals(before.authorities())
         || !latest.revoked().equals(before.revoked());
   }
 
-  /** When the node's certificate ends. */
+  /** Returns when the node's certificate expires, or a CA's certificate on its path if that is earlier. */
   public Instant ends() {
-    return credentials.chain().get(0).getNotAfter().toInstant();
+    return credentials.firstToExpire().getNotAfter().toInstant();
   }
 
   /** To be called once a day: a certificate that nobody replaces ends the exchange with other nodes. */
   public void warnOfEnd() {
-    Instant began = credentials.chain().get(0).getNotBefore().toInstant();
+    X509Certificate first = credentials.firstToExpire();
+    Instant began = first.getNotBefore().toInstant();
     Duration left = Duration.between(clock.instant(), ends());
     if (left.isNegative()) {
       LOG.error(
-          "this node's certificate ended on {}, and other nodes refuse it: put a new one into {}, which needs no restart",
+          "{} expired at {}, so peers reject this node. Replace it in {}; no restart is needed.",
+          CertificateNames.describe(first),
           ends(),
           directory);
     } else if (left.compareTo(Duration.between(began, ends()).dividedBy(5)) < 0) {
       LOG.warn(
-          "this node's certificate ends in {} days, on {}: put a new one into {}, which needs no restart",
+          "{} expires in {} days, at {}. Replace it in {}; no restart is needed.",
+          CertificateNames.describe(first),
           left.toDays(),
           ends(),
           directory);

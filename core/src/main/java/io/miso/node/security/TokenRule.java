@@ -8,21 +8,25 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a token says: a JSON Web Token, signed with Ed25519 by a key of this cluster. That it may not have begun refuses nobody, as machines without a clock of their own start in 1970. Pure,
- * time is an input.
+ * Verifies tokens: JSON Web Tokens (RFC 7519) that are signed with one of the cluster's Ed25519
+ * keys. A reason for a rejection never quotes the token.
  */
 final class TokenRule {
   static final String ALGORITHM = "EdDSA";
   private static final int LONGEST = 8_192;
+
+  /** Issuers often set {@code nbf} to their current time, and their clock may be ahead. */
+  private static final Duration NOT_BEFORE_LEEWAY = Duration.ofMinutes(1);
 
   /** Why a token does not count. */
   private static final class Fault extends Exception {
@@ -42,7 +46,7 @@ final class TokenRule {
   /** Who has a token; nobody where it does not count. */
   Caller caller(String token, Instant now) {
     try {
-      Caller caller = read(token);
+      Caller caller = read(token, now);
       @Nullable String refused = refusal(caller, now);
       return refused == null ? caller : Caller.nobody(refused);
     } catch (Fault fault) {
@@ -53,43 +57,45 @@ final class TokenRule {
   /** Why a token that counted does so no more; null where it does. */
   @Nullable
   String refusal(Caller caller, Instant now) {
-    if (caller.ends().isBefore(now)) {
-      return "its token ended on " + caller.ends() + "; here it is "
-          + now.truncatedTo(ChronoUnit.DAYS);
+    if (!now.isBefore(caller.ends())) {
+      return "the token expired at " + caller.ends() + RejectionLog.clock(now);
     }
-    if (!caller.token().isEmpty() && own.revoked().contains(caller.token())) {
-      return "its token is revoked";
+    if (own.revoked().containsToken(caller.token())) {
+      return "the token is revoked";
     }
     return caller.signedBy() == null || own.tokenKeys().contains(caller.signedBy())
         ? null
-        : "its token is signed by no key in " + Credentials.TOKEN_KEYS;
+        : "the token is not signed by a key in " + Credentials.TOKEN_KEYS;
   }
 
-  private Caller read(String token) throws Fault {
+  private Caller read(String token, Instant now) throws Fault {
     String[] parts = token.length() > LONGEST ? new String[0] : token.split("\\.", -1);
     if (parts.length != 3) {
-      throw new Fault("its token is no JSON Web Token");
+      throw new Fault("the token is not a JSON Web Token");
     }
     ObjectValue header = object(parts[0]);
     if (!text(header, "alg").equals(ALGORITHM) || header.members().containsKey("crit")) {
-      throw new Fault("its token is not signed with Ed25519, in the plain form (alg EdDSA)");
+      throw new Fault("the token must have alg EdDSA (Ed25519) and no crit header");
     }
     PublicKey key = signer(parts);
     ObjectValue claims = object(parts[1]);
     String name = text(claims, "sub");
     if (name.isEmpty()) {
-      throw new Fault("its token names no function (sub)");
+      throw new Fault("the token has no sub claim, which names the function");
     }
-    if (!texts(claims, "aud").contains(own.cluster())) {
-      throw new Fault("its token is not for the cluster " + own.cluster() + " (aud)");
+    List<String> clusters = CertificateNames.clusters(own.chain().get(0));
+    if (Collections.disjoint(texts(claims, "aud"), clusters)) {
+      throw new Fault("the token is for another cluster: its aud claim must contain "
+          + String.join(" or ", clusters));
     }
+    requireStarted(time(claims, "nbf", Instant.MIN), now);
     return new Caller(
         name,
         texts(claims, "read"),
         texts(claims, "write"),
-        Credentials.number(text(claims, "jti")),
+        RevocationList.normalize(text(claims, "jti")),
         key,
-        end(claims),
+        time(claims, "exp", Instant.MAX),
         "");
   }
 
@@ -108,22 +114,33 @@ final class TokenRule {
         // A signature of another form is none of this key.
       }
     }
-    throw new Fault("its token is signed by no key in " + Credentials.TOKEN_KEYS);
+    throw new Fault("the token is not signed by a key in " + Credentials.TOKEN_KEYS);
   }
 
-  private static Instant end(ObjectValue claims) throws Fault {
-    @Nullable Value end = claims.members().get("exp");
-    if (end == null) {
-      return Instant.MAX;
+  /**
+   * Checks {@code nbf}, unless the clock is evidently wrong because it is earlier than the start of
+   * the node's own certificate. Machines without a battery-backed clock start in 1970.
+   */
+  private void requireStarted(Instant notBefore, Instant now) throws Fault {
+    boolean isClockSet = !now.isBefore(own.chain().get(0).getNotBefore().toInstant());
+    if (isClockSet && now.plus(NOT_BEFORE_LEEWAY).isBefore(notBefore)) {
+      throw new Fault("the token is not valid before " + notBefore + RejectionLog.clock(now));
     }
-    if (end instanceof Value.Whole seconds) {
+  }
+
+  private static Instant time(ObjectValue claims, String claim, Instant absent) throws Fault {
+    @Nullable Value time = claims.members().get(claim);
+    if (time == null) {
+      return absent;
+    }
+    if (time instanceof Value.Whole seconds) {
       return Instant.ofEpochSecond(Math.min(
           Instant.MAX.getEpochSecond(), Math.max(Instant.MIN.getEpochSecond(), seconds.value())));
     }
-    if (end instanceof Value.Real seconds && Math.abs(seconds.value()) < Long.MAX_VALUE / 1e3) {
+    if (time instanceof Value.Real seconds && Math.abs(seconds.value()) < Long.MAX_VALUE / 1e3) {
       return Instant.ofEpochMilli((long) (seconds.value() * 1e3));
     }
-    throw new Fault("its token has an end that is no time (exp)");
+    throw new Fault("the token's " + claim + " claim must be a number of seconds since 1970");
   }
 
   private static String text(ObjectValue of, String member) throws Fault {
@@ -134,7 +151,7 @@ final class TokenRule {
     if (value instanceof Value.Text text) {
       return text.value();
     }
-    throw new Fault("its token has something else than text in " + member);
+    throw new Fault("the token's " + member + " must be a string");
   }
 
   /** One text, or several in an array. */
@@ -146,7 +163,7 @@ final class TokenRule {
     Set<String> texts = new HashSet<>();
     for (Value each : value instanceof ArrayValue array ? array.elements() : List.of(value)) {
       if (!(each instanceof Value.Text text)) {
-        throw new Fault("its token has something else than text in " + member);
+        throw new Fault("the token's " + member + " must be a string or a list of strings");
       }
       texts.add(text.value());
     }
@@ -157,7 +174,7 @@ final class TokenRule {
     try {
       return (ObjectValue) JsonText.object(new String(bytes(encoded), StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
-      throw new Fault("its token is no JSON Web Token");
+      throw new Fault("the token is not a JSON Web Token");
     }
   }
 
@@ -165,7 +182,7 @@ final class TokenRule {
     try {
       return Base64.getUrlDecoder().decode(encoded);
     } catch (IllegalArgumentException e) {
-      throw new Fault("its token is no JSON Web Token");
+      throw new Fault("the token is not a JSON Web Token");
     }
   }
 }

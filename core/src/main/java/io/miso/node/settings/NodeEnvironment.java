@@ -65,7 +65,12 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
 
   /** Read by functions and by the launcher, so no reason for a warning on a node. */
   private static final Set<String> OF_OTHERS = Set.of(
-      "MISO_HOST_IP", "MISO_HOST_PORT", "MISO_FUNCTION_NAME", "MISO_REPLICA_ID", "MISO_JAVA_OPTS");
+      "MISO_HOST_IP",
+      "MISO_HOST_PORT",
+      "MISO_FUNCTION_NAME",
+      "MISO_REPLICA_ID",
+      "MISO_TOKEN_FILE",
+      "MISO_JAVA_OPTS");
 
   /**
    * Reads a process environment.

@@ -537,7 +537,7 @@ public record NodeSettings(
 
   /** The defaults of {@code reference.conf}, system properties applied. */
   public static NodeSettings defaults() {
-    return from(ConfigFactory.load());
+    return from(SettingsFiles.load());
   }
 
   /**

@@ -3,7 +3,9 @@ package io.miso.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Loads the configuration of this process, and reports a bad settings file in one line. */
 public final class SettingsFiles {
@@ -15,18 +17,23 @@ public final class SettingsFiles {
    * @throws InvalidSettingsException if a file is missing, unreadable or not valid HOCON
    */
   public static Config load() {
-    return load(ConfigFactory::load);
+    @Nullable String file = System.getProperty("config.file");
+    return file == null ? load(ConfigFactory::load) : load(Path.of(file));
   }
 
-  static Config load(Supplier<Config> loader) {
+  static Config load(Path file) {
+    return load(() -> ConfigFactory.load(ConfigFile.parse(file.toAbsolutePath())));
+  }
+
+  private static Config load(Supplier<Config> loader) {
     try {
       return loader.get();
     } catch (ConfigException e) {
-      // A file in UTF-16 puts NUL characters into the parser's message.
+      // A binary file puts control characters into the parser's message.
       String reason = String.valueOf(e.getMessage()).replaceAll("\\p{Cntrl}", "?");
       String advice = e instanceof ConfigException.IO
           ? "Check the path in -Dconfig.file and the file's permissions."
-          : "The file must be valid HOCON, encoded in UTF-8.";
+          : "The file must be valid HOCON.";
       throw new InvalidSettingsException("cannot load the settings: " + reason + ". " + advice, e);
     }
   }

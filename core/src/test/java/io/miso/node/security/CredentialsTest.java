@@ -64,7 +64,8 @@ class CredentialsTest {
 
   @Test
   void nodeOfAnotherAuthority_isRefused() {
-    assertThatThrownBy(() -> check(one, other, NOW)).hasMessageContaining("is of no CA in ca.crt");
+    assertThatThrownBy(() -> check(one, other, NOW))
+        .hasMessageContaining("is not signed by a CA in ca.crt");
   }
 
   @Test
@@ -76,14 +77,16 @@ class CredentialsTest {
         Files.readString(node.resolve("ca.crt")) + Files.readString(one.resolve("ca.crt")));
 
     assertThatThrownBy(() -> check(node, one, NOW))
-        .hasMessageContaining("has the name spiffe://edge/miso-node, not spiffe://plant/miso-node");
+        .hasMessageContaining(
+            "it has [spiffe://edge/miso-node], and this node has [spiffe://plant/miso-node]");
   }
 
   @Test
   void certificateThatEnded_isRefused_andOneThatBeginsLaterIsNot() throws Exception {
     Instant end = Credentials.read(two, true, NOW).chain().get(0).getNotAfter().toInstant();
     check(one, two, end);
-    assertThatThrownBy(() -> check(one, two, end.plusSeconds(1))).hasMessageContaining("ended on");
+    assertThatThrownBy(() -> check(one, two, end.plusSeconds(1)))
+        .hasMessageContaining("expired at");
     check(one, two, Instant.EPOCH);
   }
 
@@ -96,6 +99,9 @@ class CredentialsTest {
       serial + "  # edge-2, stolen",
       "serial=00" + serial.toUpperCase(java.util.Locale.ROOT),
       "\ufeff0x" + serial + "\r",
+      "  serial   " + serial,
+      '"' + serial + "\",",
+      "\u200e" + ("0".repeat(serial.length() % 2) + serial).replaceAll("(..)", "$1 "),
       ("0".repeat(serial.length() % 2) + serial).replaceAll("(..)(?=.)", "$1:")
     }) {
       Files.writeString(copy.resolve("revoked"), "# stolen\n\n" + line + "\n");
@@ -105,12 +111,12 @@ class CredentialsTest {
     Files.writeString(copy.resolve("revoked"), "# stolen\n" + token);
     assertThatThrownBy(() -> Credentials.read(copy, true, NOW))
         .isInstanceOf(InvalidSettingsException.class)
-        .hasMessageContaining("line 2 has neither")
+        .hasMessageContaining("line 2 is neither")
         .hasMessageNotContaining(token.substring(0, 20));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE"})
+  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-32LE"})
   void filesThatAnEditorSaved_areReadAlike(String encoding) throws Exception {
     Path copy = copy(one);
     for (String name : new String[] {"tls.crt", "tls.key", "ca.crt", "functions.pem"}) {
@@ -123,6 +129,13 @@ class CredentialsTest {
     }
 
     assertThat(Credentials.read(copy, true, NOW)).isEqualTo(Credentials.read(one, true, NOW));
+    Files.writeString(copy.resolve("revoked"), "\ufeffa1\r\nb2\r\n", Charset.forName(encoding));
+    assertThat(Credentials.read(copy, true, NOW).revoked().ids()).containsOnly("a1", "b2");
+    byte[] saved = Files.readAllBytes(copy.resolve("revoked"));
+    Files.writeString(copy.resolve("revoked"), new String(saved, StandardCharsets.UTF_8));
+    assertThat(Credentials.read(copy, true, NOW).revoked().ids())
+        .as("read as UTF-8 by another tool")
+        .containsOnly("a1", "b2");
   }
 
   @Test
@@ -134,7 +147,7 @@ class CredentialsTest {
         java.nio.file.StandardCopyOption.REPLACE_EXISTING,
         java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
     assertThatThrownBy(() -> Credentials.read(copy, true, NOW))
-        .hasMessageContaining("tls.key is not the key of tls.crt beside it");
+        .hasMessageContaining("tls.key does not match tls.crt");
 
     Files.setPosixFilePermissions(
         copy.resolve("tls.key"), PosixFilePermissions.fromString("rw-r--r--"));

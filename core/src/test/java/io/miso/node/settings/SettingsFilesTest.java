@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -45,12 +43,22 @@ final class SettingsFilesTest {
   }
 
   @Test
-  void utf16_isRejectedInOnePrintableLine(@TempDir Path folder) throws IOException {
-    Path file = write(folder, "miso { sessions.max = 7 }\n", UTF_16);
+  void binaryFile_isRejectedInOnePrintableLine(@TempDir Path folder) throws IOException {
+    Path file = write(folder, "{ \1\2 }}", UTF_8);
 
     assertThatThrownBy(() -> load(file))
         .isInstanceOf(InvalidSettingsException.class)
-        .hasMessageMatching("\\P{Cntrl}*encoded in UTF-8\\.");
+        .hasMessageMatching("\\P{Cntrl}*valid HOCON\\.");
+  }
+
+  @Test
+  void fileAndItsIncludes_areReadInUtf16(@TempDir Path folder) throws IOException {
+    Files.writeString(folder.resolve("site.conf"), "miso.cluster-name = Zürich\r\n", UTF_16);
+    Config config =
+        load(write(folder, "include \"site\"\r\ninclude \"absent\"\r\n" + VALID, UTF_16));
+
+    assertThat(config.getString("miso.cluster-name")).isEqualTo("Zürich");
+    assertThat(config.getInt("miso.sessions.max")).isEqualTo(7);
   }
 
   private static Path write(Path folder, String text, Charset encoding) throws IOException {
@@ -58,7 +66,6 @@ final class SettingsFilesTest {
   }
 
   private static Config load(Path file) {
-    return SettingsFiles.load(() -> ConfigFactory.load(ConfigFactory.parseFile(
-        file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false))));
+    return SettingsFiles.load(file);
   }
 }

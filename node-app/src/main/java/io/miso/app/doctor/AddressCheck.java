@@ -1,5 +1,6 @@
 package io.miso.app.doctor;
 
+import io.miso.node.settings.NodeSettings;
 import io.miso.surroundings.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -14,28 +15,43 @@ record AddressCheck(LocalNetwork network) {
    * @param hasOthers whether nodes on other machines are to be reached, as settings or the node say
    */
   Finding of(Address told, boolean hasOthers) {
+    return of(told, hasOthers, "set MISO_GRPC_HOST=0.0.0.0, but only in a trusted network");
+  }
+
+  /** Checks the address that a node with certificates advertises. */
+  Finding ofPeerPort(NodeSettings settings, boolean hasOthers) {
+    String host =
+        settings.advertisedHost().isEmpty() ? settings.peerHost() : settings.advertisedHost();
+    return of(
+        new Address(host, settings.security().port()),
+        hasOthers,
+        "unset MISO_PEER_HOST and MISO_NODE_IP, or correct them");
+  }
+
+  private Finding of(Address told, boolean hasOthers, String remedy) {
     InetAddress address;
     try {
       address = InetAddress.getByName(told.host());
     } catch (UnknownHostException e) {
       return CHECK.fault(
-          "the node tells others '" + told.host() + "', which does not resolve here",
-          "set MISO_NODE_IP of the node to a name or address that its peers know");
+          "the node advertises '" + told.host() + "', which does not resolve here",
+          "set the node's MISO_NODE_IP to a name or address that its peers can reach");
     }
     if (address.isAnyLocalAddress()) {
-      return CHECK.ok("the node tells each peer the address that faces it");
+      return CHECK.ok(
+          "the node advertises to each peer the local address on the route to that peer");
     }
     if (address.isLoopbackAddress()) {
-      String what = "the node tells others " + told.host() + ", which only this machine reaches";
-      String advice =
-          "for nodes on other machines set MISO_GRPC_HOST=0.0.0.0, inside a network that you trust";
+      String what = "the node advertises " + told.host() + ", which only this machine can reach";
+      String advice = "to connect nodes on other machines, " + remedy;
       return hasOthers ? CHECK.fault(what, advice) : CHECK.warning(what, advice);
     }
     if (network.isOfContainers(address)) {
       return CHECK.warning(
-          "the node tells others " + told.host() + ", which only containers of this machine reach",
-          "publish its port, and set MISO_NODE_IP of the node to the address of the machine");
+          "the node advertises " + told.host()
+              + ", which only containers on this machine can reach",
+          "publish its port, and set the node's MISO_NODE_IP to the machine's address");
     }
-    return CHECK.ok("the node tells others " + told);
+    return CHECK.ok("the node advertises " + told);
   }
 }

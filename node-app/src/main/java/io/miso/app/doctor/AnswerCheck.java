@@ -11,27 +11,33 @@ final class AnswerCheck {
   private static final Finding.Check NODE = new Finding.Check("node");
   private static final Finding.Check SEEDS = new Finding.Check("seeds");
 
+  static final String WITH_FILES = "run doctor as the node's user, with its MISO_SECURITY_DIR";
+
   private AnswerCheck() {}
 
   /** Whether there is a node where functions look for it. */
   static Finding ofNode(Address address, NodeQuestion.Answer answer) {
     if (answer instanceof NodeQuestion.Answer.Told told) {
       return NODE.ok("'" + told.status().getNode().getName() + "' of cluster '"
-          + told.status().getCluster() + "' answers at " + address);
+          + told.status().getCluster() + "' responds at " + address);
     } else if (answer instanceof NodeQuestion.Answer.Unknown) {
       return NODE.fault(
           "the name '" + address.host() + "' does not resolve to an address",
-          "correct --node or MISO_HOST_IP, or the name server");
+          "correct --node or MISO_HOST_IP, or check DNS");
     } else if (answer instanceof NodeQuestion.Answer.Silent silent) {
       return NODE.fault(
-          "nothing answers at " + address + " (" + silent.reason() + ")",
+          "nothing responds at " + address + " (" + silent.reason() + ")",
           "start a node with '" + Launcher.command()
-              + " node', or name another one with --node or MISO_HOST_IP and MISO_HOST_PORT");
+              + " node', or select another node with --node or MISO_HOST_IP and MISO_HOST_PORT");
+    }
+    if (answer instanceof NodeQuestion.Answer.Denied denied) {
+      return NODE.fault(
+          "the node at " + address + " rejected the status request (" + denied.reason() + ")",
+          "run doctor as the node's user, or set MISO_TOKEN_FILE to an operator token");
     }
     return NODE.fault(
-        "what listens at " + address + " is no node that answers ("
-            + ((NodeQuestion.Answer.Other) answer).reason() + ")",
-        "check the port; the ready line in the log of the node names it");
+        "the program at " + address + " does not respond like a MISO node (" + reason(answer) + ")",
+        "check the port; the node logs it in its 'is ready' line");
   }
 
   /** Whether the seeds of the settings are nodes of the same cluster. */
@@ -40,9 +46,8 @@ final class AnswerCheck {
       return List.of();
     }
     List<Finding> findings = new ArrayList<>();
-    long there = answers.values().stream()
-        .filter(NodeQuestion.Answer.Told.class::isInstance)
-        .count();
+    long there =
+        answers.values().stream().filter(NodeQuestion.Answer::isReachable).count();
     answers.forEach((seed, answer) -> findings.add(ofSeed(cluster, seed, answer, there > 0)));
     return findings;
   }
@@ -50,24 +55,41 @@ final class AnswerCheck {
   private static Finding ofSeed(
       String cluster, Address seed, NodeQuestion.Answer answer, boolean isAnotherThere) {
     if (answer instanceof NodeQuestion.Answer.Told told) {
-      String its = told.status().getCluster();
-      return its.equals(cluster)
-          ? SEEDS.ok(seed + " answers")
-          : SEEDS.fault(
-              seed + " is of cluster '" + its + "', not '" + cluster + "', and refuses this node",
-              "give both the same MISO_CLUSTER_NAME, or correct MISO_SEEDS");
+      return ofCluster(cluster, seed, told.status().getCluster());
     }
-    String reason;
-    if (answer instanceof NodeQuestion.Answer.Unknown) {
-      reason = "its name does not resolve";
-    } else if (answer instanceof NodeQuestion.Answer.Silent silent) {
-      reason = silent.reason();
-    } else {
-      reason = ((NodeQuestion.Answer.Other) answer).reason();
+    if (answer instanceof NodeQuestion.Answer.Peer peer) {
+      return ofCluster(cluster, seed, peer.cluster().orElse(cluster));
     }
-    String what = seed + " does not answer (" + reason + ")";
+    if (answer instanceof NodeQuestion.Answer.Listening) {
+      return SEEDS.warning(
+          seed + " accepts connections, but its certificate and cluster were not checked",
+          WITH_FILES);
+    }
+    String what = "cannot connect to " + seed + " (" + reason(answer) + ")";
     return isAnotherThere
-        ? SEEDS.warning(what, "one that answers is enough; start it, or correct MISO_SEEDS")
-        : SEEDS.fault(what, "start it, or correct MISO_SEEDS: one has to answer");
+        ? SEEDS.warning(what, "check that node or correct MISO_SEEDS; one reachable seed is enough")
+        : SEEDS.fault(what, "check that node or correct MISO_SEEDS; one seed must be reachable");
+  }
+
+  private static Finding ofCluster(String cluster, Address seed, String its) {
+    return its.equals(cluster)
+        ? SEEDS.ok(seed + " responds")
+        : SEEDS.fault(
+            seed + " belongs to cluster '" + its + "', not '" + cluster
+                + "', and rejects this node",
+            "give both nodes the same MISO_CLUSTER_NAME, or correct MISO_SEEDS");
+  }
+
+  private static String reason(NodeQuestion.Answer answer) {
+    if (answer instanceof NodeQuestion.Answer.Unknown) {
+      return "its name does not resolve";
+    } else if (answer instanceof NodeQuestion.Answer.Silent silent) {
+      return silent.reason();
+    } else if (answer instanceof NodeQuestion.Answer.Denied) {
+      return "it has certificates, and this node has none";
+    } else if (answer instanceof NodeQuestion.Answer.Other other) {
+      return other.reason();
+    }
+    throw new IllegalArgumentException("not a failure: " + answer);
   }
 }

@@ -13,14 +13,18 @@ record ClockCheck(Duration skew) {
   /** Answers have whole seconds, and take some time. */
   private static final Duration UNCERTAIN = Duration.ofSeconds(5);
 
+  static Finding unchecked() {
+    return CHECK.warning("the clocks of other nodes were not checked", AnswerCheck.WITH_FILES);
+  }
+
   Finding of(String node, Duration ahead) {
     Duration difference = ahead.abs();
     if (difference.compareTo(UNCERTAIN) <= 0) {
-      return CHECK.ok("that of " + node + " agrees with this machine's");
+      return CHECK.ok("the clock of " + node + " agrees with this machine's");
     }
-    String what = "that of " + node + " is " + difference.toSeconds() + " s "
+    String what = "the clock of " + node + " is " + difference.toSeconds() + " s "
         + (ahead.isNegative() ? "behind" : "ahead of") + " this machine's";
-    String advice = "have both set by NTP ('timedatectl' tells)";
+    String advice = "synchronize both clocks with NTP ('timedatectl' shows the status)";
     return difference.compareTo(skew) > 0 ? CHECK.fault(what, advice) : CHECK.warning(what, advice);
   }
 }

@@ -31,14 +31,14 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
    */
   List<Finding> ofNode(StorageStatus storage, boolean isHere) {
     if (storage.getDirectory().isEmpty()) {
-      return List.of(CHECK.ok("the node keeps its states in memory alone"));
+      return List.of(CHECK.ok("the node keeps its data in memory only"));
     }
     String directory = storage.getDirectory();
     if (!storage.getFault().isEmpty()) {
       return List.of(CHECK.fault(
-          "the node cannot write to " + directory + " and refuses changes (" + storage.getFault()
+          "the node cannot write to " + directory + " and rejects writes (" + storage.getFault()
               + ")",
-          "make room, or have the directory writable; the node goes on by itself"));
+          "free disk space or make the directory writable; the node then resumes automatically"));
     }
     Path path = Path.of(directory);
     return List.of(
@@ -55,7 +55,7 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
     }
     if (!Files.isDirectory(existing)) {
       return List.of(
-          CHECK.fault(existing + " is no directory", "move it away, or set MISO_DATA_DIR"));
+          CHECK.fault(existing + " is not a directory", "move it, or set MISO_DATA_DIR"));
     }
     Optional<Finding> foreign =
         existing.equals(directory.toAbsolutePath()) ? ofAnotherUser(existing) : Optional.empty();
@@ -64,7 +64,8 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
     }
     if (!Files.isWritable(existing)) {
       return List.of(CHECK.fault(
-          existing + " cannot be written by '" + user + "'", "change that, or set MISO_DATA_DIR"));
+          existing + " is not writable by '" + user + "'",
+          "change its permissions, or set MISO_DATA_DIR"));
     }
     return List.of(space(existing));
   }
@@ -77,14 +78,14 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
         if (!owner.equals(user)) {
           return Optional.of(CHECK.fault(
               path + " belongs to '" + owner + "', not to '" + user + "'",
-              "start the node as that user, or: sudo chown -R " + user + " " + directory));
+              "start the node as that user, or run: sudo chown -R " + user + " " + directory));
         }
       }
       return Optional.empty();
     } catch (IOException | UnsupportedOperationException e) {
       return Optional.of(CHECK.fault(
-          directory + " cannot be read by '" + user + "' (" + e + ")",
-          "set MISO_DATA_DIR to one that can"));
+          directory + " is not readable by '" + user + "' (" + e + ")",
+          "change its permissions, or set MISO_DATA_DIR"));
     }
   }
 
@@ -94,14 +95,14 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
       free = Files.getFileStore(directory).getUsableSpace();
     } catch (IOException e) {
       return CHECK.warning(
-          "the free space of " + directory + " cannot be told (" + e + ")", "look at the disk");
+          "cannot determine the free space of " + directory + " (" + e + ")", "check the disk");
     }
     String what = directory + " has " + free / MEGABYTE + " MB of free space";
     if (free < noBytes) {
-      return CHECK.fault(what, "make room: on a full disk a node refuses changes");
+      return CHECK.fault(what, "free disk space; a node with a full disk rejects writes");
     }
     return free < fewBytes
-        ? CHECK.warning(what, "make room before a node refuses changes")
+        ? CHECK.warning(what, "free disk space before the node has to reject writes")
         : CHECK.ok(what);
   }
 }

@@ -18,15 +18,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Look for what usually keeps a node from working: one line for each check, with what to do.",
-      "It asks the node, those that the node or MISO_SEEDS names, and this machine, and changes nothing. Give it the variables that the node is started with.",
-      "Ends with 1 where there is a fault."
+      "Check for common problems. Prints one line per check, with a suggested fix.",
+      "Examines the node, its peers, the seeds in MISO_SEEDS and this machine, and changes nothing. Run it as the node's user, with the node's environment variables.",
+      "Exits with 1 if it finds a fault. See docs/troubleshooting.md."
     })
 public final class DoctorCommand implements Callable<Integer> {
   @Mixin
   private NodeOption node = new NodeOption();
 
-  @Option(names = "--json", description = "Write one JSON object.")
+  @Option(names = "--json", description = "Print the findings as one JSON object.")
   private boolean isJson;
 
   @Override
@@ -41,7 +41,7 @@ public final class DoctorCommand implements Callable<Integer> {
       }
       return findings.stream().anyMatch(Finding::isFault) ? 1 : 0;
     } catch (IOException e) {
-      throw new UserFailure("the network interfaces of this machine cannot be read: " + e, e);
+      throw new UserFailure("cannot list the network interfaces of this machine: " + e, e);
     }
   }
 

@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.DiscoveryMethod;
+import io.miso.node.settings.NodeSettings.Security;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 
 /** Makes all checks: of the node, of those that it or the settings name, and of this machine. Asks nobody else, and changes nothing. */
 final class Examination {
@@ -49,6 +51,11 @@ final class Examination {
     NodeQuestion.Answer answer = question.ask(address);
     findings.add(AnswerCheck.ofNode(address, answer));
     findings.addAll(check.findings());
+    SecurityFilesCheck files = check
+        .settings()
+        .map(settings -> SecurityFilesCheck.of(settings.security(), Clock.systemUTC()))
+        .orElse(SecurityFilesCheck.NONE);
+    findings.addAll(files.findings());
     Optional<StatusResponse> status = answer instanceof NodeQuestion.Answer.Told told
         ? Optional.of(told.status())
         : Optional.empty();
@@ -60,8 +67,16 @@ final class Examination {
             .seeds()
             .forEach(seed -> seeds.add(new Address(seed.host(), seed.port()))));
     status.ifPresent(told -> ofNode(told, network, check.settings(), seeds));
-    others(status, seeds, answer, check.settings());
-    check.settings().ifPresent(settings -> ofMachine(settings, network, status.isPresent()));
+    others(
+        status,
+        seeds,
+        answer,
+        check.settings(),
+        toOthers(status, check.settings(), files, network));
+    check
+        .settings()
+        .ifPresent(settings -> ofMachine(
+            settings, network, status.isPresent() || answer instanceof NodeQuestion.Answer.Denied));
     findings.add(ProxyCheck.of(address.host(), variables));
     return List.copyOf(findings);
   }
@@ -74,11 +89,15 @@ final class Examination {
     Set<Address> named = new LinkedHashSet<>(seeds);
     named.addAll(peers(status));
     boolean hasOthers = named.stream().anyMatch(each -> !isLoopback(each));
-    boolean hasOwnPort = status.getSecurity().getCertificateEndsMs() > 0;
-    address(status.getNode())
-        // What others are told is the port for nodes, on all addresses.
-        .filter(told -> !hasOwnPort)
-        .ifPresent(told -> findings.add(new AddressCheck(network).of(told, hasOthers)));
+    if (hasCertificates(status)) {
+      // The status has the address for functions; the peer address is known only from the settings.
+      settings
+          .filter(each -> each.security().isOn())
+          .ifPresent(each -> findings.add(new AddressCheck(network).ofPeerPort(each, hasOthers)));
+    } else {
+      address(status.getNode())
+          .ifPresent(told -> findings.add(new AddressCheck(network).of(told, hasOthers)));
+    }
     findings.addAll(PeerCheck.of(status));
     findings.addAll(SecurityCheck.of(status, Clock.systemUTC().instant()));
     findings.addAll(DiskCheck.ofProcess().ofNode(status.getStorage(), isHere(network)));
@@ -101,25 +120,43 @@ final class Examination {
     }
   }
 
+  private static boolean hasCertificates(StatusResponse status) {
+    return status.getSecurity().getCertificateEndsMs() > 0;
+  }
+
+  /** Returns how to contact seeds and peers, which is the way that the examined node does. */
+  private Function<Address, NodeQuestion.Answer> toOthers(
+      Optional<StatusResponse> status,
+      Optional<NodeSettings> settings,
+      SecurityFilesCheck files,
+      LocalNetwork network) {
+    Security security = settings.map(NodeSettings::security).orElseGet(Security::defaults);
+    if (!status.map(Examination::hasCertificates).orElse(security.isOn())) {
+      return question::askWithoutToken;
+    }
+    return new PeerQuestion(
+        question,
+        files.tls(),
+        security.port(),
+        other -> network.isBoundBy(security.host(), other.host()),
+        status
+            .map(told -> told.getSecurity().getOpenToPeers())
+            .orElse(security.isOpenTo(Security.OpenTo.PEERS)))::ask;
+  }
+
   /** Seeds, and the clocks of all that answer. */
   private void others(
       Optional<StatusResponse> status,
       Set<Address> seeds,
       NodeQuestion.Answer node,
-      Optional<NodeSettings> settings) {
-    boolean areSecured = status
-        .map(told -> told.getSecurity().getCertificateEndsMs() > 0)
-        .orElseGet(() -> settings.map(each -> each.security().isOn()).orElse(false));
-    if (areSecured) {
-      // They answer nodes alone.
-      return;
-    }
+      Optional<NodeSettings> settings,
+      Function<Address, NodeQuestion.Answer> toOthers) {
     Set<Address> asked = new LinkedHashSet<>(seeds);
     status.ifPresent(told -> told.getPeersList().stream()
         .filter(peer -> peer.getReachability() == PeerStatus.Reachability.REACHABLE)
         .limit(MOST_ASKED)
         .forEach(peer -> address(peer.getNode()).ifPresent(asked::add)));
-    Map<Address, NodeQuestion.Answer> answers = ask(asked);
+    Map<Address, NodeQuestion.Answer> answers = ask(asked, toOthers);
     String cluster = status
         .map(StatusResponse::getCluster)
         .or(() -> settings.map(NodeSettings::clusterName))
@@ -130,19 +167,20 @@ final class Examination {
     answers.put(address, node);
     ClockCheck clocks = new ClockCheck(
         settings.map(each -> each.limits().clockSkew()).orElse(Duration.ofMinutes(1)));
-    answers.forEach((each, answer) -> {
-      if (answer instanceof NodeQuestion.Answer.Told told) {
-        told.ahead().ifPresent(ahead -> findings.add(clocks.of(each.toString(), ahead)));
-      }
-    });
+    answers.forEach((each, answer) ->
+        answer.ahead().ifPresent(ahead -> findings.add(clocks.of(each.toString(), ahead))));
+    if (answers.containsValue(new NodeQuestion.Answer.Listening())) {
+      findings.add(ClockCheck.unchecked());
+    }
   }
 
-  private Map<Address, NodeQuestion.Answer> ask(Collection<Address> addresses) {
+  private Map<Address, NodeQuestion.Answer> ask(
+      Collection<Address> addresses, Function<Address, NodeQuestion.Answer> toOthers) {
     ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
     try {
       Map<Address, CompletableFuture<NodeQuestion.Answer>> asked = new LinkedHashMap<>();
       for (Address each : addresses) {
-        asked.put(each, CompletableFuture.supplyAsync(() -> question.ask(each), threads));
+        asked.put(each, CompletableFuture.supplyAsync(() -> toOthers.apply(each), threads));
       }
       Map<Address, NodeQuestion.Answer> answers = new LinkedHashMap<>();
       asked.forEach((each, answer) -> answers.put(each, answer.join()));
@@ -158,6 +196,10 @@ final class Examination {
     }
     findings.addAll(new PortCheck(question, LIMIT)
         .of(settings.grpcHost(), settings.grpcPort(), settings.managementPort()));
+    if (settings.security().isOn()) {
+      findings.add(PortCheck.ofPeerPort(
+          settings.security().host(), settings.security().port(), isNodeThere));
+    }
     if (!isNodeThere && settings.storage().mode() != NodeSettings.Storage.Mode.NONE) {
       findings.addAll(DiskCheck.ofProcess().ofDirectory(settings.storage().directory()));
     }

@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.settings.Limit;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,21 +32,21 @@ final class LimitCheck {
     long usable = heap.getMostBytes() / 100 * heapPercent;
     if (heap.getFull()) {
       findings.add(CHECK.fault(
-          "the heap of the node is full, so it refuses what would make it grow",
-          "raise -Xmx in its MISO_JAVA_OPTS, or delete what is not needed"));
+          "the node's heap is full, so it rejects writes that need more memory",
+          "raise -Xmx in its MISO_JAVA_OPTS, or delete data (docs/memory.md)"));
     } else if (heap.getLiveBytes() > usable / 100 * NEARLY_FULL_PERCENT && usable > 0) {
       findings.add(CHECK.warning(
-          "the heap of the node is nearly full",
-          "raise -Xmx in its MISO_JAVA_OPTS before it refuses changes"));
+          "the node's heap is nearly full",
+          "raise -Xmx in its MISO_JAVA_OPTS before it rejects writes (docs/memory.md)"));
     }
     for (LimitStatus limit : status.getLimitsList()) {
       findings.add(CHECK.warning(
-          limit.getSetting() + " refused something " + limit.getRefused()
-              + " times since the start",
-          "store or ask for less, or raise it; docs/operations.md has them all"));
+          "rejections by " + Limit.documentedNameOf(limit.getSetting())
+              + " since the node started: " + limit.getRefused(),
+          "reduce the load or raise the limit (docs/limits.md)"));
     }
     if (findings.isEmpty()) {
-      findings.add(CHECK.ok("the node refused nothing, and has room on its heap"));
+      findings.add(CHECK.ok("the node has rejected no requests and has free heap"));
     }
     return findings;
   }
@@ -60,9 +61,8 @@ final class LimitCheck {
   static Finding ofOpenFiles(long most) {
     return most < ENOUGH_FILES
         ? CHECK.warning(
-            "a node that is started here may open " + most
-                + " files, and has one for each connection",
+            "a node started here can open only " + most + " files, and needs one per connection",
             "raise 'ulimit -n' to " + ENOUGH_FILES + " or more")
-        : CHECK.ok("a node that is started here may open enough files");
+        : CHECK.ok("a node started here can open enough files");
   }
 }

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,6 +68,17 @@ record LocalNetwork(List<Interface> interfaces, boolean isContainer) {
         || interfaces.stream()
             .flatMap(each -> each.subnets().stream())
             .anyMatch(subnet -> subnet.address().equals(address));
+  }
+
+  /** Returns whether a socket that binds {@code bound} on this machine receives connections to {@code host}. */
+  boolean isBoundBy(String bound, String host) {
+    try {
+      InetAddress local = InetAddress.getByName(bound);
+      InetAddress target = InetAddress.getByName(host);
+      return local.isAnyLocalAddress() ? isOwn(target) : local.equals(target);
+    } catch (UnknownHostException e) {
+      return false;
+    }
   }
 
   /** Whether only containers of one machine reach an address. */

@@ -9,7 +9,7 @@ record MdnsCheck(LocalNetwork network) {
   static final int PORT = 5353;
 
   private static final Finding.Check CHECK = new Finding.Check("mdns");
-  private static final String OTHERWISE = "name a node in MISO_SEEDS";
+  private static final String OTHERWISE = "list a peer in MISO_SEEDS";
 
   /**
    * Looks at the interfaces and the port.
@@ -19,17 +19,17 @@ record MdnsCheck(LocalNetwork network) {
   Finding of(int port) {
     if (network.interfaces().stream().noneMatch(LocalNetwork.Interface::hasMulticast)) {
       return CHECK.warning(
-          "no network interface that is up takes multicast, so no node is found", OTHERWISE);
+          "no active network interface supports multicast, so mDNS finds no peers", OTHERWISE);
     }
     try (DatagramSocket socket = new DatagramSocket(null)) {
       socket.setReuseAddress(true); // all programs that speak mDNS share the port
       socket.bind(new InetSocketAddress(port));
     } catch (IOException e) {
       return CHECK.warning(
-          "a program has UDP port " + port + " for itself (" + e.getMessage()
-              + "), so no node is found",
-          "'ss -lunp' names it; or " + OTHERWISE);
+          "another program uses UDP port " + port + " exclusively (" + e.getMessage()
+              + "), so mDNS finds no peers",
+          "find it with 'ss -lunp', or " + OTHERWISE);
     }
-    return CHECK.ok("a network interface takes multicast, and port " + port + " can be shared");
+    return CHECK.ok("a network interface supports multicast, and port " + port + " can be shared");
   }
 }

@@ -20,7 +20,7 @@ final class PeerCheck {
   static List<Finding> of(StatusResponse status) {
     List<PeerStatus> peers = status.getPeersList();
     if (peers.isEmpty()) {
-      return List.of(CHECK.ok("the node knows no other one, and works alone"));
+      return List.of(CHECK.ok("the node has no peers"));
     }
     List<Finding> findings = new ArrayList<>();
     long reached = 0;
@@ -35,14 +35,14 @@ final class PeerCheck {
             advice(peer)));
       }
     }
-    String summary = reached + " of " + peers.size() + " are reached";
+    String summary = reached + " of " + peers.size() + " peers are reachable";
     if (reached > 0) {
       findings.add(0, CHECK.ok(summary));
     } else {
       findings.add(
           0,
           CHECK.fault(
-              summary, "what is written here stays here until one is; see the lines below"));
+              summary, "writes are not replicated until a peer is reachable; see the lines below"));
     }
     return findings;
   }
@@ -52,25 +52,26 @@ final class PeerCheck {
     return address.startsWith("127.")
             || address.startsWith("[::1]")
             || address.startsWith("localhost")
-        ? "unless it runs on the machine of this node, set its MISO_GRPC_HOST and MISO_NODE_IP: it tells an address of its own machine"
-        : "see whether it runs, and whether a firewall lets this node through to that port";
+        ? "it advertises a loopback address; if it runs on another machine, set its MISO_NODE_IP and MISO_GRPC_HOST (with certificates: MISO_PEER_HOST)"
+        : "check that it is running and that no firewall blocks that port";
   }
 
   private static void reached(PeerStatus peer, String name, List<Finding> findings) {
     if (peer.getFull()) {
       findings.add(CHECK.warning(
-          name + " has a full heap and takes nothing new", "give it more memory, or store less"));
+          name + " has a full heap and accepts no new data",
+          "give it more memory, or delete data"));
     }
     Duration oldest = Duration.ofMillis(peer.getOldestUnacknowledgedMs());
     if (oldest.compareTo(LATE) > 0) {
       findings.add(CHECK.warning(
           name + " has not acknowledged changes for " + oldest.toSeconds() + " s",
-          "look at the link to it, and at its log"));
+          "check the network link and its log"));
     }
     if (peer.getBatchesUnsent() > 0) {
       findings.add(CHECK.warning(
-          name + " accepts no frames as large as " + peer.getBatchesUnsent() + " batches were",
-          "raise miso.replication.max-frame-bytes there"));
+          "batches that exceeded the frame limit of " + name + ": " + peer.getBatchesUnsent(),
+          "raise miso.replication.max-frame-bytes on that peer"));
     }
   }
 }

@@ -29,19 +29,38 @@ record PortCheck(NodeQuestion question, Duration limit) {
       address = InetAddress.getByName(host);
       probe.bind(new InetSocketAddress(address, 0));
     } catch (IOException e) {
-      return List.of(CHECK.fault(
-          "MISO_GRPC_HOST '" + host + "' is no address of this machine",
-          "127.0.0.1 and 0.0.0.0 always are"));
+      return List.of(foreign("MISO_GRPC_HOST", host));
     }
     return List.of(
         of(address, port, "MISO_GRPC_PORT", this::isNode),
         of(address, managementPort, "MISO_MANAGEMENT_PORT", this::isManagement));
   }
 
+  /**
+   * Checks the peer port of a node with certificates.
+   *
+   * @param isRunning whether the node responded; it cannot have started without its peer port
+   */
+  static Finding ofPeerPort(String host, int port, boolean isRunning) {
+    try (ServerSocket probe = new ServerSocket()) {
+      InetAddress address = InetAddress.getByName(host);
+      probe.bind(new InetSocketAddress(address, 0));
+      return of(address, port, "MISO_PEER_PORT", any -> isRunning);
+    } catch (IOException e) {
+      return foreign("MISO_PEER_HOST", host);
+    }
+  }
+
+  private static Finding foreign(String variable, String host) {
+    return CHECK.fault(
+        variable + " '" + host + "' is not an address of this machine",
+        "use one of its addresses, 127.0.0.1 or 0.0.0.0");
+  }
+
   private static Finding of(
       InetAddress host, int port, String variable, Predicate<Address> isOfNode) {
     if (port == 0) {
-      return CHECK.ok(variable + " is any free one");
+      return CHECK.ok(variable + " is 0, so the node picks a free port");
     }
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(host, port));
@@ -49,17 +68,19 @@ record PortCheck(NodeQuestion question, Duration limit) {
     } catch (IOException e) {
       InetAddress asked = host.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : host;
       if (isOfNode.test(new Address(asked.getHostAddress(), port))) {
-        return CHECK.ok("port " + port + " (" + variable + ") is that of a node that runs");
+        return CHECK.ok("port " + port + " (" + variable + ") is in use by a running node");
       }
       return CHECK.fault(
-          "port " + port + " (" + variable + ") is taken by another program (" + e.getMessage()
+          "port " + port + " (" + variable + ") is in use by another program (" + e.getMessage()
               + ")",
-          "'ss -ltnp' names it; end it, or set " + variable + " to another port");
+          "find it with 'ss -ltnp' and stop it, or set " + variable + " to another port");
     }
   }
 
   private boolean isNode(Address address) {
-    return question.ask(address) instanceof NodeQuestion.Answer.Told;
+    NodeQuestion.Answer answer = question.askWithoutToken(address);
+    return answer instanceof NodeQuestion.Answer.Told
+        || answer instanceof NodeQuestion.Answer.Denied;
   }
 
   private boolean isManagement(Address address) {

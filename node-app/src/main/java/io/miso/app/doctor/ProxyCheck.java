@@ -21,7 +21,7 @@ final class ProxyCheck {
         .filter(name -> !Variables.text(variables, name).isEmpty())
         .toList();
     if (set.isEmpty()) {
-      return CHECK.ok("no variable names one");
+      return CHECK.ok("no proxy variable is set");
     }
     String names = String.join(", ", set);
     boolean isExcepted = EXCEPTIONS.stream()
@@ -29,9 +29,9 @@ final class ProxyCheck {
         .map(String::strip)
         .anyMatch(exception -> covers(exception, host));
     return isExcepted
-        ? CHECK.ok(names + " is set, and no_proxy leaves " + host + " out")
+        ? CHECK.ok(names + " is set, and no_proxy excludes " + host)
         : CHECK.warning(
-            names + " is set: gRPC libraries and grpcurl ask that proxy for " + host
+            names + " is set: gRPC libraries and grpcurl use that proxy to reach " + host
                 + " (nodes and MISO's SDKs do not)",
             "add " + host + " to no_proxy");
   }

@@ -19,9 +19,10 @@ final class SecurityCheck {
   static List<Finding> of(StatusResponse status, Instant now) {
     SecurityStatus security = status.getSecurity();
     if (security.getExposed()) {
-      return List.of(CHECK.warning(
-          "whoever reaches the node can read and change everything",
-          "set MISO_SECURITY_DIR, or MISO_OPEN_TO=peers,functions where the network is trusted"));
+      return List.of(
+          CHECK.warning(
+              "any client that can reach the node can read and change all data",
+              "set MISO_SECURITY_DIR, or MISO_OPEN_TO=peers,functions if the network is trusted (docs/security.md)"));
     }
     if (security.getCertificateEndsMs() == 0) {
       return List.of();
@@ -30,12 +31,12 @@ final class SecurityCheck {
     Duration left = Duration.between(now, Instant.ofEpochMilli(security.getCertificateEndsMs()));
     if (left.isNegative()) {
       findings.add(CHECK.fault(
-          "the certificate of the node has ended, and others refuse it",
-          "copy a new one over it; no restart is needed"));
+          "the node's certificate or its CA has expired, so peers reject the node",
+          "replace it in MISO_SECURITY_DIR; no restart is needed"));
     } else if (left.compareTo(SOON) < 0) {
       findings.add(CHECK.warning(
-          "the certificate of the node ends in " + left.toDays() + " days",
-          "copy a new one over it; no restart is needed"));
+          "the node's certificate or its CA expires in " + left.toDays() + " days",
+          "replace it in MISO_SECURITY_DIR; no restart is needed"));
     }
     long plain = status.getPeersList().stream()
         .filter(peer -> peer.getReachability() == Reachability.REACHABLE)
@@ -44,16 +45,18 @@ final class SecurityCheck {
         .count();
     if (plain > 0) {
       findings.add(CHECK.warning(
-          plain + " of the other nodes have no certificate",
-          "give them one, and then take 'peers' out of MISO_OPEN_TO"));
+          "peers without a certificate: " + plain,
+          "give them certificates, then remove 'peers' from MISO_OPEN_TO"));
     }
     if (security.getUnprovenCount() > 0) {
-      findings.add(CHECK.warning(
-          security.getUnprovenCount() + " functions are served that no token allows",
-          "give them one ('status' names them), and then take 'functions' out of MISO_OPEN_TO"));
+      findings.add(
+          CHECK.warning(
+              "functions served without a valid token: " + security.getUnprovenCount(),
+              "give them tokens ('miso status' lists them), then remove 'functions' from MISO_OPEN_TO"));
     }
     if (findings.isEmpty()) {
-      findings.add(CHECK.ok("the certificate is good for " + left.toDays() + " days"));
+      findings.add(
+          CHECK.ok("the node's certificate is valid for another " + left.toDays() + " days"));
     }
     return findings;
   }

@@ -1,11 +1,11 @@
 package io.miso.app.doctor;
 
-import com.typesafe.config.ConfigFactory;
 import io.miso.app.connection.UsualDirectory;
 import io.miso.app.terminal.Launcher;
 import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.SettingsFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,17 +26,18 @@ record VariableCheck(List<Finding> findings, Optional<NodeSettings> settings) {
       NodeEnvironment environment = NodeEnvironment.of(variables);
       for (String name : environment.unknown()) {
         findings.add(CHECK.warning(
-            name + " is no variable of MISO and is ignored",
-            "'" + Launcher.command() + " help node' lists them"));
+            name + " is not a MISO variable and is ignored",
+            "'" + Launcher.command() + " help node' lists the valid ones"));
       }
       settings = Optional.of(NodeSettings.from(
-          environment.overrides().withFallback(ConfigFactory.load()),
+          environment.overrides().withFallback(SettingsFiles.load()),
           name -> UsualDirectory.of(name, variables)));
     } catch (InvalidSettingsException e) {
-      findings.add(CHECK.fault("a node does not start with them", String.valueOf(e.getMessage())));
+      findings.add(CHECK.fault(
+          "a node would not start with these settings", String.valueOf(e.getMessage())));
     }
     if (findings.isEmpty()) {
-      findings.add(CHECK.ok("a node takes those that are set here"));
+      findings.add(CHECK.ok("the MISO variables are valid"));
     }
     return new VariableCheck(List.copyOf(findings), settings);
   }

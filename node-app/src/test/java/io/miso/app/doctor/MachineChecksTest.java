@@ -45,7 +45,7 @@ final class MachineChecksTest {
   void variables_thatMeanNothingOrCannotBe_areNamed() {
     assertThat(line(VariableCheck.of(Map.of("MISO_SEDS", "a:1")).findings()))
         .startsWith("WARNING")
-        .contains("MISO_SEDS is no variable of MISO");
+        .contains("MISO_SEDS is not a MISO variable");
     VariableCheck refused = VariableCheck.of(Map.of("MISO_GRPC_PORT", "many"));
     assertThat(line(refused.findings())).startsWith("FAULT").contains("MISO_GRPC_PORT", "many");
     assertThat(refused.settings()).isEmpty();
@@ -60,7 +60,7 @@ final class MachineChecksTest {
       int port = taken.getLocalPort();
       List<Finding> findings = check.of("127.0.0.1", port, port);
       assertThat(findings).extracting(Finding::isFault).containsExactly(true, true);
-      assertThat(findings.get(0).line()).contains("port " + port + " (MISO_GRPC_PORT) is taken");
+      assertThat(findings.get(0).line()).contains("port " + port + " (MISO_GRPC_PORT) is in use");
       assertThat(findings.get(1).line()).contains("MISO_MANAGEMENT_PORT");
     }
     assertThat(check.of("127.0.0.1", 0, 0)).noneMatch(Finding::isFault);
@@ -80,7 +80,7 @@ final class MachineChecksTest {
           .of("127.0.0.1", node.address().port(), management.getAddress().getPort());
       assertThat(findings)
           .allSatisfy(each ->
-              assertThat(each.line()).startsWith("OK").endsWith("is that of a node that runs"));
+              assertThat(each.line()).startsWith("OK").endsWith("is in use by a running node"));
     } finally {
       management.stop(0);
     }
@@ -91,7 +91,7 @@ final class MachineChecksTest {
     PortCheck check = new PortCheck(new NodeQuestion(Clock.systemUTC(), LIMIT), LIMIT);
     assertThat(line(check.of("192.0.2.77", 1, 1)))
         .startsWith("FAULT")
-        .contains("MISO_GRPC_HOST '192.0.2.77' is no address of this machine");
+        .contains("MISO_GRPC_HOST '192.0.2.77' is not an address of this machine");
   }
 
   @Test
@@ -99,13 +99,13 @@ final class MachineChecksTest {
     MdnsCheck check = new MdnsCheck(network("eth0", true, "192.0.2.1", 24));
     assertThat(new MdnsCheck(network("wg0", false, "192.0.2.1", 24)).of(0).line())
         .startsWith("WARNING")
-        .contains("no network interface that is up takes multicast", "MISO_SEEDS");
+        .contains("no active network interface supports multicast", "MISO_SEEDS");
     try (DatagramSocket alone = new DatagramSocket(null)) {
       alone.setReuseAddress(false);
       alone.bind(new InetSocketAddress(0));
       assertThat(check.of(alone.getLocalPort()).line())
           .startsWith("WARNING")
-          .contains("has UDP port " + alone.getLocalPort() + " for itself");
+          .contains("uses UDP port " + alone.getLocalPort() + " exclusively");
     }
     assertThat(check.of(0).level()).isEqualTo(Finding.Level.OK);
   }
@@ -115,11 +115,11 @@ final class MachineChecksTest {
     AddressCheck check = new AddressCheck(network("docker0", true, "172.17.0.1", 16));
     assertThat(check.of(new Address("127.0.0.1", 1), false).line())
         .startsWith("WARNING")
-        .contains("which only this machine reaches", "MISO_GRPC_HOST");
+        .contains("which only this machine can reach", "MISO_GRPC_HOST");
     assertThat(check.of(new Address("127.0.0.1", 1), true).isFault()).isTrue();
     assertThat(check.of(new Address("172.17.3.4", 1), true).line())
         .startsWith("WARNING")
-        .contains("only containers of this machine reach", "MISO_NODE_IP");
+        .contains("only containers on this machine can reach", "MISO_NODE_IP");
     assertThat(check.of(new Address("a".repeat(64), 1), true).line())
         .startsWith("FAULT")
         .contains("does not resolve");
@@ -164,7 +164,7 @@ final class MachineChecksTest {
     Path file = Files.createFile(directory.resolve("file"));
     assertThat(line(new DiskCheck(owner, 0, 0).ofDirectory(file.resolve("data"))))
         .startsWith("FAULT")
-        .contains(file + " is no directory");
+        .contains(file + " is not a directory");
     assertThat(line(new DiskCheck(owner, 0, 0).ofDirectory(directory.resolve("new/data"))))
         .startsWith("OK");
   }
@@ -177,7 +177,7 @@ final class MachineChecksTest {
         .build();
     assertThat(line(new DiskCheck("", Long.MAX_VALUE, 0).ofNode(storage, true)))
         .startsWith("WARNING")
-        .contains("MB of free space: make room");
+        .contains("MB of free space: free disk space");
     assertThat(line(new DiskCheck("", Long.MAX_VALUE, Long.MAX_VALUE).ofNode(storage, true)))
         .startsWith("FAULT");
     assertThat(line(new DiskCheck("", 0, 0).ofNode(storage, true))).startsWith("OK");
@@ -189,7 +189,7 @@ final class MachineChecksTest {
   void fewFiles_areAWarning() {
     assertThat(LimitCheck.ofOpenFiles(1024).line())
         .startsWith("WARNING")
-        .contains("may open 1024 files", "ulimit -n");
+        .contains("can open only 1024 files", "ulimit -n");
     assertThat(LimitCheck.ofOpenFiles(4096).line()).startsWith("OK");
     assertThat(LimitCheck.openFiles()).isPositive();
   }

@@ -37,7 +37,8 @@ final class NodeQuestionTest {
     try (StandIn node = StandIn.with(STATUS, NOW)) {
       Finding finding = AnswerCheck.ofNode(node.address(), question.ask(node.address()));
       assertThat(finding.line())
-          .isEqualTo("OK       node       'edge-7' of cluster 'shop' answers at " + node.address());
+          .isEqualTo(
+              "OK       node       'edge-7' of cluster 'shop' responds at " + node.address());
     }
   }
 
@@ -46,7 +47,7 @@ final class NodeQuestionTest {
     Address closed = closedPort();
     Finding finding = AnswerCheck.ofNode(closed, question.ask(closed));
     assertThat(finding.isFault()).isTrue();
-    assertThat(finding.line()).contains("nothing answers at " + closed, "./miso node");
+    assertThat(finding.line()).contains("nothing responds at " + closed, "./miso node");
   }
 
   @Test
@@ -64,12 +65,12 @@ final class NodeQuestionTest {
       assertThat(
               AnswerCheck.ofNode(other.address(), question.ask(other.address())).line())
           .startsWith("FAULT")
-          .contains("it speaks gRPC and is no MISO node");
+          .contains("it is a gRPC server, but not a MISO node");
       Address address = new Address("127.0.0.1", silent.getLocalPort());
       NodeQuestion impatient = new NodeQuestion(Clock.systemUTC(), Duration.ofMillis(300));
       assertThat(AnswerCheck.ofNode(address, impatient.ask(address)).line())
           .startsWith("FAULT")
-          .contains("it takes connections and does not answer");
+          .contains("it accepts connections but does not respond");
     }
   }
 
@@ -99,7 +100,7 @@ final class NodeQuestionTest {
         .singleElement()
         .extracting(Finding::line)
         .asString()
-        .startsWith("FAULT    seeds      " + closed + " does not answer");
+        .startsWith("FAULT    seeds      cannot connect to " + closed);
     try (StandIn node = StandIn.with(STATUS, NOW)) {
       NodeQuestion.Answer told = question.ask(node.address());
       assertThat(AnswerCheck.ofSeeds("shop", Map.of(closed, silent, node.address(), told)))
@@ -110,7 +111,7 @@ final class NodeQuestionTest {
           .extracting(Finding::line)
           .asString()
           .startsWith("FAULT")
-          .contains("is of cluster 'shop', not 'other'", "MISO_CLUSTER_NAME");
+          .contains("belongs to cluster 'shop', not 'other'", "MISO_CLUSTER_NAME");
     }
   }
 }

@@ -62,7 +62,7 @@ final class SecurityCheckTest {
     assertThat(lines(
             endsIn(400).addUnproven(UnprovenUse.newBuilder().setFunction("f")), plain, proven))
         .satisfiesExactly(
-            nodes -> assertThat(nodes).contains("1 of the other nodes"),
-            functions -> assertThat(functions).contains("1 functions"));
+            nodes -> assertThat(nodes).contains("peers without a certificate: 1"),
+            functions -> assertThat(functions).contains("without a valid token: 1"));
   }
 }

@@ -35,7 +35,7 @@ final class StatusChecksTest {
     PeerStatus.Builder local = peer("127.0.0.1:5001", Reachability.CONNECTING);
     assertThat(peers(gone, local))
         .satisfiesExactly(
-            line -> assertThat(line).startsWith("FAULT    peers      0 of 2 are reached"),
+            line -> assertThat(line).startsWith("FAULT    peers      0 of 2 peers are reachable"),
             line -> assertThat(line)
                 .startsWith("WARNING")
                 .contains("'edge-2' at 10.0.0.2:5001 is unreachable", "firewall"),
@@ -43,7 +43,7 @@ final class StatusChecksTest {
                 assertThat(line).startsWith("WARNING").contains("is connecting", "MISO_NODE_IP"));
     assertThat(peers(gone, peer("10.0.0.3:5001", Reachability.REACHABLE)))
         .satisfiesExactly(
-            line -> assertThat(line).isEqualTo("OK       peers      1 of 2 are reached"),
+            line -> assertThat(line).isEqualTo("OK       peers      1 of 2 peers are reachable"),
             line -> assertThat(line).startsWith("WARNING"));
     assertThat(peers()).singleElement().asString().startsWith("OK");
   }
@@ -78,7 +78,7 @@ final class StatusChecksTest {
   void heapAndRefusals_areSaid() {
     assertThat(limits(HeapStatus.newBuilder().setMostBytes(1000).setFull(true)))
         .startsWith("FAULT")
-        .contains("the heap of the node is full", "-Xmx");
+        .contains("the node's heap is full", "-Xmx");
     assertThat(limits(HeapStatus.newBuilder().setMostBytes(1000).setLiveBytes(790)))
         .startsWith("WARNING")
         .contains("nearly full");
@@ -90,7 +90,7 @@ final class StatusChecksTest {
         .build();
     assertThat(LimitCheck.ofNode(refused, 80).get(0).line())
         .startsWith("WARNING")
-        .contains("miso.limits.value-bytes refused something 12 times");
+        .contains("miso.limits.value-bytes since the node started: 12");
   }
 
   private static String limits(HeapStatus.Builder heap) {

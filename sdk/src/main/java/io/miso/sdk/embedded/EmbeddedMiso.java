@@ -8,6 +8,7 @@ import io.miso.node.MisoNode;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.SettingsFiles;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
@@ -38,7 +39,7 @@ public final class EmbeddedMiso {
   public static Miso start() {
     Map<String, String> environment = System.getenv();
     return start(
-        settings(environment, ConfigFactory.load()), Variables.text(environment, FUNCTION));
+        settings(environment, SettingsFiles.load()), Variables.text(environment, FUNCTION));
   }
 
   /**
