@@ -1,6 +1,5 @@
 package io.miso.node.storage;
 
-import io.miso.node.storage.RecordFile.ForcedFileStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -26,8 +26,6 @@ import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
-import org.h2.mvstore.SFChunk;
-import org.h2.mvstore.SingleFileStore;
 import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 import org.h2.mvstore.type.DataType;
@@ -308,7 +306,7 @@ final class RecordFile implements AutoCloseable {
       sums.put(INDEXED_SUM, records.sum);
       sums.put(SUM_OF_INDEX, index.sum);
     }
-    file.nameNextCommit();
+    file.beforeCommit();
     store.commit();
     store.sync();
     return records.sum;
@@ -481,115 +479,6 @@ final class RecordFile implements AutoCloseable {
     @Override
     public byte[][] createStorage(int size) {
       return new byte[size][];
-    }
-  }
-
-  /**
-   * A file in which a commit counts from the moment the header names it, and the header does so once the commit is on disk.
-   *
-   * <p>Left to itself the store writes both at once, and the header not each time; after a crash it searches for the newest commit, by the
-   * first and last bytes of each. A loss of power in the middle of a commit can then leave one that looks whole and is not, or lead back to a
-   * commit long past.
-   */
-  static final class ForcedFileStore extends SingleFileStore {
-    static final int BLOCK_BYTES = 4 * 1024;
-
-    /** The JDK copies what is written to memory beside the heap, and each thread keeps as much as it once needed. */
-    private static final int WRITTEN_AT_ONCE = 128 * 1024;
-
-    private Collection<SFChunk> emptied = List.of();
-    private boolean opened;
-
-    ForcedFileStore(Map<String, Object> settings) {
-      super(settings);
-    }
-
-    void opened() {
-      opened = true;
-    }
-
-    /** A header that calls the file closed has to be replaced with the next commit. */
-    void nameNextCommit() {
-      storeHeader.put("clean", 1);
-    }
-
-    Collection<SFChunk> chunks() {
-      return getChunks().values();
-    }
-
-    /** What the last commit wrote. */
-    long lastBytes() {
-      return (long) lastChunk.len * BLOCK_BYTES;
-    }
-
-    /** How much, up to this, can be written between chunks, without the file growing. */
-    int room(int most) {
-      for (int bytes = most; bytes >= BLOCK_BYTES; bytes /= 2) {
-        long place = freeSpace.allocate(bytes);
-        freeSpace.free(place, bytes);
-        if (place + bytes <= size()) {
-          return bytes;
-        }
-      }
-      return 0;
-    }
-
-    /** Has the next commit write what is live in these, so that they are free after it. */
-    void empty(Collection<SFChunk> chunks) {
-      emptied = chunks;
-      compact(101, Integer.MAX_VALUE);
-    }
-
-    @Override
-    public Collection<SFChunk> getRewriteCandidates() {
-      return emptied;
-    }
-
-    /** Gives back what the file has beyond its last chunk. */
-    void cut() {
-      saveChunkLock.lock();
-      try {
-        super.shrinkStoreIfPossible(1);
-      } finally {
-        saveChunkLock.unlock();
-      }
-    }
-
-    /** The store would have commits wait for that. */
-    @Override
-    protected void shrinkStoreIfPossible(int leastPercent) {}
-
-    /** What belongs to no commit is the header. */
-    @Override
-    protected void writeFully(@Nullable SFChunk commit, long position, ByteBuffer bytes) {
-      if (commit == null) {
-        sync();
-      }
-      long at = position;
-      while (bytes.hasRemaining()) {
-        int length = Math.min(WRITTEN_AT_ONCE, bytes.remaining());
-        super.writeFully(commit, at, bytes.slice(bytes.position(), length));
-        bytes.position(bytes.position() + length);
-        at += length;
-      }
-    }
-
-    @Override
-    public SFChunk createChunk(String description) {
-      return named(super.createChunk(description));
-    }
-
-    @Override
-    protected SFChunk createChunk(Map<String, String> description) {
-      return named(super.createChunk(description));
-    }
-
-    private SFChunk named(SFChunk commit) {
-      if (!opened && commit.version > DataUtils.readHexLong(storeHeader, "version", 0)) {
-        throw DataUtils.newMVStoreException(
-            DataUtils.ERROR_FILE_CORRUPT, "Never completed: {0}", commit);
-      }
-      return commit;
     }
   }
 }
