@@ -38,8 +38,10 @@ final class ValueCodec {
           .forEach((name, member) ->
               encoded.getObjectBuilder().addNames(name).addValues(encode(member)));
       encoded.getObjectBuilder();
-    } else {
+    } else if (value instanceof Value.Null) {
       encoded.setNull(true);
+    } else {
+      throw new IllegalArgumentException("unknown kind of value: " + value.kind());
     }
     return encoded.build();
   }

@@ -290,6 +290,8 @@ public final class CrdtCore implements Core<CrdtCommand> {
     } else if (command instanceof CrdtCommand.Rest) {
       resting = false;
       toRest = true;
+    } else if (!(command instanceof CrdtCommand.Decided)) {
+      throw new IllegalArgumentException("unknown command: " + command);
     }
   }
 

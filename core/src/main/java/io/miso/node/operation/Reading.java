@@ -80,7 +80,13 @@ public sealed interface Reading {
           ? end(asked)
           : notAlone("a field of a nested map cannot have its own expiry; use the top-level key");
     }
-    return question.what() instanceof Question.Count ? size(asked) : whole(asked);
+    if (question.what() instanceof Question.Count) {
+      return size(asked);
+    }
+    if (question.what() instanceof Question.Whole) {
+      return whole(asked);
+    }
+    throw new IllegalArgumentException("unknown read: " + question.what());
   }
 
   /**

@@ -52,6 +52,12 @@ public sealed interface StepResult {
     if (told instanceof Reading.Flag flag) {
       return new Flag(flag.value());
     }
-    return told instanceof Reading.Untold untold ? new Refused(untold.refused(), true) : DONE;
+    if (told instanceof Reading.Untold untold) {
+      return new Refused(untold.refused(), true);
+    }
+    if (told instanceof Reading.Done) {
+      return DONE;
+    }
+    throw new IllegalStateException("unknown result of an update: " + told);
   }
 }

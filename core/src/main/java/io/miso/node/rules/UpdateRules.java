@@ -163,7 +163,10 @@ public final class UpdateRules {
       ValueLimits.checkNotNull("key", remove.key());
       return ((ORMap) state).remove(remove.key());
     }
-    return state.delete();
+    if (update instanceof Update.Delete || update instanceof Update.MapClear) {
+      return state.delete();
+    }
+    throw new IllegalArgumentException("unknown update: " + update);
   }
 
   private Mutation<ORMap> applyInside(

@@ -218,6 +218,8 @@ public final class Records {
             .setField(refused.refused().field())
             .setMessage(refused.refused().message())
             .setApplied(refused.applied()));
+      } else if (!(result instanceof StepResult.Done)) {
+        throw new IllegalArgumentException("a result that cannot be stored: " + result);
       }
       return told.build();
     }

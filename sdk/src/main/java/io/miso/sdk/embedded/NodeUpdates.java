@@ -62,7 +62,10 @@ final class NodeUpdates {
     if (read.what() instanceof Op.What.End) {
       return new Question(path, new Question.End());
     }
-    return new Question(path, whole ? WHOLE : COUNT);
+    if (whole || read.what() instanceof Op.What.Count) {
+      return new Question(path, whole ? WHOLE : COUNT);
+    }
+    throw new IllegalArgumentException("unknown read: " + read.what());
   }
 
   static Step step(Op op) {

@@ -71,9 +71,13 @@ final class Outcomes {
     if (result instanceof StepResult.Flag flag) {
       return new OpResult.Flag(flag.value());
     }
-    return result instanceof StepResult.Refused untold
-        ? new OpResult.Refused(refusal(untold.refused()))
-        : DONE;
+    if (result instanceof StepResult.Refused refused) {
+      return new OpResult.Refused(refusal(refused.refused()));
+    }
+    if (result instanceof StepResult.Done) {
+      return DONE;
+    }
+    throw new IllegalArgumentException("unknown result " + result + " for " + op);
   }
 
   /** What a reading says. */
@@ -101,9 +105,13 @@ final class Outcomes {
       return new OpResult.Entries(
           entries.entries().stream().map(Outcomes::entry).toList());
     }
-    return reading instanceof Reading.Untold untold
-        ? new OpResult.Refused(refusal(untold.refused()))
-        : DONE;
+    if (reading instanceof Reading.Untold untold) {
+      return new OpResult.Refused(refusal(untold.refused()));
+    }
+    if (reading instanceof Reading.Done) {
+      return DONE;
+    }
+    throw new IllegalArgumentException("unknown result: " + reading);
   }
 
   private static OpResult.Entry entry(Reading.Entry entry) {

@@ -35,8 +35,10 @@ public final class ResultCodec {
       return encode(Reading.of(state.state(), StepCodec.question(asked)));
     } else if (result instanceof StepResult.Refused refused) {
       return refused(refused.refused(), refused.applied());
+    } else if (result instanceof StepResult.Done) {
+      return DONE;
     }
-    return DONE;
+    throw new IllegalArgumentException("unknown result: " + result);
   }
 
   public static Result refused(Outcome.Refused refused, boolean applied) {
@@ -90,8 +92,10 @@ public final class ResultCodec {
       return Result.newBuilder().setRange(content).build();
     } else if (reading instanceof Reading.Untold untold) {
       return refused(untold.refused(), false);
+    } else if (reading instanceof Reading.Done) {
+      return DONE;
     }
-    return DONE;
+    throw new IllegalArgumentException("unknown result: " + reading);
   }
 
   private static Result count(long value) {

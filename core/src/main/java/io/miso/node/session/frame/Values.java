@@ -72,8 +72,10 @@ public final class Values {
           io.miso.grpc.session.v1.ObjectValue.newBuilder();
       object.members().forEach((name, member) -> members.putMembers(name, encode(member)));
       encoded.setObject(members);
-    } else {
+    } else if (value instanceof Value.Null) {
       encoded.setNull(NullValue.getDefaultInstance());
+    } else {
+      throw new IllegalArgumentException("unknown kind of value: " + value.kind());
     }
     return encoded.build();
   }

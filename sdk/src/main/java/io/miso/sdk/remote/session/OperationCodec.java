@@ -61,8 +61,10 @@ public final class OperationCodec {
           Lasting.newBuilder().setOperation(encode(lasting.op())).setEnd(end(lasting.end())));
     } else if (op instanceof Op.ReadRights) {
       operation.setReadRights(ReadRights.getDefaultInstance());
-    } else {
+    } else if (op instanceof Op.Delete) {
       operation.setDelete(Delete.getDefaultInstance());
+    } else {
+      throw new IllegalArgumentException("unknown operation: " + op);
     }
     return operation.build();
   }
@@ -109,6 +111,8 @@ public final class OperationCodec {
       read.setCount(Count.getDefaultInstance());
     } else if (asked.what() instanceof Op.What.Range range) {
       read.setRange(range(range));
+    } else if (!(asked.what() instanceof Op.What.Whole)) {
+      throw new IllegalArgumentException("unknown read: " + asked.what());
     }
     return read.build();
   }
