@@ -222,6 +222,37 @@ final class FunctionDiscoveryTest {
   }
 
   @Test
+  void functionWithoutLeaseOrData_freesItsPlace() throws Exception {
+    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    register(discovery, "removed", "a");
+    register(discovery, "stored", "a");
+    holding.add("stored");
+
+    passes(discovery, LEASE.plusSeconds(5));
+    passes(discovery, Duration.ofSeconds(5));
+
+    assertThat(register(discovery, "next", "a")).isTrue();
+    assertThatThrownBy(() -> register(discovery, "third", "a"))
+        .hasCauseInstanceOf(LimitException.class);
+  }
+
+  @Test
+  void crashedInstance_yieldsItsPlace_afterALease() throws Exception {
+    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    register(discovery, "f", "crashed");
+    passes(discovery, LEASE.minusSeconds(10));
+    register(discovery, "f", "running");
+    passes(discovery, Duration.ofMinutes(1));
+
+    assertThat(register(discovery, "f", "next")).isTrue();
+
+    assertThatThrownBy(() -> register(discovery, "f", "third"))
+        .hasCauseInstanceOf(LimitException.class);
+    assertThat(unregister(discovery, "f", "crashed")).isFalse();
+    assertThat(unregister(discovery, "f", "running")).isTrue();
+  }
+
+  @Test
   void peerRow_countsBeforeItIsAnswered_andNobodyWritesThisNodesRow() throws Exception {
     ActorRef<Consumer<FunctionsCore>> discovery = start();
 

@@ -6,8 +6,11 @@ import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +28,16 @@ public final class ReplicationIntervals {
   private final ConcurrentHashMap<String, Duration> ofFunctions;
   private final ConcurrentHashMap<String, ConcurrentHashMap<CrdtKey, Duration>> ofCrdts =
       new ConcurrentHashMap<>();
+  private final Set<String> configured;
+
+  /** The functions and CRDTs that {@link #evictUnused} found unused in its last run. */
+  private final Set<Object> unused = ConcurrentHashMap.newKeySet();
 
   public ReplicationIntervals(NodeSettings settings, LimitCounts limits) {
     this.limits = limits;
     ofNode = settings.replication().interval();
     ofFunctions = new ConcurrentHashMap<>(settings.replication().intervals());
+    configured = settings.replication().intervals().keySet();
     mostFunctions = settings.limits().functions();
     mostCrdtsPerFunction = settings.limits().crdtsPerObject();
   }
@@ -76,6 +84,40 @@ public final class ReplicationIntervals {
     }
   }
 
+  /**
+   * Removes the intervals of functions and CRDTs that were unused at two calls in a row, so that they do not fill the limits. Intervals stay while their
+   * table is at most half full, because a program may set one long before it writes.
+   */
+  public void evictUnused(Predicate<String> functionIsUsed, Predicate<CrdtKey> crdtIsUsed) {
+    Set<Object> found = new HashSet<>();
+    if (ofFunctions.size() > mostFunctions / 2) {
+      evictUnused(ofFunctions, functionIsUsed.or(configured::contains), found);
+    }
+    boolean manyFunctions = ofCrdts.size() > mostFunctions / 2;
+    for (String function : ofCrdts.keySet()) {
+      ofCrdts.computeIfPresent(function, (name, intervals) -> {
+        if (manyFunctions || intervals.size() > mostCrdtsPerFunction / 2) {
+          evictUnused(intervals, crdtIsUsed, found);
+        }
+        return intervals.isEmpty() ? null : intervals;
+      });
+    }
+    unused.retainAll(found);
+  }
+
+  private <K> void evictUnused(Map<K, Duration> intervals, Predicate<K> isUsed, Set<Object> found) {
+    intervals.keySet().removeIf(key -> {
+      if (isUsed.test(key)) {
+        return false;
+      }
+      boolean isFirstTime = unused.add(key);
+      if (isFirstTime) {
+        found.add(key);
+      }
+      return !isFirstTime;
+    });
+  }
+
   private <K> void set(
       ConcurrentHashMap<K, Duration> intervals,
       K key,
@@ -87,6 +129,7 @@ public final class ReplicationIntervals {
     } else if (!intervals.containsKey(key) && intervals.size() >= most) {
       throw tooMany(most, limit);
     } else {
+      unused.remove(key);
       intervals.put(key, interval);
     }
   }

@@ -1,6 +1,6 @@
 package io.miso.node.function;
 
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Whether and when a function was last used on this node. Every operation touches it, so it is cheap: one volatile read in the usual case.
@@ -12,9 +12,16 @@ public final class FunctionUse {
   /** Of what is only looked at. */
   public static final FunctionUse NONE = new FunctionUse("", new FunctionUses(() -> 0, 0));
 
+  private enum State {
+    INACTIVE,
+    ACTIVE,
+    /** No longer counts towards the limit of functions. A caller that still holds it is passed on to its successor. */
+    RELEASED
+  }
+
   private final String function;
   private final FunctionUses uses;
-  private final AtomicBoolean active = new AtomicBoolean();
+  private final AtomicReference<State> state = new AtomicReference<>(State.INACTIVE);
   private volatile long lastUsedMs;
 
   FunctionUse(String function, FunctionUses uses) {
@@ -32,13 +39,27 @@ public final class FunctionUse {
     if (now - lastUsedMs >= GRAIN_MS) {
       lastUsedMs = now;
     }
-    if (!active.get() && active.compareAndSet(false, true)) {
-      uses.activated(function);
+    if (!active()) {
+      activate();
     }
   }
 
+  private void activate() {
+    State before = state.compareAndExchange(State.INACTIVE, State.ACTIVE);
+    if (before == State.INACTIVE) {
+      uses.activated(function);
+    } else if (before == State.RELEASED) {
+      uses.joined(function).touch();
+    }
+  }
+
+  /** Returns false if the function is active, and so cannot be released. */
+  boolean release() {
+    return state.compareAndSet(State.INACTIVE, State.RELEASED);
+  }
+
   boolean active() {
-    return active.get();
+    return state.get() == State.ACTIVE;
   }
 
   public long lastUsedMs() {
@@ -46,6 +67,6 @@ public final class FunctionUse {
   }
 
   public void deactivate() {
-    active.set(false);
+    state.compareAndSet(State.ACTIVE, State.INACTIVE);
   }
 }

@@ -4,6 +4,7 @@ import io.miso.node.identity.NodeClock;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The functions this node has heard of from its own functions, bounded. Thread-safe. */
 public final class FunctionUses {
@@ -28,7 +29,22 @@ public final class FunctionUses {
 
   /** The use of a function that a peer told of; replication is never refused. */
   public FunctionUse joined(String function) {
-    return uses.computeIfAbsent(function, name -> new FunctionUse(name, this));
+    return uses.compute(
+        function, (name, known) -> known == null ? new FunctionUse(name, this) : known);
+  }
+
+  public boolean isKnown(String function) {
+    return uses.containsKey(function);
+  }
+
+  /** Frees the places of inactive functions that are no longer needed. */
+  void releaseUnless(Predicate<String> isNeeded) {
+    for (String function : uses.keySet()) {
+      if (!isNeeded.test(function)) {
+        // The map's lock makes release and removal one step for joined().
+        uses.computeIfPresent(function, (name, use) -> use.release() ? null : use);
+      }
+    }
   }
 
   /** Who is told that a function became active, those that already are included. A node that takes another id sets another one. */

@@ -128,6 +128,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
               + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
       return;
     }
+    own.evictStaleInstance(function, pod, leaseStartMs());
     Registration result =
         own.register(function, pod, nodeName, nodeIp, scope.uses().now());
     if (result == Registration.TOO_MANY) {
@@ -196,13 +197,21 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     if (successor != null) {
       return;
     }
-    long oldestMs = scope.uses().now() - scope.settings().functions().lease().toMillis();
+    long oldestMs = leaseStartMs();
     for (String function : own.running()) {
       if (scope.uses().joined(function).lastUsedMs() < oldestMs) {
         end(function);
       }
     }
+    scope
+        .uses()
+        .releaseUnless(function -> own.runs(function) || listeners.holds().test(function));
     rows.passed(scope.uses().now());
+  }
+
+  /** Returns the time before which a call or registration no longer holds a lease. */
+  private long leaseStartMs() {
+    return scope.uses().now() - scope.settings().functions().lease().toMillis();
   }
 
   /** The function runs on until what is pending of it has gone out, so that peers take this node for interested as long. */

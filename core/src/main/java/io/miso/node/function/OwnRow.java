@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FunctionInstance;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.identity.NodeId;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -116,6 +117,26 @@ public final class OwnRow {
     instances.put(pod, new Instance(nodeName, nodeIp, registeredAtMs, nowMs));
     changed(function);
     return known == null ? Registration.NEW : Registration.KNOWN;
+  }
+
+  /**
+   * Makes room for a new instance of a function that is at its limit, by removing the instance with the oldest registration. An instance that crashes
+   * never unregisters.
+   *
+   * @param staleBeforeMs instances that have registered since this time stay
+   */
+  void evictStaleInstance(String function, String newPod, long staleBeforeMs) {
+    Map<String, Instance> instances = running.getOrDefault(function, Map.of());
+    if (instances.size() >= instancesLimit && !instances.containsKey(newPod)) {
+      instances.entrySet().stream()
+          .min(Comparator.comparingLong(instance -> instance.getValue().lastUsedMs()))
+          .filter(oldest -> oldest.getValue().lastUsedMs() < staleBeforeMs)
+          .ifPresent(oldest -> unregister(function, oldest.getKey()));
+    }
+  }
+
+  boolean runs(String function) {
+    return running.containsKey(function);
   }
 
   /** True where the instance was known. */
