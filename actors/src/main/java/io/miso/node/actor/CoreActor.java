@@ -79,7 +79,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   private @Nullable Map<Object, Timer<M>> timers;
 
   private final Core<M> core;
-  private int started;
+  private long started;
   private long heard;
   private boolean stopping;
 
@@ -244,6 +244,11 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   @Override
   public <N> Mailbox<N> startVital(String name, Function<Runner<N>, Core<N>> other) {
     return startVital(context, numbered(name), other);
+  }
+
+  @Override
+  public void unwatch(Mailbox<?> vital) {
+    context.unwatch(((ActorMailbox<?>) vital).actor());
   }
 
   @Override

@@ -244,7 +244,7 @@ final class ObjectActorTest {
     Refused secondFunction = (Refused) outcome(add(objects, key(ObjectKey.defaultOf("g"), "a")));
     assertThat(secondFunction.reason()).isEqualTo(Reason.LIMIT);
     assertThatThrownBy(
-            () -> objects.ensureRestored(new ObjectKey("f", "o2"), "").get(5, TimeUnit.SECONDS))
+            () -> objects.ensureRestored(ObjectKey.defaultOf("g"), "").get(5, TimeUnit.SECONDS))
         .hasCauseInstanceOf(LimitException.class);
 
     join(objects, key(OBJECT, "b"));

@@ -34,6 +34,9 @@ public interface Runner<M> extends Mailbox<M> {
   /** Starts another core; where that fails, this one fails as well. */
   <N> Mailbox<N> startVital(String name, Function<Runner<N>, Core<N>> other);
 
+  /** Lets a core from {@link #startVital} stop without failing this one. */
+  default void unwatch(Mailbox<?> vital) {}
+
   /** Starts another core; where that fails, it is made anew, and goes on with what is in its mailbox. */
   <N> Mailbox<N> startLasting(String name, Function<Runner<N>, Core<N>> other);
 

@@ -160,6 +160,12 @@ public final class Debounce {
       /** Of a delta that says nothing of what who joins it has. */
       public static final Versions UNKNOWN = new Versions(-1, -1);
 
+      /**
+       * The low bits of a version count the changes of a replica, and the other 43 number its range. That lasts for 28 years at 10,000 new replicas a
+       * second. A replica that outgrows its range continues in the next one, which costs one transfer of its full state.
+       */
+      private static final int CHANGE_BITS = 20;
+
       /** Of the whole state of a version. */
       public static Versions upTo(long version) {
         return new Versions(0, version);
@@ -169,14 +175,18 @@ public final class Debounce {
         return from >= 0;
       }
 
-      /** The first version of the copy with this number here: none changes so often that it reaches that of the next. */
-      public static long first(long copy) {
-        return copy << Integer.SIZE;
+      /** Returns the first version of a range. */
+      public static long first(long range) {
+        return range << CHANGE_BITS;
       }
 
-      /** Whether they are of the same copy as others, not of one that was dropped before that began; so they are where it is not known. */
+      public static long rangeOf(long version) {
+        return version >> CHANGE_BITS;
+      }
+
+      /** Returns false if these and the other versions may belong to different replicas: a dropped one and its successor. */
       public boolean areOfOneCopy(Versions other) {
-        return !isKnown() || !other.isKnown() || to >> Integer.SIZE == other.to >> Integer.SIZE;
+        return !isKnown() || !other.isKnown() || rangeOf(to) == rangeOf(other.to);
       }
 
       /** Of both deltas joined: without a gap between them one range, else unknown. */

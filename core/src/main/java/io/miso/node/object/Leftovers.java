@@ -83,6 +83,11 @@ final class Leftovers {
     }
   }
 
+  /** Returns true if a client may still request results of a dropped replica. */
+  boolean hasResults() {
+    return !records.isEmpty();
+  }
+
   /** Whether a copy that has no core any more may go at once. */
   boolean mayGoAtOnce(CrdtHandle copy) {
     return copy.isOnlyHere() && hasRoomFor(copy);

@@ -31,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -56,21 +55,21 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
   private final Batches batches;
   private final WaitingForRoom forRoom;
   private final WaitingForRoom forActor;
-
-  /** How many copies have a core. */
-  private int started;
-
-  /** Of how many of those a deletion left all there is. */
-  private final AtomicInteger deleted = new AtomicInteger();
-
-  /** How many copies have content and no core, those on disk alone included. */
-  private int idle;
+  private final FunctionObjects siblings;
+  private final CrdtCount crdts;
+  private final Retirement retirement;
 
   /** See {@link CrdtTable#era}: that in which peers are asked now. */
   private int era;
 
+  /** @param stop asks the owner of this actor to stop it; see {@link Runner#ending} */
   ObjectCore(
-      ObjectKey key, FunctionUse use, ObjectScope scope, Runner<Consumer<ObjectCore>> runner) {
+      ObjectKey key,
+      FunctionUse use,
+      FunctionObjects siblings,
+      ObjectScope scope,
+      Runner<Consumer<ObjectCore>> runner,
+      Consumer<BooleanSupplier> stop) {
     this.key = key;
     this.scope = scope;
     this.use = use;
@@ -92,12 +91,33 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     this.forRoom = new WaitingForRoom(scope, runner, true, this::waited);
     this.forActor = new WaitingForRoom(scope, runner, false, this::waited);
     this.era = scope.table().era(key.function());
-    this.idle = scope.table().countAside(key);
+    this.siblings = siblings;
+    this.crdts = new CrdtCount(siblings, scope.table().countAside(key));
+    this.retirement = new Retirement(siblings, scope, runner, stop);
   }
 
   @Override
   public void handle(Consumer<ObjectCore> message) {
     message.accept(this);
+    crdts.release();
+    retirement.afterMessage(crdts.get() == 0);
+  }
+
+  /** Handles the timer of {@link Retirement}. */
+  void checkRetirement() {
+    if (crdts.get() == 0 && retirement.check(usage())) {
+      unrestore();
+    }
+  }
+
+  private Retirement.Usage usage() {
+    if (leftovers.hasResults() || names.copies().findAny().isPresent()) {
+      return Retirement.Usage.RETAINED;
+    }
+    if (names.asked() > 0 || !forRoom.isEmpty() || !forActor.isEmpty()) {
+      return Retirement.Usage.BUSY;
+    }
+    return unwritten.wereRead() ? Retirement.Usage.READ : Retirement.Usage.UNUSED;
   }
 
   /** A record does not tell which fields of a map were over when it left memory. That all of a copy is over is {@link #expired}'s to find. */
@@ -185,10 +205,10 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
 
   private void join(CrdtKey crdt, CrdtCommand.Join join) {
     CrdtHandle copy = toBeWritten(crdt);
-    idle -= copy.hasContent() ? 1 : 0;
+    int before = countIfPassive(copy);
     keep(copy);
     CrdtCore.join(copy, scope, join.state());
-    idle += copy.hasContent() ? 1 : 0;
+    crdts.add(countIfPassive(copy) - before);
     join.receipt().joined();
   }
 
@@ -224,6 +244,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
 
   /** See {@link io.miso.node.operation.NodeOperations#batch}. */
   void batch(List<BatchStep> steps, CompletableFuture<BatchOutcome> reply) {
+    retirement.await(reply);
     batches.begin(steps, told(steps, reply));
   }
 
@@ -271,14 +292,30 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     if (name.restored && !name.slot.answersFor(crdt.type())) {
       return Optional.of(fresh(crdt).otherType());
     }
-    int crdts = started - deleted.get() + idle + more;
-    return crdts < mostCrdts()
+    int count = crdts.get() + more;
+    if (count >= mostCrdts()) {
+      return Optional.of(new Refused(
+          Reason.LIMIT,
+          NameFields.CRDT,
+          "CRDT limit reached: the object has " + count + " CRDTs "
+              + scope.limits().refusedBy(Limit.CRDTS_PER_OBJECT)));
+    }
+    return crdts.reserve()
         ? Optional.empty()
         : Optional.of(new Refused(
             Reason.LIMIT,
-            NameFields.CRDT,
-            "CRDT limit reached: the object has " + crdts + " CRDTs "
-                + scope.limits().refusedBy(Limit.CRDTS_PER_OBJECT)));
+            NameFields.OBJECT,
+            "object limit reached: function '" + key.function() + "' has " + siblings.occupied()
+                + " objects " + scope.limits().refusedBy(Limit.OBJECTS_PER_FUNCTION)));
+  }
+
+  /** Returns what a replica with an actor adds to {@link #crdts}. It counts even before its first write. */
+  private static int countIfActive(CrdtHandle replica) {
+    return replica.isLeftover() ? 0 : 1;
+  }
+
+  private static int countIfPassive(CrdtHandle replica) {
+    return replica.hasContent() ? 1 : 0;
   }
 
   private int mostCrdts() {
@@ -313,7 +350,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     CrdtHandle handle = new CrdtHandle(crdt, slot, use, scope.durability(), latest);
     handle.sessions().load(saved.sessions());
     saved.loaded().accept(handle);
-    idle += handle.hasContent() ? 1 : 0;
+    crdts.add(countIfPassive(handle));
     keep(handle);
     scope.replication().held(crdt.object().function());
   }
@@ -352,12 +389,10 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
       asked.add(first);
     }
     boolean isAsked = !asked.isEmpty();
+    crdts.add(countIfActive(handle) - countIfPassive(handle));
     Mailbox<CrdtCommand> mailbox =
         runner.startLasting("crdt", CrdtCore.of(handle, scope, new Owner(handle), asked));
-    started++;
     scope.heap().came();
-    deleted.addAndGet(handle.isLeftover() ? 1 : 0);
-    idle -= handle.hasContent() ? 1 : 0;
     keep(handle);
     handle.startedAs(mailbox);
     if (isAsked) {
@@ -367,19 +402,13 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
 
   /** The core of a copy has ended. */
   private void rests(CrdtHandle copy) {
-    letGo(copy);
-    idle += copy.hasContent() ? 1 : 0;
+    crdts.add(countIfPassive(copy) - countIfActive(copy));
+    copy.rests();
     together.remove(copy.key());
     copy.restored(names.get(copy.key().name()).restored);
     if (leftovers.mayGoAtOnce(copy)) {
       drop(copy);
     }
-  }
-
-  private void letGo(CrdtHandle copy) {
-    started--;
-    deleted.addAndGet(copy.isLeftover() ? -1 : 0);
-    copy.rests();
   }
 
   /** Nobody uses the states of these copies: they leave memory, or take less of it. */
@@ -415,7 +444,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
       boolean hadContent = copy.hasContent();
       copy.expired(nowMs);
       if (hadContent && !copy.hasContent()) {
-        idle--;
+        crdts.add(-1);
         copy.slot().note(crdt.type(), false);
         if (leftovers.mayGoAtOnce(copy)) {
           drop(copy);
@@ -432,12 +461,14 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
   /** A copy is no more. */
   private void drop(CrdtHandle copy) {
     if (copy.isStarted()) {
-      letGo(copy);
+      crdts.add(-countIfActive(copy));
+      copy.rests();
     }
     CrdtKey key = copy.key();
     names.get(key.name()).handles.remove(copy);
     scope.table().remove(copy);
     scope.durability().dropped(copy);
+    scope.versions().dropped(copy.published().version());
     remember(copy);
     together.remove(copy.key());
     leftovers.dropped(copy);
@@ -468,6 +499,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
    */
   @SuppressWarnings("FutureReturnValueIgnored") // completing a future does not fail
   void ensureRestored(String name, CompletableFuture<Void> reply) {
+    retirement.await(reply);
     names.restored(name).thenRun(() -> {
       if (scope.durability().isStrict()) {
         scope.durability().whenSafe(isSafe -> runner.tell(object -> reply.complete(null)));
@@ -557,7 +589,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
 
     @Override
     public void leftover(boolean isLeftover) {
-      deleted.addAndGet(isLeftover ? 1 : -1);
+      crdts.add(isLeftover ? -1 : 1);
     }
   }
 }

@@ -3,7 +3,6 @@ package io.miso.node.object;
 import io.miso.node.copy.CrdtCopy;
 import io.miso.node.copy.Published;
 import io.miso.node.debounce.Debounce.Delta;
-import io.miso.node.debounce.Debounce.Delta.Versions;
 import io.miso.node.debounce.ReplicationIntervals;
 import io.miso.node.dropping.Collected;
 import io.miso.node.dropping.LeftoverRule;
@@ -21,8 +20,6 @@ import io.miso.node.state.Durability;
 import io.miso.node.state.Replication;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What every object and CRDT of a node shares. */
@@ -30,6 +27,7 @@ public record ObjectScope(
     NodeSettings settings,
     CrdtTable table,
     CrdtCopy.Scope copies,
+    VersionRanges versions,
     Durability durability,
     LeftoverRule leftovers,
     Collected collected,
@@ -54,12 +52,13 @@ public record ObjectScope(
       Durability durability,
       LimitCounts limits,
       HeapRoom room) {
+    VersionRanges versions = new VersionRanges();
     return new ObjectScope(
         settings,
         table,
         new CrdtCopy.Scope(
             births,
-            lives(),
+            versions::next,
             new UpdateRules(
                 settings.limits(),
                 stamps(settings, clock, durability),
@@ -72,6 +71,7 @@ public record ObjectScope(
             durability::refusal,
             replication::allExpire,
             replication::allEndFields),
+        versions,
         durability,
         new LeftoverRule(clock, settings.replication().collectAfter(), replication::hasOlderPeers),
         new Collected(clock, settings.replication().collectAfter()),
@@ -84,7 +84,17 @@ public record ObjectScope(
   /** The same, with somebody who is told what becomes of the copies. */
   public ObjectScope observedBy(Observer told) {
     return new ObjectScope(
-        settings, table, copies, durability, leftovers, collected, replication, limits, heap, told);
+        settings,
+        table,
+        copies,
+        versions,
+        durability,
+        leftovers,
+        collected,
+        replication,
+        limits,
+        heap,
+        told);
   }
 
   /** Whether nobody has changed a copy with content for so long that it is to go on without an actor, which takes more memory than a small state: at once where memory is tight. */
@@ -134,11 +144,6 @@ public record ObjectScope(
   private static HybridClock stamps(NodeSettings settings, NodeClock clock, Durability durability) {
     return new HybridClock(
         clock, settings.limits().clockSkew(), durability.lastStamp(), durability);
-  }
-
-  private static LongSupplier lives() {
-    AtomicLong lives = new AtomicLong();
-    return () -> Versions.first(lives.incrementAndGet());
   }
 
   /** Told what becomes of the copies of a node, by the threads of their objects: it has to be quick. */

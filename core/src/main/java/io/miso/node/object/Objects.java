@@ -111,7 +111,11 @@ public final class Objects {
   public void confirmed(CrdtKey key, SessionId session, long number) {
     CrdtCommand.Confirmed confirmed = new CrdtCommand.Confirmed(session, number);
     @Nullable CrdtHandle handle = table.here(key);
-    if (handle == null ? !table.isAside(key) : (!handle.tell(confirmed) && handle.hasSessions())) {
+    // The object keeps the results of a dropped replica, also if its name has been read since.
+    boolean objectHasResults = handle == null
+        ? !table.isAside(key)
+        : !handle.tell(confirmed) && (handle.hasSessions() || handle.published().version() == 0);
+    if (objectHasResults) {
       registry.tell(
           objects -> objects.tellKnown(key.object(), object -> object.deliver(key, confirmed)));
     }

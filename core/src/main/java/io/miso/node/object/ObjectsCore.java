@@ -1,5 +1,7 @@
 package io.miso.node.object;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.node.copy.CrdtCommand;
 import io.miso.node.copy.CrdtCommand.JoinReceipt;
 import io.miso.node.copy.CrdtCommand.Operation;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,10 +56,7 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
   private final FunctionUses uses;
   private final Runner<Consumer<ObjectsCore>> runner;
   private final Unwanted unwanted;
-  private final Map<String, Map<String, Mailbox<Consumer<ObjectCore>>>> objects = new HashMap<>();
-
-  /** How many objects of a function were on disk at the start, and nobody has asked for since. */
-  private final Map<String, Integer> unstarted = new HashMap<>();
+  private final Map<String, FunctionObjects> functions = new HashMap<>();
 
   private ObjectsCore(ObjectScope scope, FunctionUses uses, Runner<Consumer<ObjectsCore>> runner) {
     this.scope = scope;
@@ -106,16 +106,10 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
       return;
     }
     use.get().touch();
-    try {
-      local(key.object()).tell(object -> {
-        object.deliver(key, operation);
-        arrived.run();
-      });
-    } catch (LimitException e) {
+    joined(key.object()).tell(object -> {
+      object.deliver(key, operation);
       arrived.run();
-      operation.answer(
-          new Refused(Reason.LIMIT, NameFields.OBJECT, String.valueOf(e.getMessage())));
-    }
+    });
   }
 
   /** Hands states of a peer, all of one object, to their CRDTs: a batch sees all of them or none. */
@@ -136,7 +130,7 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
       scope
           .table()
           .start(function, aside, scope.durability(), scope.copies().lives().getAsLong());
-      unstarted.put(function, scope.table().aside(function).size());
+      functions.put(function, newFunction(scope.table().aside(function).size()));
       scope.replication().held(function);
     });
     saved.copies().forEach(copy -> joined(copy.key().object()).tell(object -> object.load(copy)));
@@ -152,8 +146,8 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
   }
 
   /**
-   * Answers once peers were asked about a name; an empty name stands for the whole object. Fails with {@link LimitException} where the
-   * object would be one too many.
+   * Answers once peers were asked about a name; an empty name stands for the whole object. Fails with {@link LimitException} if the
+   * node has too many functions.
    */
   void ensureRestored(
       ObjectKey key, String name, boolean isWatched, CompletableFuture<Void> reply) {
@@ -172,7 +166,7 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
 
   /** Tells something to all objects of a function. */
   void tellAll(String function, Consumer<ObjectCore> message) {
-    objects.getOrDefault(function, Map.of()).values().forEach(object -> object.tell(message));
+    actors(function).values().forEach(object -> object.tell(message));
   }
 
   /** Tells something to an object; means nothing where there is none. */
@@ -224,6 +218,8 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
       }
     }
     unwanted.retain(scope.table().functions());
+    scope.table().retainEras(functions.keySet());
+    scope.copies().intervals().evictUnused(uses::isKnown, scope.table()::hasContent);
   }
 
   /** What is not wanted here any more is offered to others, and goes: not from the disk alone. */
@@ -241,25 +237,24 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
   }
 
   private @Nullable Mailbox<Consumer<ObjectCore>> known(ObjectKey key) {
-    return objects.getOrDefault(key.function(), Map.of()).get(key.objectId());
+    return actors(key.function()).get(key.objectId());
   }
 
-  /** An object that a function of this node uses, which limits bind. */
+  private Map<String, Mailbox<Consumer<ObjectCore>>> actors(String function) {
+    @Nullable FunctionObjects objects = functions.get(function);
+    return objects == null ? Map.of() : objects.actors;
+  }
+
+  /**
+   * Returns the actor of an object for a local client. The object itself checks the limit of objects, at its first write.
+   *
+   * @throws LimitException if the node has too many functions
+   */
   private Mailbox<Consumer<ObjectCore>> local(ObjectKey key) {
-    @Nullable Mailbox<Consumer<ObjectCore>> known = known(key);
-    if (known != null) {
-      return known;
+    if (uses.local(key.function()).isEmpty()) {
+      throw new LimitException(tooManyFunctions());
     }
-    boolean isSaved = scope.table().countAside(key) > 0;
-    int others = objects.getOrDefault(key.function(), Map.of()).size()
-        + unstarted.getOrDefault(key.function(), 0)
-        - (isSaved ? 1 : 0);
-    if (others >= scope.settings().limits().objectsPerFunction()) {
-      throw new LimitException("object limit reached: function '" + key.function() + "' has "
-          + others + " objects " + scope.limits().refusedBy(Limit.OBJECTS_PER_FUNCTION));
-    }
-    Optional<FunctionUse> use = uses.local(key.function());
-    return start(key, use.orElseThrow(() -> new LimitException(tooManyFunctions())));
+    return joined(key);
   }
 
   private String tooManyFunctions() {
@@ -274,12 +269,25 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
   }
 
   private Mailbox<Consumer<ObjectCore>> start(ObjectKey key, FunctionUse use) {
-    if (scope.table().countAside(key) > 0) {
-      unstarted.merge(key.function(), -1, Integer::sum);
-    }
+    FunctionObjects objects = functions.computeIfAbsent(key.function(), name -> newFunction(0));
+    Consumer<BooleanSupplier> stop = ending -> runner.tell(all -> all.stop(key, objects, ending));
     Mailbox<Consumer<ObjectCore>> object =
-        runner.startVital("object", own -> new ObjectCore(key, use, scope, own));
-    objects.computeIfAbsent(key.function(), f -> new HashMap<>()).put(key.objectId(), object);
+        runner.startVital("object", own -> new ObjectCore(key, use, objects, scope, own, stop));
+    objects.actors.put(key.objectId(), object);
     return object;
+  }
+
+  private FunctionObjects newFunction(int evictedObjects) {
+    return new FunctionObjects(scope.settings().limits().objectsPerFunction(), evictedObjects);
+  }
+
+  /** Stops the actor of an empty object, unless it has received another message. Only this actor sends operations to it, so none is lost. */
+  private void stop(ObjectKey key, FunctionObjects objects, BooleanSupplier ending) {
+    if (ending.getAsBoolean()) {
+      runner.unwatch(requireNonNull(objects.actors.remove(key.objectId())));
+      if (objects.isUnused()) {
+        functions.remove(key.function());
+      }
+    }
   }
 }

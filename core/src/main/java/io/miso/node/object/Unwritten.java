@@ -91,6 +91,15 @@ final class Unwritten {
     handles.remove(handle);
   }
 
+  /** Returns true if a client has read one of these names since the last call. */
+  boolean wereRead() {
+    boolean read = false;
+    for (CrdtHandle handle : handles) {
+      read |= !handle.endsUse();
+    }
+    return read;
+  }
+
   /** What peers have may have changed unseen. */
   void clear() {
     handles.forEach(table::removeUnwritten);

@@ -62,6 +62,10 @@ final class WaitingForRoom {
     return true;
   }
 
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+
   boolean has(CrdtKey crdt) {
     return all.containsKey(crdt);
   }

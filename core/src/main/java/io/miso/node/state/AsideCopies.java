@@ -374,6 +374,10 @@ public final class AsideCopies implements DigestIndex.Aside {
       return 0;
     }
     aside.object.remove(aside);
+    // Only the object of the key adds and removes its entries, so none is added concurrently.
+    if (aside.object.size() == 0) {
+      objects.remove(key.object().objectId());
+    }
     return aside.place();
   }
 
@@ -398,15 +402,15 @@ public final class AsideCopies implements DigestIndex.Aside {
    */
   boolean put(CrdtHandle copy, Durability disk, int then) {
     durability = disk;
-    OfObject object = made(copy.key().object());
     CopyDigest digest = CopyDigest.of(copy.key(), copy.keyHash(), copy.published());
-    if (digest == null || object.get(digest.hash()) != null) {
+    if (digest == null || place(copy.key().object().objectId(), digest.hash()) != 0) {
       return false;
     }
     long place = disk.leave(copy);
     if (place == 0) {
       return false;
     }
+    OfObject object = made(copy.key().object());
     object.put(Aside.of(
         object,
         copy.key().type(),

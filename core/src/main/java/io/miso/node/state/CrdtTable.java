@@ -75,6 +75,11 @@ public final class CrdtTable {
     eras.merge(function, 1, Integer::sum);
   }
 
+  /** Forgets the eras of all other functions, which must have neither objects nor data. */
+  public void retainEras(Set<String> functions) {
+    eras.keySet().retainAll(functions);
+  }
+
   /**
    * Nobody uses a copy without an actor: it leaves memory, where all of it is on disk. Called by its object, which has it {@link #back}.
    *
@@ -172,6 +177,12 @@ public final class CrdtTable {
 
   public void removeUnwritten(CrdtHandle handle) {
     handles.remove(handle.key(), handle);
+  }
+
+  /** Returns true if this node has a replica with content, in memory or evicted. */
+  public boolean hasContent(CrdtKey key) {
+    @Nullable CrdtHandle handle = here(key);
+    return handle == null ? isAside(key) : handle.hasContent();
   }
 
   /** Whether this node has state of the function. */

@@ -29,6 +29,7 @@ public final class SimulatedRunner<M> implements Runner<M> {
     private final Later later;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private boolean running;
+    private int cores;
 
     private Loop(Later later) {
       this.later = later;
@@ -67,6 +68,7 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private SimulatedRunner(Loop loop, LongSupplier wayMs, Function<Runner<M>, Core<M>> start) {
     this.loop = loop;
     this.wayMs = wayMs;
+    loop.cores++;
     loop.add(() -> core = start.apply(this));
   }
 
@@ -84,6 +86,11 @@ public final class SimulatedRunner<M> implements Runner<M> {
   /** Starts another core of the same node. */
   public <N> SimulatedRunner<N> beside(Function<Runner<N>, Core<N>> other) {
     return new SimulatedRunner<>(loop, () -> 0, other);
+  }
+
+  /** Returns how many cores of this node are running. */
+  public int cores() {
+    return loop.cores;
   }
 
   @Override
@@ -167,6 +174,7 @@ public final class SimulatedRunner<M> implements Runner<M> {
     loop.add(() -> {
       if (!stopped && core != null) {
         stopped = true;
+        loop.cores--;
         core.stopped();
         over.forEach(Runnable::run);
       }

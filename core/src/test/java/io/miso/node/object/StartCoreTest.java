@@ -48,7 +48,13 @@ final class StartCoreTest {
         new HeapRoom());
     List<Boolean> found = new ArrayList<>();
 
-    new ObjectCore(object, FunctionUse.NONE, scope, new AtOnce<Consumer<ObjectCore>>())
+    new ObjectCore(
+            object,
+            FunctionUse.NONE,
+            new FunctionObjects(1, 0),
+            scope,
+            new AtOnce<Consumer<ObjectCore>>(),
+            ending -> {})
         .start(
             new CrdtKey(object, "sum", CrdtType.PNCOUNTER),
             new CrdtCommand.Answer(
