@@ -95,7 +95,8 @@
     <skip.lint>false</skip.lint>
     <!-- Set by JaCoCo where it runs; empty where it does not. -->
     <jacoco.args/>
-    <surefire.jvm.args/>
+    <!-- Test JVMs are too short-lived to win back what the optimizing compiler takes of two cores. -->
+    <surefire.jvm.args>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</surefire.jvm.args>
     <!-- Failsafe has a switch of its own and does not know this one. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -389,6 +390,7 @@
             <argLine>@{jacoco.args} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
+            <forkCount>${test.processes}</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -505,9 +507,7 @@
                 </requireReleaseDeps>
                 <bannedDependencies>
                   <excludes>
-                    <exclude>com.typesafe.akka:*:2.8.7</exclude>
-                    <exclude>com.typesafe.akka:*:2.8.8</exclude>
-                    <exclude>com.typesafe.akka:*:[2.9,)</exclude>
+                    <exclude>com.typesafe.akka:*:[2.8.6,)</exclude>
                     <exclude>net.jqwik:*</exclude>
                     <exclude>org.mockito:*</exclude>
                     <exclude>org.scalatest:*</exclude>
@@ -548,34 +548,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.jacoco</groupId>
-        <artifactId>jacoco-maven-plugin</artifactId>
-        <version>${jacoco.version}</version>
-        <configuration>
-          <propertyName>jacoco.args</propertyName>
-          <includes>
-            <include>io/miso/**</include>
-          </includes>
-          <excludes>
-            <exclude>io/miso/grpc/**</exclude>
-          </excludes>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>prepare-agent</goal>
-            </goals>
-          </execution>
-          <execution>
-            <id>report</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>report</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -586,7 +558,6 @@
       <properties>
         <skipTests>true</skipTests>
         <spotless.check.skip>true</spotless.check.skip>
-        <jacoco.skip>true</jacoco.skip>
       </properties>
       <build>
         <plugins>
@@ -703,10 +674,48 @@
       </build>
     </profile>
     <profile>
+      <!-- Writes target/site/jacoco in each module. The agent slows the simulations down, so it is off by default. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration>
+              <propertyName>jacoco.args</propertyName>
+              <includes>
+                <include>io/miso/**</include>
+              </includes>
+              <excludes>
+                <exclude>io/miso/grpc/**</exclude>
+              </excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>system</id>
       <properties>
         <test.groups>system</test.groups>
         <test.excluded.groups/>
+        <!-- These tests have time limits, and each starts up to five nodes. -->
+        <test.processes>1</test.processes>
       </properties>
     </profile>
   </profiles>

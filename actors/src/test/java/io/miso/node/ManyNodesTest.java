@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whole nodes with real sockets between them, all in this JVM. {@code -Dmiso.nodes} takes another number. */
 final class ManyNodesTest {
-  private static final int NODES = Integer.getInteger("miso.nodes", 20);
+  private static final int NODES = Effort.of("miso.nodes", 8, 20);
   private static final int TOGETHER = 10;
   private static final CrdtKey COUNTER =
       new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);

@@ -4,11 +4,11 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /**
- * Runs a property on many seeds, always the same ones: 0 up to {@code -Dmiso.cases} (default 300). A failure names its seed and the
+ * Runs a property on many seeds, always the same ones: 0 up to {@code -Dmiso.cases} (default 60). A failure names its seed and the
  * command that replays it alone, through {@code -Dmiso.seed}.
  */
 public final class SeededCases {
-  private static final int CASES = Integer.getInteger("miso.cases", 300);
+  private static final int CASES = Effort.of("miso.cases", 60, 300);
 
   private SeededCases() {}
 

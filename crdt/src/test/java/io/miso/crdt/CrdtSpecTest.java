@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CrdtSpecTest {
 
   /** How long the histories are that are tried one by one; each more takes ten times as long. */
-  private static final int STEPS = Integer.getInteger("miso.steps", 4);
+  private static final int STEPS = Cases.STEPS;
 
   static List<Subject<?>> all() {
     return Subjects.all();

@@ -65,18 +65,19 @@ final class MisoProcess implements AutoCloseable {
       String... arguments)
       throws IOException {
     Path temporary = Files.createDirectories(directory.resolve("temporary"));
-    List<String> command = new ArrayList<>(wrapper);
+    List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-XX:+UseSerialGC");
     command.add("-XX:TieredStopAtLevel=1");
     command.add("-XX:-UsePerfData");
     command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
-    command.add("-Djava.io.tmpdir=" + temporary);
     if (Runtime.version().feature() >= 24) { // as the launcher does; they would print warnings
       command.add("--sun-misc-unsafe-memory-access=allow");
       command.add("--enable-native-access=ALL-UNNAMED");
     }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(ClassArchive.options(command));
+    command.addAll(0, wrapper);
+    command.addAll(List.of("-Djava.io.tmpdir=" + temporary, main.getName()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().keySet().removeIf(name -> name.startsWith("MISO_"));

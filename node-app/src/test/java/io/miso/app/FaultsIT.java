@@ -29,8 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class FaultsIT {
   private static final int NODES = 5;
   private static final Duration WARM_UP = Duration.ofSeconds(5);
-  private static final Duration BEFORE = Duration.ofSeconds(10);
-  private static final Duration CUT = Duration.ofSeconds(40);
+  private static final boolean THOROUGH = Boolean.getBoolean("miso.thorough");
+  private static final Duration BEFORE = Duration.ofSeconds(THOROUGH ? 10 : 5);
+  private static final Duration CUT = Duration.ofSeconds(THOROUGH ? 40 : 15);
 
   /** From when packets pass until all nodes show the same. */
   private static final Duration LIMIT = Duration.ofSeconds(12);
@@ -76,7 +77,7 @@ final class FaultsIT {
   }
 
   @Test
-  void fortySecondsAlone_leaveNoTraceInLocalCalls_andAllNodesShowEverythingSoonAfter() {
+  void networkPartition_leavesNoTraceInLocalCalls_andAllNodesShowEverythingSoonAfter() {
     Writers writers = Writers.begin("alone", lab.machines());
     assertThat(writers.failWithin(WARM_UP)).isFalse();
     writers.latency();

@@ -27,6 +27,7 @@ import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Refusal.Reason;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.SessionServiceGrpc;
+import io.miso.node.Effort;
 import io.miso.node.MisoNode;
 import io.miso.node.TestNodes;
 import java.util.ArrayList;
@@ -129,11 +130,11 @@ final class SessionBoundsTest {
   }
 
   @Test
-  void tenThousandSessionsThatAreDropped_areBounded_andGoneAfterTheResumeTime(TestInfo test)
+  void thousandsOfSessionsThatAreDropped_areBounded_andGoneAfterTheResumeTime(TestInfo test)
       throws Exception {
     int together = 100;
     int refused = 0;
-    for (int opened = 0; opened < 10_000; opened += together) {
+    for (int opened = 0; opened < Effort.of(1_500, 10_000); opened += together) {
       ManagedChannel channel = channel();
       List<RawStream> streams = new ArrayList<>();
       for (int i = 0; i < together; i++) {

@@ -26,6 +26,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.Replica;
 import io.miso.grpc.replication.v1.Runs;
 import io.miso.grpc.replication.v1.Writes;
+import io.miso.node.Effort;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
 import java.util.List;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class StateCodecTest {
 
-  private static final int CASES = Integer.getInteger("miso.cases", 1_000);
+  private static final int CASES = Effort.of("miso.cases", 150, 1_000);
   private static final Parser<CrdtState> PARSER =
       DiscardUnknownFieldsParser.wrap(CrdtState.parser());
   private static final ReplicaId A = new ReplicaId(1, 2, 3);

@@ -6,6 +6,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.node.Effort;
 import io.miso.node.SeededCases;
 import io.miso.node.copy.NameSlot;
 import io.miso.node.copy.Published;
@@ -187,7 +188,7 @@ final class DigestIndexCoreTest {
   @Test
   void whatIsPublishedWhileTheCopyIsLookedAt_isInALaterLook() throws Exception {
     Random random = new Random(1);
-    for (int round = 0; round < 100; round++) {
+    for (int round = 0; round < Effort.of(10, 100); round++) {
       CrdtTable table = new CrdtTable();
       List<CrdtHandle> handles = new ArrayList<>();
       for (int i = 0; i < 1_000; i++) {

@@ -10,6 +10,7 @@ import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
+import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.copy.CrdtCommand;
 import io.miso.node.copy.CrdtCommand.JoinReceipt;
@@ -151,7 +152,7 @@ final class FieldEndCoreTest {
 
   @Test
   void counterThatComesAgainAndAgain_doublesNothing_andDoesNotGrow() {
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < Effort.of(100, 300); i++) {
       here.update("milk", lasting(1, MINUTE / 2));
       there.update("milk", lasting(1, MINUTE / 2));
       exchange();
@@ -165,7 +166,7 @@ final class FieldEndCoreTest {
 
   @Test
   void counterThatGetsItsEndLater_again_doublesNothing() {
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < Effort.of(70, 200); i++) {
       here.update("milk", new Update.CounterAdd(1));
       exchange();
       there.update("milk", new Update.Expire(MINUTE / 2, true));

@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What needs a second process: locks, sudden ends, and a full disk. */
 final class MvDiskProcessTest {
-  private static final int KILLS = 4;
+  private static final int KILLS = Effort.of(2, 4);
 
   @TempDir
   private Path directory;

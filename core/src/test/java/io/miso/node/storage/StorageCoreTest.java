@@ -13,6 +13,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
+import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.NodeId;
@@ -265,7 +266,7 @@ final class StorageCoreTest {
     List<CrdtKey> keys = List.of(COUNTER, SET);
     CompletableFuture<Void> functions = CompletableFuture.runAsync(() -> {
       Random random = new Random(1);
-      for (int i = 0; i < 100_000; i++) {
+      for (int i = 0; i < Effort.of(20_000, 100_000); i++) {
         node.update(COUNTER, new Update.CounterAdd(1));
         Value element = Value.of("element " + random.nextInt(3_000));
         node.update(

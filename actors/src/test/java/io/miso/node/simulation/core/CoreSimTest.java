@@ -1,9 +1,11 @@
 package io.miso.node.simulation.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.core.AgreedClock;
 import io.miso.node.heap.HeapRoom;
@@ -17,8 +19,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -34,27 +36,43 @@ import org.slf4j.LoggerFactory;
  * tells the last {@code -Dmiso.trace=N} events before it.
  */
 final class CoreSimTest {
-  private static final int CASES = Integer.getInteger("miso.cases", 300);
+  private static final int CASES = Effort.of("miso.cases", 30, 300);
 
   /** In fewer, something may be missing by chance. */
-  private static final int CASES_THAT_MEET_EVERYTHING = 300;
+  private static final int CASES_THAT_MEET_EVERYTHING = 30;
 
   /** A mistake has to be seen in so many runs, whatever the number of cases. */
   private static final int CASES_FOR_A_MISTAKE = 300;
 
+  /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
+  private static final Map<Class<?>, Integer> KNOWN_SEEDS = Map.of(
+      BrokenCores.RawClocks.class,
+      3,
+      BrokenCores.GoneByAge.class,
+      24,
+      BrokenCores.EndlessCopies.class,
+      9,
+      BrokenCores.ForgetfulDisk.class,
+      34,
+      BrokenCores.StaleIndex.class,
+      11);
+
+  /** A search that takes more runs prints the seed that it found. */
+  private static final int SLOW_SEARCH = 4;
+
   /** Nothing but resends to rely on. */
-  private static final int CASES_WITHOUT_REPAIR = 100;
+  private static final int CASES_WITHOUT_REPAIR = Effort.of(9, 100);
 
-  private static final int CASES_IN_OTHER_PROCESSES = Integer.getInteger("miso.repeated", 12);
+  private static final int CASES_IN_OTHER_PROCESSES = Effort.of("miso.repeated", 2, 12);
 
-  private static final int CASES_OF_FULL_NODES = Integer.getInteger("miso.full-nodes", 50);
+  private static final int CASES_OF_FULL_NODES = Effort.of("miso.full-nodes", 6, 50);
 
-  private static final int CASES_OF_ENDING_FIELDS = Integer.getInteger("miso.ending-fields", 50);
+  private static final int CASES_OF_ENDING_FIELDS = Effort.of("miso.ending-fields", 6, 50);
 
-  private static final int CASES_OF_DEPARTURES = Integer.getInteger("miso.departures", 50);
+  private static final int CASES_OF_DEPARTURES = Effort.of("miso.departures", 6, 50);
 
   /** For each of wrong clocks, scarce stocks, old backups and large reads. */
-  private static final int CASES_OF_A_VARIANT = Integer.getInteger("miso.variant-cases", 8);
+  private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
 
   /** Large states come in many parts, and there is time for all of them. */
   private static final NodeSettings IN_PARTS =
@@ -200,12 +218,12 @@ final class CoreSimTest {
 
   @Test
   void coreThatLetsOneWrongClock_endWhatOthersShow_isCaught() {
-    assertCaughtSoon(new BrokenCores.RawClocks(), null, "vanishes before its end on another node");
+    assertCaught(new BrokenCores.RawClocks(), null, "vanishes before its end on another node");
   }
 
   @Test
   void coreThatLetsAWrongClock_bringBackWhatIsOver_isCaught() {
-    assertCaughtSoon(new BrokenCores.RawClocks(), null, "returns without a renewal");
+    assertCaught(new BrokenCores.RawClocks(), null, "returns without a renewal");
   }
 
   @Test
@@ -218,7 +236,7 @@ final class CoreSimTest {
 
   @Test
   void coreThatSellsMore_thanTheStock_isCaught() {
-    whileCopiesWarn(() -> assertCaughtSoon(
+    whileCopiesWarn(() -> assertCaught(
         new BrokenCores.DoubledRights(), null, "more are sold than were ever in stock"));
   }
 
@@ -233,7 +251,7 @@ final class CoreSimTest {
 
   @Test
   void coreThatTakesAnOldBackup_forTheLatest_isCaught() {
-    whileCopiesWarn(() -> assertCaughtSoon(new BrokenCores.TrustedBackup(), null, ", not "));
+    whileCopiesWarn(() -> assertCaught(new BrokenCores.TrustedBackup(), null, ", not "));
   }
 
   @Test
@@ -246,8 +264,7 @@ final class CoreSimTest {
 
   @Test
   void restoreThatIsOver_beforeTheLastPart_isCaught() {
-    assertCaughtSoon(
-        new BrokenCores.FirstPartOnly(), IN_PARTS, "went on without what holders have");
+    assertCaught(new BrokenCores.FirstPartOnly(), IN_PARTS, "went on without what holders have");
   }
 
   @Test
@@ -393,6 +410,7 @@ final class CoreSimTest {
     command.addAll(List.of(options));
     command.addAll(List.of(
         "-Xmx512m",
+        "-XX:TieredStopAtLevel=1",
         "-Dmiso.trace=1000000",
         "-Dmiso.repeated=" + CASES_IN_OTHER_PROCESSES,
         "-cp",
@@ -444,34 +462,32 @@ final class CoreSimTest {
     assertCaught(mistake, null, broken);
   }
 
-  /** @param always null where the settings differ from run to run */
+  /**
+   * Searches the seeds for a run that reports the mistake, starting at the seed that did so last.
+   *
+   * @param always null if the settings differ from run to run
+   */
   private static void assertCaught(
       CoreVariant mistake, @Nullable NodeSettings always, String broken) {
-    assertCaught(LongStream.range(0, CASES_FOR_A_MISTAKE).parallel(), mistake, always, broken);
-  }
-
-  /** Tries one seed after the other, which takes fewer runs where one of the first shows it. */
-  private static void assertCaughtSoon(
-      CoreVariant mistake, @Nullable NodeSettings always, String broken) {
-    assertCaught(LongStream.range(0, CASES_FOR_A_MISTAKE), mistake, always, broken);
-  }
-
-  private static void assertCaught(
-      LongStream seeds, CoreVariant mistake, @Nullable NodeSettings always, String broken) {
-    Set<String> others = new ConcurrentSkipListSet<>();
-    boolean isCaught = seeds.anyMatch(seed -> {
+    int known = KNOWN_SEEDS.getOrDefault(mistake.getClass(), 0);
+    Set<String> others = new TreeSet<>();
+    for (int tried = 0; tried < CASES_FOR_A_MISTAKE; tried++) {
+      int seed = (known + tried) % CASES_FOR_A_MISTAKE;
       try {
-        NodeSettings settings = always == null ? settings(seed, mistake) : always;
-        new CoreRun(seed, settings, mistake, false).run();
-        return false;
+        new CoreRun(seed, always == null ? settings(seed, mistake) : always, mistake, false).run();
       } catch (Violation caught) {
+        if (String.valueOf(caught.getMessage()).contains(broken)) {
+          if (tried > SLOW_SEARCH) {
+            System.out.printf(
+                "%s is caught by seed %d: put that into KNOWN_SEEDS%n",
+                mistake.getClass().getSimpleName(), seed);
+          }
+          return;
+        }
         others.add(String.valueOf(caught.getMessage()));
-        return String.valueOf(caught.getMessage()).contains(broken);
       }
-    });
-    assertThat(isCaught)
-        .as("caught as '%s', and not just as %s", broken, others)
-        .isTrue();
+    }
+    fail("not caught as '%s', only as %s", broken, others);
   }
 
   /**

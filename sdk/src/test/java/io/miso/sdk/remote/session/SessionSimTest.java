@@ -6,6 +6,7 @@ import io.miso.grpc.session.v1.ClientFrame;
 import io.miso.grpc.session.v1.ListObject;
 import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Request;
+import io.miso.node.Effort;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.WhileAway;
 import io.miso.sdk.binding.CrdtRef;
@@ -33,7 +34,7 @@ final class SessionSimTest {
   static LongStream seeds() {
     Long seed = Long.getLong("miso.seed");
     return seed == null
-        ? LongStream.range(0, Integer.getInteger("miso.cases", 1_000))
+        ? LongStream.range(0, Effort.of("miso.cases", 200, 1_000))
         : LongStream.of(seed);
   }
 
