@@ -2,7 +2,7 @@ package io.miso.crdt;
 
 import java.util.List;
 
-/** A list of values as a {@link Value}; immutable. */
+/** An immutable array of values. */
 public final class ArrayValue implements Value {
 
   private final List<Value> elements;

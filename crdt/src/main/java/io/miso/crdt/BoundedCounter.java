@@ -12,19 +12,24 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 
 /**
- * A counter that never falls below 0, on any replica, in any partition (escrow; bounded counter of Balegas et al. 2015, "Extending eventually
- * consistent cloud databases for enforcing numeric invariants").
+ * A counter that never drops below 0 on any replica, even during a network partition. It is the
+ * escrow counter of Balegas et al. 2015, "Extending eventually consistent cloud databases for
+ * enforcing numeric invariants".
  *
- * <p>Counting up by some amount gives the replica as many rights; counting down spends them, and a replica without rights refuses. Rights can be
- * transferred. The value is the rights of all replicas together. Rights belong to a replica id: those of a copy that was lost are lost with it, until
- * the counter is deleted.
+ * <p>An increment gives the replica that many rights, and a decrement spends them. A replica with
+ * too few rights rejects the decrement. Rights can be transferred, and the value is the sum of all
+ * replicas' rights. Rights belong to a replica id, so the rights of a lost replica are unusable
+ * until the counter is deleted.
  *
- * <p>A delta is what the replica counted, with the rights that this rests on: a spending never travels without them. The state grows with the replicas
- * that ever counted, and with the pairs of them that transferred rights.
+ * <p>A delta contains the replica's totals and the rights that they depend on, so a decrement never
+ * arrives without its rights. The state grows with the number of replicas that ever wrote, and with
+ * the number of pairs that transferred rights.
  *
- * <p><b>Deletion wins</b> over what is concurrent: it starts the next era, and nothing of an earlier era counts. In all other types concurrent updates
- * survive; here a spending could survive the rights it rests on, and the value could fall below 0 (docs/adr/0010). It wins within what it has seen
- * begin: a counter that begins anew, where nothing is known of the one before, keeps what it counts (docs/adr/0025).
+ * <p><b>Deletion wins</b> over concurrent updates: it starts a new epoch ({@link #era()}), and
+ * earlier epochs are ignored. In the other types, concurrent updates survive a deletion. Here a
+ * decrement could then outlive its rights and make the value negative (docs/adr/0010). A deletion
+ * affects only the generations that it has seen: a counter that is created again without knowledge
+ * of the previous one keeps its updates (docs/adr/0025).
  */
 public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
 
@@ -42,7 +47,7 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   /**
    * Rebuilds a state from {@link #era()} and {@link #rows()}.
    *
-   * @throws IllegalArgumentException if the era is below 0
+   * @throws IllegalArgumentException if the era is negative
    */
   public static BoundedCounter of(long era, Map<ReplicaId, EscrowRow> rows) {
     if (era < 0) {
@@ -51,43 +56,47 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
     return EMPTY.with(Escrow.of(new EscrowEra(era, new TreeMap<>(rows))));
   }
 
-  /** Rises by one with each deletion. What begins at a time ({@link #increment(ReplicaId, long, long)}) starts at a number that tells of it. */
+  /**
+   * Returns the epoch, which each deletion increments. A generation created by
+   * {@link #increment(ReplicaId, long, long)} starts at an epoch derived from its creation time.
+   */
   public long era() {
     return store().latest().number();
   }
 
-  /** What each replica did in this era, ordered by replica. */
+  /** Returns each replica's totals in this epoch, sorted by replica. */
   public NavigableMap<ReplicaId, EscrowRow> rows() {
     return store().latest().rows();
   }
 
   /**
-   * What it is the join of: a state for each of its beginnings, ascending by {@link #era()}. Nearly always it has begun once. {@link #era()} and
-   * {@link #rows()} are those of the last one.
+   * Returns one state per generation, ascending by {@link #era()}. This counter is their join.
+   * There is almost always only one. {@link #era()} and {@link #rows()} describe the last
+   * generation.
    */
   public List<BoundedCounter> beginnings() {
     return store().eras().stream().map(era -> with(Escrow.of(era))).toList();
   }
 
   /**
-   * Counts up; the replica gets as many rights.
+   * Adds an amount and gives the replica the same number of rights.
    *
-   * @param amount above 0
-   * @throws IllegalArgumentException if the amount is not above 0
-   * @throws ArithmeticException if all that this replica ever added here would exceed 2^63 - 1
+   * @throws IllegalArgumentException if the amount is not positive
+   * @throws ArithmeticException if the replica's total additions would exceed 2^63 - 1
    */
   public Mutation<BoundedCounter> increment(ReplicaId replica, long amount) {
     return increment(replica, amount, 0);
   }
 
   /**
-   * Counts up. Where nothing is known of the counter it begins, and the time tells it from those of the same name that were deleted and forgotten:
-   * without one, what another copy remembers of such a deletion would take away what is counted.
+   * Adds an amount, starting a new generation if this state is empty. The time distinguishes the
+   * new generation from earlier counters of the same name whose tombstones were collected here.
+   * Without it, such a tombstone on another replica would erase the addition.
    *
-   * @param amount above 0
-   * @param nowMs since 1970, in milliseconds; 0 for none. What begins within about a second is taken for one beginning
-   * @throws IllegalArgumentException if the amount is not above 0
-   * @throws ArithmeticException if all that this replica ever added here would exceed 2^63 - 1
+   * @param nowMs Unix time in milliseconds, or 0 for none. Counters created within about a second
+   *     of each other share a generation.
+   * @throws IllegalArgumentException if the amount is not positive
+   * @throws ArithmeticException if the replica's total additions would exceed 2^63 - 1
    */
   public Mutation<BoundedCounter> increment(ReplicaId replica, long amount, long nowMs) {
     EscrowEra era =
@@ -96,24 +105,22 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   }
 
   /**
-   * Counts down, from the rights of the replica alone.
+   * Subtracts an amount, using only the replica's own rights.
    *
-   * @param amount above 0
-   * @return empty if the rights of the replica do not reach
-   * @throws IllegalArgumentException if the amount is not above 0
-   * @throws ArithmeticException if all that this replica ever spent here would exceed 2^63 - 1
+   * @return empty if the replica has too few rights
+   * @throws IllegalArgumentException if the amount is not positive
+   * @throws ArithmeticException if the replica's total subtractions would exceed 2^63 - 1
    */
   public Optional<Mutation<BoundedCounter>> decrement(ReplicaId replica, long amount) {
     return taking(replica, amount, EscrowRow::spending);
   }
 
   /**
-   * Gives rights of one replica to another; the value stays.
+   * Transfers rights between replicas without changing the value.
    *
-   * @param amount above 0
-   * @return empty if the rights of the giver do not reach
-   * @throws IllegalArgumentException if the amount is not above 0, or both replicas are one
-   * @throws ArithmeticException if all that it ever gave to that replica would exceed 2^63 - 1
+   * @return empty if {@code from} has too few rights
+   * @throws IllegalArgumentException if the amount is not positive, or the replicas are the same
+   * @throws ArithmeticException if the total transferred to {@code to} would exceed 2^63 - 1
    */
   public Optional<Mutation<BoundedCounter>> transfer(ReplicaId from, ReplicaId to, long amount) {
     if (from.equals(to)) {
@@ -123,12 +130,13 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   }
 
   /**
-   * Gives rights of one replica to another that asked for them; the value stays. Asked twice, it gives once: what is asked for is a total. It gives what
-   * is missing to that, or half of what it has if that is more; all of it where it has less.
+   * Transfers rights to a replica that requested them, without changing the value. The request
+   * names a cumulative total, so it is idempotent. Transfers the shortfall from that total or half
+   * of the giver's rights, whichever is more, but at most all of its rights.
    *
-   * @param era in which the rights are; where that is over, nothing is given
-   * @param total how much {@code from} is to have given to {@code to} in that era, at least
-   * @return a mutation without a change where nothing is given
+   * @param era the epoch of the rights; if it has ended, nothing is transferred
+   * @param total the minimum that {@code from} should have transferred to {@code to} in that epoch
+   * @return a mutation without a change if nothing is transferred
    */
   public Mutation<BoundedCounter> give(ReplicaId from, ReplicaId to, long era, long total) {
     for (EscrowEra one : store().eras()) {
@@ -171,20 +179,21 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   }
 
   /**
-   * How much a replica may count down now; at least 0 as long as no replica id is used by two copies.
+   * Returns the amount that the replica can subtract now. It is never negative, provided that no
+   * two replicas share an id.
    *
-   * @throws ArithmeticException if it does not fit 64 bits
+   * @throws ArithmeticException if the rights do not fit in 64 bits
    */
   public long rights(ReplicaId replica) {
     return store().rights(replica).longValueExact();
   }
 
-  /** Whether the rights of a replica reach for an amount. */
+  /** Returns true if the replica has enough rights to subtract the amount. */
   public boolean mayTake(ReplicaId replica, long amount) {
     return store().rights(replica).compareTo(BigInteger.valueOf(amount)) >= 0;
   }
 
-  /** All that counted or were given rights, ascending. */
+  /** Returns all replicas that wrote or received rights, in ascending order. */
   @Override
   public NavigableSet<ReplicaId> replicas() {
     NavigableSet<ReplicaId> replicas = new TreeSet<>();
@@ -198,15 +207,15 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   }
 
   /**
-   * The value; at least 0 as long as no replica id is used by two copies.
+   * Returns the value. It is never negative, provided that no two replicas share an id.
    *
-   * @throws ArithmeticException if it does not fit 64 bits; see {@link #exactValue()}
+   * @throws ArithmeticException if the value does not fit in 64 bits; see {@link #exactValue()}
    */
   public long value() {
     return exactValue().longValueExact();
   }
 
-  /** The value, however large. */
+  /** Returns the value with arbitrary precision. */
   public BigInteger exactValue() {
     return store().value();
   }

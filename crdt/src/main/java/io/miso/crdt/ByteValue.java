@@ -3,7 +3,7 @@ package io.miso.crdt;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Bytes as a {@link Value}; immutable. */
+/** An immutable byte string. */
 public final class ByteValue implements Value {
 
   private final byte[] bytes;
@@ -12,7 +12,7 @@ public final class ByteValue implements Value {
     this.bytes = bytes.clone();
   }
 
-  /** A copy of the bytes. */
+  /** Returns a copy of the bytes. */
   public byte[] bytes() {
     return bytes.clone();
   }

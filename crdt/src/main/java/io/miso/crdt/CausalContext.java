@@ -11,13 +11,14 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The set of dots that a copy has heard of, live or not; immutable.
+ * The immutable set of dots that a replica has observed, whether or not they are still live.
  *
- * <p>Per replica it keeps the runs of successive sequences, so it is a version vector (the run that starts at 1) plus the dots
- * beyond it, and it compacts by itself as gaps close (Almeida, Shoker, Baquero 2018, on causal contexts). It grows with the number of replicas and
- * with the gaps left by deltas that have not come yet; not with the number of events.
+ * <p>It stores runs of consecutive sequence numbers per replica: a version vector (the run that
+ * starts at 1) plus the dots beyond it. Runs merge automatically as gaps close (Almeida, Shoker,
+ * Baquero 2018, on causal contexts). The size depends on the number of replicas and on the gaps
+ * left by deltas that have not yet arrived, and not on the number of events.
  *
- * <p>A replica writes into its own copy, which has all of its earlier dots, so the own entry of a copy never has a gap.
+ * <p>A replica has all of its own earlier dots, so its own entry never has a gap.
  */
 public final class CausalContext {
 
@@ -56,7 +57,9 @@ public final class CausalContext {
         .toList());
   }
 
-  /** The context that holds exactly the dots of these ranges, which may overlap and come in any order. */
+  /**
+   * Returns the context with exactly the dots of these ranges, which can overlap and be unordered.
+   */
   public static CausalContext ofRanges(Collection<DotRange> ranges) {
     List<DotRange> ordered = new ArrayList<>(ranges);
     ordered.sort(Comparator.comparing(DotRange::replica).thenComparingLong(DotRange::first));
@@ -73,7 +76,7 @@ public final class CausalContext {
     return new CausalContext(replicas.toArray(new ReplicaId[0]), runs.toArray(new long[0][]));
   }
 
-  /** Every run, ordered by replica and sequence, no two of them overlapping or adjacent. */
+  /** Returns all runs, sorted by replica and sequence number. No two overlap or are adjacent. */
   public List<DotRange> ranges() {
     List<DotRange> ranges = new ArrayList<>();
     for (int i = 0; i < replicas.length; i++) {
@@ -100,7 +103,7 @@ public final class CausalContext {
     return Runs.contains(runsOf(dot.replica()), dot.sequence());
   }
 
-  /** Whether every dot of {@code other} is in here. */
+  /** Returns true if this context contains every dot of {@code other}. */
   public boolean containsAll(CausalContext other) {
     for (int i = 0; i < other.replicas.length; i++) {
       if (!Runs.containsAll(runsOf(other.replicas[i]), other.runs[i])) {
@@ -110,27 +113,30 @@ public final class CausalContext {
     return true;
   }
 
-  /** Whether this holds a dot of {@code replica} that {@code other} does not. */
+  /** Returns true if this context contains a dot of {@code replica} that {@code other} lacks. */
   public boolean exceeds(CausalContext other, ReplicaId replica) {
     return !Runs.containsAll(other.runsOf(replica), runsOf(replica));
   }
 
-  /** The highest sequence of the replica in here, 0 if there is none. */
+  /** Returns the replica's highest sequence number in this context, or 0 if there is none. */
   public long max(ReplicaId replica) {
     long[] own = runsOf(replica);
     return own.length == 0 ? 0 : own[own.length - 1];
   }
 
   /**
-   * The dot of the next event of a replica.
+   * Returns the dot for the replica's next event.
    *
-   * @throws ArithmeticException if the replica has used up its 2^63 - 1 sequences
+   * @throws ArithmeticException if the replica has used all 2^63 - 1 sequence numbers
    */
   public Dot next(ReplicaId replica) {
     return new Dot(replica, Math.addExact(max(replica), 1));
   }
 
-  /** The union; this very context if it has all of the other. Copies the runs of the replicas that differ, and a reference for each other one. */
+  /**
+   * Returns the union, which is this instance if it already contains the other. Copies the runs of
+   * the replicas that differ and shares the rest.
+   */
   public CausalContext join(CausalContext other) {
     if (containsAll(other)) {
       return this;
@@ -152,7 +158,7 @@ public final class CausalContext {
     return new CausalContext(Arrays.copyOf(names, size), Arrays.copyOf(joined, size));
   }
 
-  /** The dots that are in here and not in the other; this very context if they share none. */
+  /** Returns the set difference, which is this instance if the contexts are disjoint. */
   public CausalContext minus(CausalContext other) {
     return perReplica(other, Runs::difference);
   }
@@ -163,7 +169,7 @@ public final class CausalContext {
         ranges().stream().filter(range -> !gone.contains(range.replica())).toList());
   }
 
-  /** The dots that are in both. */
+  /** Returns the intersection. */
   public CausalContext intersect(CausalContext other) {
     return perReplica(other, Runs::intersection);
   }
@@ -186,12 +192,12 @@ public final class CausalContext {
         : new CausalContext(Arrays.copyOf(names, size), Arrays.copyOf(results, size));
   }
 
-  /** The replicas of which this has a dot, ascending. */
+  /** Returns the replicas that have a dot in this context, in ascending order. */
   public List<ReplicaId> replicas() {
     return List.of(replicas);
   }
 
-  /** The same on every node for equal contexts: the sum over the replicas of a hash of their runs. */
+  /** Returns the sum of the hashes of each replica's runs. Equal contexts have equal digests. */
   public long digest() {
     long sum = 0;
     for (int i = 0; i < replicas.length; i++) {
@@ -227,7 +233,7 @@ public final class CausalContext {
     return index < 0 ? Runs.NONE : runs[index];
   }
 
-  /** An estimate of the encoded size in bytes. */
+  /** Returns an estimate of the encoded size in bytes. */
   public long weight() {
     return REPLICA_WEIGHT * replicas.length + RUN_WEIGHT * rangeCount();
   }

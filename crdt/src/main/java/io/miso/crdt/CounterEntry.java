@@ -1,18 +1,18 @@
 package io.miso.crdt;
 
 /**
- * What one replica has counted in one direction.
+ * One replica's total in one direction of a counter.
  *
- * @param replica who counted
- * @param total all that it ever added; at least 1
- * @param removed how much of that deletions have taken away; 0 to {@code total}
+ * @param replica the replica that counted
+ * @param total the sum of all its amounts; at least 1
+ * @param removed the part of the total that deletions have removed; from 0 to {@code total}
  */
 public record CounterEntry(ReplicaId replica, long total, long removed) {
 
   /**
-   * Checks the numbers.
+   * Validates the numbers.
    *
-   * @throws IllegalArgumentException if a number is out of its range
+   * @throws IllegalArgumentException if a number is out of range
    */
   public CounterEntry {
     if (total < 1 || removed < 0 || removed > total) {

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An immutable replicated value, at once a state and a delta.
+ * An immutable replicated value, which serves as both a state and a delta.
  *
- * <p>Copies that have joined the same mutations are equal, whatever the order, the repetitions and the grouping in which they
- * arrived (strong eventual consistency). Instances may cross threads freely.
+ * <p>Replicas that have joined the same mutations are equal, regardless of order, duplication and
+ * grouping (strong eventual consistency). Instances are thread-safe.
  *
- * @param <S> the type itself
+ * @param <S> the implementing type
  */
 @SuppressWarnings("AmbiguousMethodReference") // the two joins do the same
 public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
@@ -18,120 +18,150 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
   CrdtType type();
 
   /**
-   * The least state that holds all that both hold. Total: it refuses nothing, for size or for range. When it adds nothing to one
-   * of the two, the result equals that one, and is that one where the other is no larger.
+   * Returns the least upper bound of the two states. A join never fails, whatever the size or
+   * range. If one state contains the other, the result equals that state, and is the same instance
+   * if the other is no larger.
    */
   S join(S other);
 
   /**
-   * Deletes by observed removal: what this state holds is gone for good wherever the delta arrives; updates that this state has
-   * not seen survive.
+   * Deletes by observed removal. The delta permanently removes this state's content from every
+   * replica that joins it. Updates that this state has not seen survive.
    */
   Mutation<S> delete();
 
   /**
-   * Whether this holds content, which only a deletion takes for good. An RWSet of which everything was removed and a DWFlag that is off are live: what
-   * they hold wins over writes that are still on their way.
+   * Returns true if this state has content. An RWSet whose elements were all removed and a disabled
+   * DWFlag are live until they are deleted, because their entries win over concurrent writes.
    */
   boolean isLive();
 
-  /** Whether this equals the empty state: nothing was ever written, or heard of. */
+  /** Returns true if this equals the empty state, which has observed no write. */
   boolean isEmpty();
 
   /**
-   * Whether this knows of an event written by {@code replica} that {@code other} has not heard of. Removals are
-   * no events of the replica whose writes they remove: any replica may remove them.
+   * Returns true if this state has observed an event of {@code replica} that {@code other} has not.
+   * A removal is not an event of the replica whose writes it removes, because any replica can
+   * remove them.
    */
   boolean exceeds(S other, ReplicaId replica);
 
   /**
-   * A hash of all events of {@code replica} that this has heard of, removed or not; 0 where there are none. Where two states have the same, neither {@link
-   * #exceeds} the other.
+   * Returns a hash of all observed events of {@code replica}, including removed ones, or 0 if there
+   * are none. If two states have the same hash, neither {@link #exceeds} the other.
    */
   long digestOf(ReplicaId replica);
 
-  /** Whether some of it is over at some time, or was. */
+  /** Returns true if any part of this state has or had an expiry time. */
   boolean expires();
 
-  /** When what some replicas wrote is over. */
+  /** Returns the expiry times of the replicas' writes. */
   Expiries expiries();
 
-  /** The delta that says this of the expiries, and nothing else. */
+  /** Returns a delta that contains only these expiry records. */
   S expiring(Expiries expiries);
 
-  /** What there is of it at a time: without what is over then, as though nobody had written that. This very state where nothing is. */
+  /**
+   * Returns the state as seen at the given time, without the writes that have expired by then.
+   * Returns this instance if nothing has expired.
+   */
   S at(long timeMs);
 
-  /** This state, of which it is known what its fields show at a time. It equals this one, and {@link #at} costs less for a time that is not much later. */
+  /**
+   * Returns an equal state in which the visible map fields are precomputed for the given time. This
+   * makes {@link #at} cheaper for times shortly after it.
+   */
   S asOf(long timeMs);
 
-  /** When there is less of this state, which is {@link #asOf} a time, than then; {@link Expiries#NEVER} where it stays. */
+  /**
+   * Returns the next time after {@code timeMs} at which something expires, or
+   * {@link Expiries#NEVER}. This state must be {@link #asOf} that time.
+   */
   long nextMs(long timeMs);
 
-  /** From when on {@link #cleared} leaves less of the fields of a map; {@link Expiries#NEVER} where it does not. */
+  /**
+   * Returns the earliest time for which {@link #cleared} purges map fields, or
+   * {@link Expiries#NEVER}.
+   */
   long fieldsClearAtMs();
 
-  /** When all that there is of it is over; {@link Expiries#NEVER} where some of it stays, or there is nothing. */
+  /**
+   * Returns the time by which all content has expired. Returns {@link Expiries#NEVER} if some
+   * content never expires or there is no content.
+   */
   long endMs();
 
-  /** What is still to be kept where all that is over at a time may go. */
+  /** Returns this state after purging everything that had expired by {@code timeMs}. */
   S cleared(long timeMs);
 
-  /** The replicas of whose writes something is left. */
+  /** Returns the replicas that still have writes in this state. */
   Set<ReplicaId> writers();
 
-  /** All replicas of which something was heard, a removal included. */
+  /** Returns all observed replicas, including those whose writes were removed. */
   Set<ReplicaId> replicas();
 
-  /** An estimate of the encoded size in bytes, in constant time or in that of the number of replicas. */
+  /** Returns an estimate of the encoded size in bytes, in at most O(number of replicas) time. */
   long weight();
 
-  /** Every dot heard of. In a delta: exactly the dots that the delta is about. Empty for counters, which need none. */
+  /**
+   * Returns all observed dots. For a delta, these are exactly the dots that it adds or removes.
+   * Counters do not use dots, so their context is empty.
+   */
   CausalContext context();
 
   /**
-   * A sum of a hash of each entry, the same on every node for equal states, and for unequal ones the same by accident alone (64 bits). Kept
-   * up to date with each delta where a state can be large.
+   * Returns the sum of the 64-bit hashes of all entries. Equal states have equal digests on every
+   * node, and unequal states collide only by chance. Types that can be large maintain the digest
+   * incrementally.
    */
   long digest();
 
   /**
-   * What a peer has to be told of this state to find out what it lacks.
+   * Returns the summary from which a peer can compute what this state lacks.
    *
-   * @param perRange at most how many live dots, or fields with counters, one hash stands for; at least 1. With 1 the difference is exact, with more
-   *     the summary is smaller and the difference may name some removals that are known already.
+   * @param perRange the maximum number of live dots, or of fields with counters, per hash; at least
+   *     1. With 1 the difference is exact. With more, the summary is smaller, but the difference
+   *     may repeat known removals.
    */
   Summary summary(int perRange);
 
   /**
-   * The smallest delta that brings the peer up to date, as far as its summary tells: joined by the peer it makes the state that joining this
-   * whole state would make. Empty when the peer lacks nothing.
+   * Returns the smallest delta that the peer's summary shows it to need. Joining the delta has the
+   * same result on the peer as joining this whole state. The delta is empty if the peer lacks
+   * nothing.
    *
-   * <p>It compares live dots as well as contexts, since a context may cover dots that were never joined. It assumes that one dot has one write, as
-   * all copies do unless a data directory was copied; states that stay different are to be exchanged whole.
+   * <p>This method compares live dots as well as contexts, because a context can cover dots whose
+   * writes were never joined. It assumes that each dot identifies one write, which holds unless a
+   * data directory was copied. If the states still differ afterwards, the caller must exchange them
+   * in full.
    *
-   * @throws IllegalArgumentException if the summary is of another type
+   * @throws IllegalArgumentException if the summary has another type
    */
   S difference(Summary peer);
 
   /**
-   * This state in parts of about so much {@link #weight}, each a delta in its own right: its context is exactly the run of dots that it covers, so
-   * that parts may arrive in any order, or alone. A single entry that weighs more is a part of its own, and a {@link BoundedCounter} is never cut.
+   * Splits this state into chunks of about the given {@link #weight}. Each chunk is a valid delta
+   * whose context is exactly the dots that it covers, so chunks can arrive in any order or alone. A
+   * heavier entry forms its own chunk, and a {@link BoundedCounter} is never split.
    *
    * @param weight at least 1
    */
   Iterator<S> chunks(long weight);
 
   /**
-   * Two deltas whose join is this one: all else, and the removal of dots that a peer knows. Either may be empty. What is written again has a new dot and removes the
-   * old one, so a peer that joins {@link #chunks} of the second before all of the first lacks for a while what nobody removed.
+   * Splits this delta in two, either of which can be empty. The second removes dots that the peer
+   * knows, and the first contains everything else.
    *
-   * @param known the context of the peer
+   * <p>Rewriting an element adds a new dot and removes the old one. A peer that joins
+   * {@link #chunks} of the second delta before all of the first would therefore temporarily lose
+   * elements that were never removed.
+   *
+   * @param known the peer's causal context
    */
   List<S> writesAndRemovals(CausalContext known);
 
   /**
-   * Joins two states whose type is known at run time only.
+   * Joins two states whose type is known only at run time.
    *
    * @throws IllegalArgumentException if the types differ
    */
@@ -140,7 +170,7 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
   }
 
   /**
-   * {@link #exceeds(Crdt, ReplicaId)} where the type is known only at run time.
+   * Calls {@link #exceeds(Crdt, ReplicaId)} on states whose type is known only at run time.
    *
    * @throws IllegalArgumentException if the types differ
    */

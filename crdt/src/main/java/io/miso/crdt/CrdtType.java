@@ -3,18 +3,20 @@ package io.miso.crdt;
 import java.util.Arrays;
 import java.util.List;
 
-/** The data types. Their numbers are part of the wire contract and of what is on disk; they never change. */
+/**
+ * The data types. Their numbers are part of the wire protocol and the disk format and never change.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // every Crdt is immutable
 public enum CrdtType {
   /** A register that keeps every concurrently written value. */
   MV_REGISTER(0, "MVRegister", MVRegister.empty()),
   /** A set in which an add wins over a concurrent remove. */
   OR_SET(1, "ORSet", ORSet.empty()),
-  /** A set without a remove; it can be deleted as a whole. */
+  /** A grow-only set, which can be deleted as a whole. */
   GSET(2, "GSet", GSet.empty()),
-  /** A counter that only goes up; it can be deleted. */
+  /** A grow-only counter, which can be deleted. */
   GCOUNTER(3, "GCounter", GCounter.empty()),
-  /** A counter that goes up and down. */
+  /** A counter that can be incremented and decremented. */
   PNCOUNTER(4, "PNCounter", PNCounter.empty()),
   /** A flag on which enable wins over a concurrent disable. */
   EW_FLAG(5, "EWFlag", EWFlag.empty()),
@@ -22,11 +24,11 @@ public enum CrdtType {
   OR_MAP(6, "ORMap", ORMap.empty()),
   /** A flag on which disable wins over a concurrent enable. */
   DW_FLAG(7, "DWFlag", DWFlag.empty()),
-  /** A register that shows the value with the highest time stamp. */
+  /** A register that keeps the value with the highest timestamp. */
   LWW_REGISTER(8, "LWWRegister", LWWRegister.empty()),
-  /** A register that shows the greatest value written. */
+  /** A register that keeps the greatest value written. */
   MAX_REGISTER(9, "MaxRegister", MaxRegister.empty()),
-  /** A register that shows the least value written. */
+  /** A register that keeps the least value written. */
   MIN_REGISTER(10, "MinRegister", MinRegister.empty()),
   /** A set in which a remove wins over a concurrent add. */
   RW_SET(11, "RWSet", RWSet.empty()),
@@ -46,22 +48,25 @@ public enum CrdtType {
     this.empty = empty;
   }
 
-  /** The number that stands for this type on the wire and on disk. */
+  /** Returns the number that identifies this type on the wire and on disk. */
   public int number() {
     return number;
   }
 
-  /** The name of this type in the catalogue, as messages have it: {@code ORSet}. */
+  /** Returns the name used in messages and documentation, such as {@code ORSet}. */
   public String label() {
     return label;
   }
 
-  /** The state that knows nothing; neutral in {@link Crdt#join}. */
+  /** Returns the empty state, the identity element of {@link Crdt#join}. */
   public Crdt<?> empty() {
     return empty;
   }
 
-  /** Whether an {@link ORMap} can hold it: all but those that need their whole state in every delta. */
+  /**
+   * Returns true if an {@link ORMap} can hold this type. It cannot hold a type that needs its whole
+   * state in every delta.
+   */
   public boolean isMapValue() {
     return this != BOUNDED_COUNTER;
   }
@@ -70,7 +75,10 @@ public enum CrdtType {
     return MAP_VALUES;
   }
 
-  /** Whether a reader can tell a store of this type from one that was never written, or deleted. */
+  /**
+   * Returns true if a read can distinguish the store from one that was never written or was
+   * deleted.
+   */
   boolean shows(Store<?> store) {
     return shows((CausalCrdt<?, ?>) empty, store);
   }
@@ -85,7 +93,7 @@ public enum CrdtType {
   }
 
   /**
-   * The type of a number.
+   * Returns the type with the given number.
    *
    * @throws IllegalArgumentException if no type has that number
    */

@@ -4,11 +4,12 @@ import io.miso.crdt.CausalCrdt.Causal;
 import java.util.Map;
 
 /**
- * A flag on which disable wins over a concurrent enable (as flags in Almeida, Shoker, Baquero 2018, with both writes as dots). A flag that was
- * never written reads false.
+ * A flag on which disable wins over a concurrent enable (the flags of Almeida, Shoker, Baquero
+ * 2018, with a dot for both kinds of write). A flag that was never written is false.
  *
- * <p>Each write replaces the dots seen here by one new dot that says which of the two it was. It is true while some live dot says enabled and
- * none says disabled. It grows with the writes made concurrently.
+ * <p>Each write replaces the observed dots with one new dot that records the value. The flag is
+ * true if at least one live dot is an enable and none is a disable. The state grows with the number
+ * of concurrent writes.
  */
 public final class DWFlag extends WritesCrdt<DWFlag, Value> {
 
@@ -29,12 +30,13 @@ public final class DWFlag extends WritesCrdt<DWFlag, Value> {
   /**
    * Rebuilds a state or delta from {@link #liveDots()} and {@link #context()}.
    *
-   * @throws IllegalArgumentException if a live dot is not in the context, or wrote something else than a boolean
+   * @throws IllegalArgumentException if a live dot is not in the context, or its value is not a
+   *     boolean
    */
   public static DWFlag of(Map<Dot, Value> liveDots, CausalContext context) {
     for (Value written : liveDots.values()) {
       if (!(written instanceof Value.Bool)) {
-        throw new IllegalArgumentException("a flag must be true or false, not " + written);
+        throw new IllegalArgumentException("the value of a flag must be a boolean");
       }
     }
     return new DWFlag(rebuilt(liveDots, context));
@@ -44,7 +46,10 @@ public final class DWFlag extends WritesCrdt<DWFlag, Value> {
     return write(replica, ENABLED, dots());
   }
 
-  /** Disables; on a flag that is not enabled here as well: an enable elsewhere may be concurrent, and loses. */
+  /**
+   * Disables the flag. Writes a dot even if the flag is already false, to win over concurrent
+   * enables.
+   */
   public Mutation<DWFlag> disable(ReplicaId replica) {
     return write(replica, DISABLED, dots());
   }

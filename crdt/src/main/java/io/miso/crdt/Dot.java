@@ -3,15 +3,15 @@ package io.miso.crdt;
 /**
  * The identity of one event: the {@code sequence}-th write of a replica.
  *
- * @param replica who wrote
- * @param sequence position among the writes of that replica in this CRDT; at least 1
+ * @param replica the replica that wrote
+ * @param sequence the position among that replica's writes to this CRDT; at least 1
  */
 public record Dot(ReplicaId replica, long sequence) implements Comparable<Dot>, DotSet {
 
   /**
-   * Checks the sequence.
+   * Validates the sequence number.
    *
-   * @throws IllegalArgumentException if {@code sequence} is below 1
+   * @throws IllegalArgumentException if {@code sequence} is less than 1
    */
   public Dot {
     if (sequence < 1) {

@@ -1,18 +1,18 @@
 package io.miso.crdt;
 
 /**
- * A run of successive dots of one replica, both ends included.
+ * An inclusive range of consecutive dots of one replica.
  *
- * @param replica who wrote them
- * @param first lowest sequence; at least 1
- * @param last highest sequence; at least {@code first}
+ * @param replica the replica that wrote them
+ * @param first the lowest sequence number; at least 1
+ * @param last the highest sequence number; at least {@code first}
  */
 public record DotRange(ReplicaId replica, long first, long last) {
 
   /**
-   * Checks the ends.
+   * Validates the bounds.
    *
-   * @throws IllegalArgumentException if {@code first} is below 1 or above {@code last}
+   * @throws IllegalArgumentException if {@code first} is less than 1 or greater than {@code last}
    */
   public DotRange {
     if (first < 1 || last < first) {

@@ -6,10 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A flag on which enable wins over a concurrent disable (Almeida, Shoker, Baquero 2018, on causal CRDTs). A flag that was never
- * written reads false.
+ * A flag on which enable wins over a concurrent disable (Almeida, Shoker, Baquero 2018, on causal
+ * CRDTs). A flag that was never written is false.
  *
- * <p>Enabling replaces the dots seen here by one new dot, disabling takes them away. It grows with the enables made concurrently.
+ * <p>Enabling replaces the observed dots with one new dot, and disabling removes them. The state
+ * grows with the number of concurrent enables.
  */
 public final class EWFlag extends WritesCrdt<EWFlag, Value> {
 
@@ -41,7 +42,7 @@ public final class EWFlag extends WritesCrdt<EWFlag, Value> {
     return write(replica, ENABLED, dots());
   }
 
-  /** Writes no dot of its own, so any copy may call it. Does nothing when the flag is not enabled here. */
+  /** Disables the flag if it is enabled. Writes no dot, so it needs no replica id. */
   public Mutation<EWFlag> disable() {
     return remove(dots());
   }

@@ -8,20 +8,20 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * What one replica did to a {@link BoundedCounter}. Every number only grows.
+ * One replica's totals in a {@link BoundedCounter}. All numbers only increase.
  *
- * @param granted how much it ever counted up; these rights are its own
- * @param spent how much it ever counted down
- * @param given how many rights it ever gave to other replicas, by replica; above 0 each
+ * @param granted the sum of its increments, which created its own rights
+ * @param spent the sum of its decrements
+ * @param given the total rights that it transferred to each other replica; all positive
  */
 public record EscrowRow(long granted, long spent, NavigableMap<ReplicaId, Long> given) {
 
   static final EscrowRow EMPTY = new EscrowRow(0, 0, new TreeMap<>());
 
   /**
-   * Checks and copies the numbers.
+   * Validates and copies the numbers.
    *
-   * @throws IllegalArgumentException if a number is out of its range
+   * @throws IllegalArgumentException if a number is out of range
    */
   public EscrowRow {
     if (granted < 0 || spent < 0 || given.values().stream().anyMatch(amount -> amount < 1)) {

@@ -14,13 +14,17 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * When what replicas wrote is over; immutable. Each {@link Expiry} is about the writes of some replicas. A replica that is in several of them is over when the
- * last one is, and one that is in none never is. So what is written after the end, under another replica id, is not over with what was there before.
+ * The immutable expiry records of a CRDT. Each {@link Expiry} covers the writes of some replicas.
+ * If several records cover a replica, the latest time applies; if none does, its writes never
+ * expire. A write after the expiry time uses a new replica id, so it does not expire with the
+ * earlier writes.
  *
- * <p>They are joined as all else is. What is over is not deleted: each reader leaves it out by its own clock ({@link Crdt#at}), and a later moment shows it again.
+ * <p>Expiry records are joined like any other state. Expiry does not delete data: each reader omits
+ * expired writes according to its own clock ({@link Crdt#at}), and a later expiry time makes them
+ * visible again.
  */
 public final class Expiries {
-  /** The moment that does not come. */
+  /** The expiry time of data that never expires. */
   public static final long NEVER = Long.MAX_VALUE;
 
   /** The one that is empty. */
@@ -40,13 +44,15 @@ public final class Expiries {
   }
 
   /**
-   * One moment, and whose writes it is about.
+   * An expiry time and the replicas whose writes it covers.
    *
-   * @param id the replica that set it first
-   * @param replicas ascending
-   * @param moment in milliseconds since the epoch. Who sets another one replaces all that it has seen; of those set at the same time the latest counts
-   * @param untilMs after that time no copy of these writes is left that is not over, on whatever node it is; {@link #NEVER} where one was written before it had a moment,
-   *     and somebody may have that alone
+   * @param id the replica that first set it
+   * @param replicas the covered replicas, in ascending order
+   * @param moment the expiry time as Unix time in milliseconds. Setting it replaces all observed
+   *     values; among concurrent values, the latest wins.
+   * @param untilMs the time after which no node has an unexpired replica of these writes;
+   *     {@link #NEVER} if a write preceded the expiry time and a peer may have that write without
+   *     it
    */
   public record Expiry(ReplicaId id, List<ReplicaId> replicas, MVRegister moment, long untilMs) {
 
@@ -55,7 +61,7 @@ public final class Expiries {
       replicas = List.copyOf(replicas);
     }
 
-    /** When it is over. */
+    /** Returns the effective expiry time. */
     public long atMs() {
       long latest = Long.MIN_VALUE;
       for (Value value : moment.values()) {
@@ -89,9 +95,9 @@ public final class Expiries {
   }
 
   /**
-   * Rebuilds them from {@link #all()}, in any order.
+   * Rebuilds the records from {@link #all()}, in any order.
    *
-   * @throws IllegalArgumentException if two have one id
+   * @throws IllegalArgumentException if two records have the same id
    */
   public static Expiries of(Collection<Expiry> all) {
     TreeMap<ReplicaId, Expiry> sorted = new TreeMap<>();
@@ -103,7 +109,7 @@ public final class Expiries {
     return sorted.isEmpty() ? NONE : new Expiries(List.copyOf(sorted.values()));
   }
 
-  /** In the order of their ids. */
+  /** Returns all records, sorted by id. */
   public List<Expiry> all() {
     return all;
   }
@@ -155,12 +161,12 @@ public final class Expiries {
     return end;
   }
 
-  /** Whether the replica is in one of them. */
+  /** Returns true if a record covers the replica. */
   public boolean isAbout(ReplicaId replica) {
     return all.stream().anyMatch(each -> each.replicas().contains(replica));
   }
 
-  /** Whether what the replica wrote is over at a time. */
+  /** Returns true if the replica's writes have expired at the given time. */
   public boolean isOver(ReplicaId replica, long timeMs) {
     return !all.isEmpty() && overAt(timeMs).contains(replica);
   }
@@ -180,7 +186,7 @@ public final class Expiries {
     return first;
   }
 
-  /** The next moment after a time; {@link #NEVER} where there is none. */
+  /** Returns the first expiry time after the given time, or {@link #NEVER} if there is none. */
   public long nextAfter(long timeMs) {
     long next = NEVER;
     for (Expiry each : all) {
@@ -193,13 +199,14 @@ public final class Expiries {
   }
 
   /**
-   * The delta of setting a moment for all that is not over.
+   * Returns the delta that sets the expiry time of all unexpired writes.
    *
-   * @param by under which id the copy writes from then on; none that is over
-   * @param atMs from when on it is over; {@link #NEVER} takes the moment away
-   * @param written all replicas that wrote something of it
-   * @param isElsewhere whether anybody else may have some of it, or have it without its moment
-   * @param nowMs the time now
+   * @param by the id under which the local replica writes from now on; must not have expired
+   * @param atMs the new expiry time; {@link #NEVER} removes it
+   * @param written all replicas that have writes in the CRDT
+   * @param isElsewhere true if a peer may have some of the writes, or have them without their
+   *     expiry time
+   * @param nowMs the current time
    */
   public Expiries set(
       ReplicaId by, long atMs, Collection<ReplicaId> written, boolean isElsewhere, long nowMs) {
@@ -231,10 +238,11 @@ public final class Expiries {
   }
 
   /**
-   * The delta by which a replica that writes to what has an end is over with it; {@link #isEmpty} where it is so already.
+   * Returns the delta that makes a new writer's writes expire with the rest of the CRDT. The delta
+   * {@link #isEmpty} if they already do.
    *
-   * @param endMs when the rest is over
-   * @param isElsewhere whether anybody else may have something that it wrote before
+   * @param endMs the expiry time of the rest of the CRDT
+   * @param isElsewhere true if a peer may have earlier writes of this writer
    */
   public Expiries with(ReplicaId writer, long endMs, boolean isElsewhere) {
     for (Expiry each : all) {
@@ -246,12 +254,14 @@ public final class Expiries {
   }
 
   /**
-   * The delta by which a replica is over with what others wrote at the same time; {@link #isEmpty} where it is so already. Who wrote beside an end that he knew of began anew,
-   * and is not over with that, whoever sets another moment for it.
+   * Returns the delta that makes a replica's writes expire with concurrent writes of other
+   * replicas. The delta {@link #isEmpty} if they already do. A replica that wrote after an expiry
+   * time that it knew had started a new value, so it does not expire with that record, even if the
+   * record's time is changed.
    *
-   * @param known what its copy knew before
-   * @param writers of whose writes something is left
-   * @param isElsewhere whether anybody else may have something that it wrote before
+   * @param known the records that the writer's replica had before
+   * @param writers the replicas that still have writes in the CRDT
+   * @param isElsewhere true if a peer may have earlier writes of this writer
    */
   public Expiries withOthers(
       ReplicaId writer, Expiries known, Set<ReplicaId> writers, boolean isElsewhere, long nowMs) {
@@ -281,7 +291,10 @@ public final class Expiries {
     return needed.size() == all.size() ? this : needed.isEmpty() ? NONE : new Expiries(needed);
   }
 
-  /** Those that whoever hears of a change has to hear of: about its writers, and those that it changes itself. */
+  /**
+   * Returns the records to send with a change: those that cover its writers, and those that it
+   * modifies.
+   */
   public Expiries about(Crdt<?> change) {
     Set<ReplicaId> writers = change.replicas();
     Set<ReplicaId> changed =

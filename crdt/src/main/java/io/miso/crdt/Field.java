@@ -1,15 +1,16 @@
 package io.miso.crdt;
 
 /**
- * Where an {@link ORMap} keeps a value: a key and a type. Two types under one key are two values.
+ * The position of a value in an {@link ORMap}: a key and a type. Values of different types under
+ * the same key are independent.
  *
- * @param key any value but null
- * @param type the type of what is kept there
+ * @param key any value except null
+ * @param type the type of the value
  */
 public record Field(Value key, CrdtType type) implements Comparable<Field> {
 
   /**
-   * Checks that a map can hold it.
+   * Validates that a map can hold this field.
    *
    * @throws IllegalArgumentException if the key is null, or a map cannot hold the type
    */
@@ -31,7 +32,7 @@ public record Field(Value key, CrdtType type) implements Comparable<Field> {
     return 2 + key.weight();
   }
 
-  /** By key in canonical order, then by the number of the type. */
+  /** Compares by key in canonical order, then by type number. */
   @Override
   public int compareTo(Field other) {
     int order = key.compareTo(other.key);

@@ -4,8 +4,10 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one field of a map by one replica. Where the field has an end, or gets one, what is in it stands apart from the rest of the map, and is written under an id of its own: so
- * it is the {@link #value} that is to be changed, by the {@link #replica} that is told here. The delta of that then makes a mutation of the map.
+ * A change to one map field by one replica. If the field has or gets an expiry time, its content is
+ * stored separately from the rest of the map and is written under its own replica id. The caller
+ * therefore mutates {@link #value} as {@link #replica}, and passes the resulting delta to this
+ * class to get the map's mutation.
  */
 public final class FieldChange {
   private final ORMap map;
@@ -29,18 +31,19 @@ public final class FieldChange {
     this.replica = ended == null ? replica : ended.writer(replica, next.sequence());
   }
 
-  /** What is in the field now. */
+  /** Returns the field's current value. */
   public Crdt<?> value() {
     return ended == null ? map.common(field) : ended.value();
   }
 
-  /** Under which the value is to be written. */
+  /** Returns the replica id under which to write the value. */
   public ReplicaId replica() {
     return replica;
   }
 
   /**
-   * The mutation by a delta of the value. What is written is over with the rest of the field.
+   * Returns the map's mutation for a delta of the value. The write expires with the rest of the
+   * field.
    *
    * @throws IllegalArgumentException if maps would be nested deeper than {@link ORMap#MAX_DEPTH}
    */
@@ -51,11 +54,12 @@ public final class FieldChange {
   }
 
   /**
-   * The mutation by a delta of the value, after which all that is in the field is over at a moment; where nothing is in it, it has no end either. Only where it was said that the field
-   * has an end.
+   * Returns the map's mutation for a delta of the value, and sets the expiry time of the whole
+   * field. An empty field gets no expiry time. Requires a change that was created with
+   * {@code hasEnd} set.
    *
-   * @param atMs in milliseconds since the epoch; {@link Expiries#NEVER} takes the end away
-   * @throws IllegalArgumentException as above
+   * @param atMs Unix time in milliseconds; {@link Expiries#NEVER} removes the expiry time
+   * @throws IllegalArgumentException if maps would be nested deeper than {@link ORMap#MAX_DEPTH}
    */
   public Mutation<ORMap> lasting(Crdt<?> delta, long atMs) {
     if (ended == null) {

@@ -7,10 +7,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A counter that goes up (Shapiro et al. 2011, section 3.1.2) and can be deleted.
+ * A grow-only counter (Shapiro et al. 2011, section 3.1.2) that can be deleted.
  *
- * <p>Per replica it keeps what was counted and how much of that was removed by deletions, both joined by maximum; its value is the
- * sum of the differences. It grows with the number of replicas that ever counted. A delta is one entry.
+ * <p>For each replica it stores the total added and the part of it that deletions removed. Both are
+ * joined by maximum, and the value is the sum of their differences. The state grows with the number
+ * of replicas that ever wrote. A delta is one entry.
  */
 public final class GCounter extends CausalCrdt<GCounter, Tallies> {
 
@@ -35,17 +36,16 @@ public final class GCounter extends CausalCrdt<GCounter, Tallies> {
         new Causal<>(new Tallies(Tally.of(entries), Tally.EMPTY), CausalContext.empty()));
   }
 
-  /** What each replica has counted, ordered by replica. */
+  /** Returns each replica's total, sorted by replica. */
   public List<CounterEntry> entries() {
     return store().added().entries();
   }
 
   /**
-   * Counts up.
+   * Adds an amount.
    *
-   * @param amount above 0
-   * @throws IllegalArgumentException if the amount is not above 0
-   * @throws ArithmeticException if all that this replica ever added here would exceed 2^63 - 1; the state stands as it was
+   * @throws IllegalArgumentException if the amount is not positive
+   * @throws ArithmeticException if the replica's total additions would exceed 2^63 - 1
    */
   public Mutation<GCounter> add(ReplicaId replica, long amount) {
     return mutation(
@@ -53,15 +53,15 @@ public final class GCounter extends CausalCrdt<GCounter, Tallies> {
   }
 
   /**
-   * The value.
+   * Returns the value.
    *
-   * @throws ArithmeticException if the value does not fit 64 bits; see {@link #exactValue()}
+   * @throws ArithmeticException if the value does not fit in 64 bits; see {@link #exactValue()}
    */
   public long value() {
     return store().value();
   }
 
-  /** The value, however large. */
+  /** Returns the value with arbitrary precision. */
   public BigInteger exactValue() {
     return store().exactValue();
   }

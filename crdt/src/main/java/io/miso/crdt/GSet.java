@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A set that elements are only added to; it can be deleted as a whole (grow-only set of Shapiro et al. 2011, section 3.3.1, moved
- * into the causal kernel so that deletion removes what was seen and nothing else).
+ * A grow-only set that can be deleted as a whole. It is the set of Shapiro et al. 2011, section
+ * 3.3.1, built on a causal context so that a deletion removes only observed additions.
  *
- * <p>Adding an element again is an event like the first add: it survives a concurrent deletion. It replaces the dots that the
- * element has here by one new dot, so nothing grows. {@code add}, {@code contains} and a join with the delta of an add are
- * O(log n).
+ * <p>Adding an existing element is a new event, which survives a concurrent deletion. It replaces
+ * the element's dots with one new dot, so the state does not grow. {@code add}, {@code contains}
+ * and joining the delta of an add take O(log n) time.
  */
 public final class GSet extends WritesCrdt<GSet, Value> {
 
@@ -35,7 +35,7 @@ public final class GSet extends WritesCrdt<GSet, Value> {
   }
 
   /**
-   * Adds an element; one that is here already becomes new again.
+   * Adds an element. An existing element gets a new dot.
    *
    * @throws IllegalArgumentException if the element is null
    */
@@ -51,17 +51,20 @@ public final class GSet extends WritesCrdt<GSet, Value> {
     return store().termCount();
   }
 
-  /** Some element; empty where there is none. */
+  /** Returns an arbitrary element, or empty if the set is empty. */
   public Optional<Value> anyElement() {
     return store().anyTerm();
   }
 
-  /** The elements in no particular order; cheaper than {@link #values()}. */
+  /** Returns the elements in no particular order, which is cheaper than {@link #values()}. */
   public List<Value> elements() {
     return store().terms();
   }
 
-  /** The elements in canonical order; see {@link Value}. Of a large set they are sorted once, and then cost what changed. */
+  /**
+   * Returns the elements in canonical order; see {@link Value}. A large set is sorted once, and
+   * later calls cost only as much as the changes since then.
+   */
   public List<Value> values() {
     return store().orderedTerms();
   }

@@ -5,14 +5,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A register that shows the value with the highest time stamp (last-writer-wins register of Shapiro et al. 2011, section 3.2.1). Ties go to the
- * higher replica id: one replica never uses a stamp twice.
+ * A register that keeps the value with the highest timestamp (the last-writer-wins register of
+ * Shapiro et al. 2011, section 3.2.1). The higher replica id breaks ties; a replica never reuses a
+ * timestamp.
  *
- * <p>A stamp is a hybrid logical clock (Kulkarni et al. 2014): the clock of the node, or just above the highest stamp seen here where that is ahead.
- * So an assignment always wins over what its replica had seen, however wrong the clocks are; between concurrent ones the clocks decide.
+ * <p>Timestamps come from a hybrid logical clock (Kulkarni et al. 2014): the node's clock, or just
+ * above the highest observed timestamp if that is later. An assignment therefore always wins over
+ * what its replica has seen, regardless of clock skew. The clocks decide between concurrent
+ * assignments.
  *
- * <p>An assignment replaces all that this copy has; concurrent ones are kept until the next assignment, so that a deletion takes away what it
- * has seen and nothing else. It grows with the assignments made concurrently.
+ * <p>An assignment replaces all observed values. Concurrent values are retained until the next
+ * assignment, so that a deletion removes only what it has observed. The state grows with the number
+ * of concurrent assignments.
  */
 public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
 
@@ -39,9 +43,9 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
   /**
    * Assigns a value.
    *
-   * @param clock what the clock of the node says, in the unit of its stamps; at least 0
-   * @throws IllegalArgumentException if the value is null or the clock below 0
-   * @throws ArithmeticException if the register has the highest stamp there is
+   * @param clock the node's clock, in the unit of the timestamps; at least 0
+   * @throws IllegalArgumentException if the value is null or the clock is negative
+   * @throws ArithmeticException if the register already has the maximum timestamp
    */
   public Mutation<LWWRegister> assign(ReplicaId replica, long clock, Value value) {
     Optional<Stamped> latest = latest();
@@ -51,12 +55,12 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
     return write(replica, new Stamped(stamp, value), dots());
   }
 
-  /** The value with the highest stamp; empty if it was never assigned, or deleted. */
+  /** Returns the value with the highest timestamp; empty if never assigned or deleted. */
   public Optional<Value> value() {
     return latest().map(Stamped::value);
   }
 
-  /** The highest stamp and what it wrote. */
+  /** Returns the highest timestamp and its value. */
   public Optional<Stamped> latest() {
     Stamped latest = null;
     for (Live<Stamped> live : store().dots()) { // ascending by replica: the last of equals wins

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A register that shows every value that no other assignment has seen and replaced (Almeida, Shoker, Baquero 2018, on causal CRDTs;
- * multi-value register of Shapiro et al. 2011, section 3.2.2).
+ * A multi-value register, which keeps every value that no later assignment has observed (Shapiro et
+ * al. 2011, section 3.2.2; Almeida, Shoker, Baquero 2018, on causal CRDTs).
  *
- * <p>An assignment replaces all values that this copy shows; concurrent assignments are all kept until a later one replaces them.
- * It grows with the assignments made concurrently.
+ * <p>An assignment replaces all observed values. Concurrent values are all kept until a later
+ * assignment replaces them, so the state grows with the number of concurrent assignments.
  */
 public final class MVRegister extends WritesCrdt<MVRegister, Value> {
 
@@ -34,7 +34,7 @@ public final class MVRegister extends WritesCrdt<MVRegister, Value> {
   }
 
   /**
-   * Puts a value in place of all values seen here.
+   * Replaces all observed values with this value.
    *
    * @throws IllegalArgumentException if the value is null
    */
@@ -42,7 +42,10 @@ public final class MVRegister extends WritesCrdt<MVRegister, Value> {
     return write(replica, value, dots());
   }
 
-  /** The values in canonical order, each once; none if it was never assigned, or deleted. See {@link Value}. */
+  /**
+   * Returns the distinct values in canonical order (see {@link Value}); empty if never assigned or
+   * deleted.
+   */
   public List<Value> values() {
     return store().orderedTerms();
   }

@@ -1,7 +1,7 @@
 package io.miso.crdt;
 
 /**
- * What a dot of an {@link RWSet} wrote.
+ * The payload of a dot in an {@link RWSet}.
  *
  * @param present true for an add, false for a remove
  */
@@ -27,7 +27,7 @@ public record Mark(Value element, boolean present) implements Write<Mark> {
     return element.weight() + 1;
   }
 
-  /** By element, then removes before adds. */
+  /** Compares by element, then orders removes before adds. */
   @Override
   public int compareTo(Mark other) {
     int order = element.compareTo(other.element);

@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A register that shows the greatest value written to it, in canonical order (see {@link Value}; NaN is above all numbers).
+ * A register that keeps the greatest value written to it, in canonical order (see {@link Value};
+ * NaN is the greatest number).
  *
- * <p>A write that is not above what this copy shows changes nothing and is no update. Any other replaces what this copy has. Concurrent writes are
- * kept until the next one, so that a deletion takes away what it has seen and nothing else. It grows with the writes made concurrently.
+ * <p>Writing a value that is not greater than the current one is not an update. Any other write
+ * replaces all observed values. Concurrent values are retained until the next write, so that a
+ * deletion removes only what it has observed. The state grows with the number of concurrent writes.
  */
 public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
 
@@ -34,7 +36,7 @@ public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
   }
 
   /**
-   * Writes a value; does nothing unless it is above what this copy shows.
+   * Writes the value if it is greater than the current one.
    *
    * @throws IllegalArgumentException if the value is null
    */
@@ -44,7 +46,7 @@ public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
     return changes ? write(replica, value, dots()) : remove(List.of());
   }
 
-  /** The greatest value; empty if nothing was ever written, or all of it deleted. */
+  /** Returns the greatest value; empty if never written or deleted. */
   public Optional<Value> value() {
     return store().terms().stream().max(Value::compareTo);
   }

@@ -1,10 +1,11 @@
 package io.miso.crdt;
 
 /**
- * What a mutator returns.
+ * The result of a mutator.
  *
  * @param state the state after the mutation; equals {@code before.join(delta)}
- * @param delta what other copies need; joined with any state, or with other deltas on the way, it brings the mutation there
+ * @param delta the change to send to other replicas; it can be joined with any state or with other
+ *     deltas
  */
 public record Mutation<S>(S state, S delta) {
 

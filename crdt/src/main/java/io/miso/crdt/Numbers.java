@@ -39,7 +39,7 @@ final class Numbers {
 
   private static Value parseDecimal(String text) {
     if (!DECIMAL.matcher(text).matches()) {
-      throw new NumberFormatException("not a number: \"" + text + "\"");
+      throw new NumberFormatException("not a decimal number");
     }
     Value whole = wholeOrNull(text);
     if (whole != null) {
@@ -47,7 +47,7 @@ final class Numbers {
     }
     double nearest = Double.parseDouble(text);
     if (Double.isInfinite(nearest)) {
-      throw new NumberFormatException("beyond the range of a double: " + text);
+      throw new NumberFormatException("the number is outside the range of a double");
     }
     return of(nearest);
   }

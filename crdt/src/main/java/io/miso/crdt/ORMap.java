@@ -13,21 +13,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A map from keys to replicated values, maps among them (observed-remove map of Almeida, Shoker, Baquero 2018, on causal CRDTs).
+ * A map from keys to CRDTs, including nested maps (the observed-remove map of Almeida, Shoker,
+ * Baquero 2018, on causal CRDTs).
  *
- * <p>A key is in the map while a reader can tell a value under it from one that was never written: an emptied set and a flag that is off take their
- * key with them. A counter keeps it once it has counted, at 0 as well. Removing a key resets what this copy has seen under it; concurrent updates
- * survive, and find their value as if it had just been created. That holds for counters too, exactly. A key may have values of several types; each is
- * a {@link Field}.
+ * <p>A key is present while a read can distinguish a value under it from one that was never
+ * written. Emptying a set or disabling a flag therefore removes its key. A counter that was written
+ * keeps its key, even at 0. Removing a key resets the writes that this replica has observed under
+ * it. Concurrent updates survive as if they had created the value, and this is exact for counters
+ * too. A key can have values of several types; each is a {@link Field}.
  *
- * <p>All that is in the map shares one causal context. Memory and encoded size grow with what is live, with the replicas that ever wrote, and,
- * for counters alone, with the keys ever removed: a counter keeps a pair of numbers per replica.
+ * <p>All values share one causal context. Memory and encoded size grow with the live content and
+ * with the number of replicas that ever wrote. They also grow with removed counter keys, because a
+ * counter leaves a tombstone of two numbers per replica.
  */
 public final class ORMap extends CausalCrdt<ORMap, Fields> {
 
   /**
-   * Maps may be nested so deep: a map without a map in it counts 1. Readers of protobuf refuse what is nested deeper than 100 messages; a level of maps
-   * takes 3 and one of values 2, so no more than 10 would leave room for the deepest value.
+   * The maximum nesting depth of maps; a map without nested maps has depth 1. Protobuf parsers
+   * reject messages nested deeper than 100. A map level takes 3 and a value level takes 2, so more
+   * than 10 map levels would leave no room for the deepest value.
    */
   public static final int MAX_DEPTH = 8;
 
@@ -42,19 +46,22 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Rebuilds a state or delta from {@link #entries()} and {@link #context()}. Of the values, contexts are not looked at.
+   * Rebuilds a state or delta from {@link #entries()} and {@link #context()}. The values' own
+   * contexts are ignored.
    *
-   * @throws IllegalArgumentException if a value is empty or of another type than its field, if a live dot is not in the context or in two values, or if
-   *     maps are nested deeper than {@link #MAX_DEPTH}
+   * @throws IllegalArgumentException if a value is empty or does not match its field's type, a live
+   *     dot is not in the context or occurs in two values, or maps are nested deeper than
+   *     {@link #MAX_DEPTH}
    */
   public static ORMap of(Map<Field, ? extends Crdt<?>> entries, CausalContext context) {
     return of(entries, Map.of(), context);
   }
 
   /**
-   * As above, with what {@link #apart} tells.
+   * Like {@link #of(Map, CausalContext)}, with the expiring fields from {@link #apart}.
    *
-   * @throws IllegalArgumentException as above, and if something that has an end is in a map in the map
+   * @throws IllegalArgumentException in the same cases, and if a field of a nested map has its own
+   *     expiry time
    */
   public static ORMap of(
       Map<Field, ? extends Crdt<?>> entries,
@@ -67,7 +74,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
           || value.isEmpty()
           || ((CausalCrdt<?, ?>) value).store().hasEnds()) {
         throw new IllegalArgumentException(
-            "invalid value for the expiring field " + field + ": " + value);
+            "an expiring " + field.type().label() + " field has an invalid value");
       }
       stores.merge(
           field,
@@ -84,13 +91,14 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   private static Store<?> storeOf(Field field, Crdt<?> value) {
     Store<?> store = ((CausalCrdt<?, ?>) value).store();
     if (value.type() != field.type() || store.breadth() == 0 || store.hasEnds()) {
-      throw new IllegalArgumentException("invalid value for the field " + field + ": " + value);
+      throw new IllegalArgumentException(
+          "a " + field.type().label() + " field has an invalid value");
     }
     return store;
   }
 
   /**
-   * All that is held, in the order of fields; also counters of which only the pairs are left. Not what is {@link #apart}.
+   * Returns all entries in field order, including counter tombstones but excluding {@link #apart}.
    */
   public Map<Field, Crdt<?>> entries() {
     Map<Field, Crdt<?>> entries = new TreeMap<>();
@@ -103,7 +111,11 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
     return entries;
   }
 
-  /** What has an end of its own or had one, with what is over, in the order of fields: each a state of its own, with its own context and {@link Crdt#expiries}. */
+  /**
+   * Returns the expiring fields: content that has or had its own expiry time, including expired
+   * content, in field order. Each value is a separate state with its own context and
+   * {@link Crdt#expiries}.
+   */
   public Map<Field, Crdt<?>> apart() {
     Map<Field, Crdt<?>> apart = new TreeMap<>();
     if (store().hasEnds()) {
@@ -117,55 +129,58 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
     return apart;
   }
 
-  /** How many fields hold anything, be it only what counters keep of what was removed: what the map grows with. In constant time. */
+  /** Returns the number of stored fields, including counter tombstones, in constant time. */
   public int fieldCount() {
     return store().count();
   }
 
-  /** Whether a field holds anything, be it only what a counter keeps of what was removed. */
+  /** Returns true if the field has content or a counter tombstone. */
   public boolean holds(Field field) {
     return store().find(field) != null;
   }
 
-  /** The fields with a value to read, in order. */
+  /** Returns the fields that have a readable value, in order. */
   public List<Field> fields() {
     return heldFields().stream().filter(this::shows).toList();
   }
 
-  /** As {@link #fields()}, with those of which only what counters keep of what was removed is left. Costs little where it was asked for before. */
+  /** Like {@link #fields()}, but includes counter tombstones. Repeated calls are cheap. */
   public List<Field> heldFields() {
     return store().ordered();
   }
 
-  /** Tells each field in which something was written or removed since another state, some of them twice. Costs little more than that. */
+  /**
+   * Calls the action for each field that was written or removed since {@code before}, possibly
+   * twice. The cost is about proportional to the number of such fields.
+   */
   public void forEachChanged(ORMap before, Consumer<Field> action) {
     store().forEachChanged(before.store(), action);
   }
 
-  /** Whether there is a value to read in the field. */
+  /** Returns true if the field has a readable value. */
   public boolean shows(Field field) {
     return store().shows(field);
   }
 
-  /** The keys with a value to read, in canonical order, each once. */
+  /** Returns the distinct keys that have a readable value, in canonical order. */
   public List<Value> keys() {
     return fields().stream().map(Field::key).distinct().toList();
   }
 
-  /** How many fields have a value to read; at no cost. */
+  /** Returns the number of fields that have a readable value, in constant time. */
   public int size() {
     return store().shownCount();
   }
 
-  /** Whether there is a value of any type to read under the key. */
+  /** Returns true if the key has a readable value of any type. */
   public boolean contains(Value key) {
     return fieldsOf(key).stream().anyMatch(this::shows);
   }
 
   /**
-   * The value under a key.
+   * Returns the value under a key.
    *
-   * @param empty the empty value of the type to look for, such as {@code ORSet.empty()}
+   * @param empty the empty value of the requested type, such as {@code ORSet.empty()}
    * @throws IllegalArgumentException if the key is null, or a map cannot hold the type
    */
   @SuppressWarnings("unchecked") // a type number has one class
@@ -173,7 +188,9 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
     return (S) get(new Field(key, empty.type()));
   }
 
-  /** The value in a field, which knows all dots that the map has heard of; not live where there is none. */
+  /**
+   * Returns the field's value with the map's causal context. It is not live if the field is absent.
+   */
   public Crdt<?> get(Field field) {
     Store<?> store = store().get(field);
     return store instanceof Apart apart && apart.ended().isApart()
@@ -186,16 +203,20 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
     return valueOf(field.type().empty(), Apart.common(store().get(field)));
   }
 
-  /** When what is in a field is over; {@link Expiries#NEVER} where some of it stays as long as the map, or there is nothing. */
+  /**
+   * Returns the field's expiry time. Returns {@link Expiries#NEVER} if some of its content lasts as
+   * long as the map, or it has no content.
+   */
   public long endMs(Field field) {
     return get(field).endMs();
   }
 
   /**
-   * A change of a field by a replica, which keeps to the end of the field where that has one.
+   * Starts a change to a field that respects the field's expiry time, if it has one.
    *
-   * @param timeMs the time now, which the fields are {@link #asOf}
-   * @param hasEnd whether the field has an end after it, be it that it has none now
+   * @param timeMs the current time; the map must be {@link #asOf} this time
+   * @param hasEnd true if the field will have an expiry time after the change, even if it has none
+   *     now
    */
   public FieldChange change(Field field, ReplicaId replica, long timeMs, boolean hasEnd) {
     return new FieldChange(this, field, replica, timeMs, hasEnd);
@@ -208,11 +229,12 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Changes the value under a key.
+   * Updates the value under a key.
    *
    * @param empty the empty value of its type, such as {@code ORSet.empty()}
-   * @param change is given the value and returns one of its mutations
-   * @throws IllegalArgumentException if the key is null, a map cannot hold the type, or a map would be nested deeper than {@link #MAX_DEPTH}
+   * @param change receives the value and returns a mutation of it
+   * @throws IllegalArgumentException if the key is null, a map cannot hold the type, or maps would
+   *     be nested deeper than {@link #MAX_DEPTH}
    */
   public <S extends Crdt<S>> Mutation<ORMap> update(
       Value key, S empty, Function<S, Mutation<S>> change) {
@@ -220,11 +242,13 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Changes the value under a key of a map that is to stay flatter than {@link #MAX_DEPTH}. The depth binds this update alone: joins take what
-   * others wrote.
+   * Updates the value under a key, with a lower nesting limit than {@link #MAX_DEPTH}. The limit
+   * applies only to this update; a join accepts deeper maps from other replicas.
    *
-   * @param depth how deep maps may be nested after it, this one included; from 1 to {@link #MAX_DEPTH}
-   * @throws IllegalArgumentException as {@link #update(Value, Crdt, Function)}, for this depth, and if the depth is out of its range
+   * @param depth the maximum nesting depth after the update, including this map; from 1 to
+   *     {@link #MAX_DEPTH}
+   * @throws IllegalArgumentException as for {@link #update(Value, Crdt, Function)} with this depth,
+   *     and if the depth is out of range
    */
   @SuppressWarnings("unchecked") // a type number has one class
   public <S extends Crdt<S>> Mutation<ORMap> update(
@@ -263,7 +287,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
     return CausalContext.of(dots);
   }
 
-  /** Removes all that this copy has seen under the key. Writes no dot of its own, so any copy may call it. */
+  /** Removes all observed writes under the key. Writes no dot, so it needs no replica id. */
   public Mutation<ORMap> remove(Value key) {
     Map<Field, Store<?>> left = new HashMap<>();
     List<Dot> dots = new ArrayList<>();
@@ -282,10 +306,12 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * The delta by which what a replica wrote in fields, while somebody else set their first end, is over with the rest; empty where there is nothing such.
+   * Returns the delta that makes a replica's writes expire with their fields, if another replica
+   * concurrently gave those fields their first expiry time. The delta is empty if there are no such
+   * writes.
    *
-   * @param before this map before it joined the others
-   * @param others what was joined
+   * @param before this map before the join
+   * @param others the state that was joined
    */
   public ORMap gathered(ORMap before, ORMap others, ReplicaId replica, long timeMs) {
     ORMap[] gathered = {EMPTY};
@@ -318,9 +344,11 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Whether others brought something back that a replica wrote in a field under this end and that was cleared here. Some of that may be missing, so that the replica must not go on after it.
+   * Returns true if the joined state restored writes of the replica to an expiring field that had
+   * been purged here. The restored writes may be incomplete, so the replica must not continue their
+   * sequence.
    *
-   * @param before this map before it joined the others
+   * @param before this map before the join
    */
   public boolean bringsBack(ORMap before, ORMap others, ReplicaId replica) {
     for (Map.Entry<Field, Crdt<?>> theirs : others.apart().entrySet()) {

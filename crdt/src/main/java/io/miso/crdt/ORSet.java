@@ -6,11 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A set in which an add wins over a concurrent remove of the same element (Almeida, Shoker, Baquero 2018, on causal CRDTs).
+ * An observed-remove set, in which an add wins over a concurrent remove of the same element
+ * (Almeida, Shoker, Baquero 2018, on causal CRDTs).
  *
- * <p>A remove takes away the adds that this copy has seen. An add replaces the dots that the element has here by one new dot, so
- * adding again makes nothing grow. Removed elements leave no tombstones. {@code add}, {@code remove}, {@code contains} and a join
- * with a delta of one of them are O(log n).
+ * <p>A remove cancels the adds that this replica has observed, and leaves no tombstone. An add
+ * replaces the element's dots with one new dot, so repeated adds do not grow the state.
+ * {@code add}, {@code remove}, {@code contains} and joining their deltas take O(log n) time.
  */
 public final class ORSet extends WritesCrdt<ORSet, Value> {
 
@@ -34,7 +35,7 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
   }
 
   /**
-   * Adds an element; one that is here already becomes new again.
+   * Adds an element. An existing element gets a new dot.
    *
    * @throws IllegalArgumentException if the element is null
    */
@@ -42,7 +43,7 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
     return write(replica, element, dotsOf(element));
   }
 
-  /** Writes no dot of its own, so any copy may call it. Does nothing when the element is not in here. */
+  /** Removes the element if it is present. Writes no dot, so it needs no replica id. */
   public Mutation<ORSet> remove(Value element) {
     return remove(dotsOf(element));
   }
@@ -55,17 +56,20 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
     return store().termCount();
   }
 
-  /** Some element; empty where there is none. */
+  /** Returns an arbitrary element, or empty if the set is empty. */
   public Optional<Value> anyElement() {
     return store().anyTerm();
   }
 
-  /** The elements in no particular order; cheaper than {@link #values()}. */
+  /** Returns the elements in no particular order, which is cheaper than {@link #values()}. */
   public List<Value> elements() {
     return store().terms();
   }
 
-  /** The elements in canonical order; see {@link Value}. Of a large set they are sorted once, and then cost what changed. */
+  /**
+   * Returns the elements in canonical order; see {@link Value}. A large set is sorted once, and
+   * later calls cost only as much as the changes since then.
+   */
   public List<Value> values() {
     return store().orderedTerms();
   }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Named values as a {@link Value}; immutable, equal regardless of the order in which the members were given. */
+/** An immutable JSON-like object. The order of its members does not affect equality. */
 public final class ObjectValue implements Value {
 
   private final NavigableMap<String, Value> members;
@@ -25,7 +25,7 @@ public final class ObjectValue implements Value {
     this.weight = 4 + names + Nesting.weight(ordered.values());
   }
 
-  /** The members in the order of their names by UTF-16 code units. */
+  /** Returns the members, sorted by the UTF-16 code units of their names. */
   public NavigableMap<String, Value> members() {
     return members;
   }

@@ -7,11 +7,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A counter that goes up and down (Shapiro et al. 2011, section 3.1.3) and can be deleted.
+ * A counter that can be incremented, decremented (Shapiro et al. 2011, section 3.1.3) and deleted.
  *
- * <p>Per replica and direction it keeps what was counted and how much of that was removed by deletions, all joined by maximum; its
- * value is the sum of the differences, additions less subtractions. It grows with the number of replicas that ever counted. A
- * delta is one entry.
+ * <p>For each replica and direction it stores the total and the part of it that deletions removed,
+ * all joined by maximum. The value is the remaining additions minus the remaining subtractions. The
+ * state grows with the number of replicas that ever wrote. A delta is one entry.
  */
 public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
 
@@ -37,22 +37,21 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
     return EMPTY.with(new Causal<>(tallies, CausalContext.empty()));
   }
 
-  /** What each replica has added, ordered by replica. */
+  /** Returns each replica's additions, sorted by replica. */
   public List<CounterEntry> additions() {
     return store().added().entries();
   }
 
-  /** What each replica has subtracted, ordered by replica. */
+  /** Returns each replica's subtractions, sorted by replica. */
   public List<CounterEntry> subtractions() {
     return store().subtracted().entries();
   }
 
   /**
-   * Counts up.
+   * Adds an amount.
    *
-   * @param amount above 0
-   * @throws IllegalArgumentException if the amount is not above 0
-   * @throws ArithmeticException if all that this replica ever added here would exceed 2^63 - 1; the state stands as it was
+   * @throws IllegalArgumentException if the amount is not positive
+   * @throws ArithmeticException if the replica's total additions would exceed 2^63 - 1
    */
   public Mutation<PNCounter> add(ReplicaId replica, long amount) {
     return mutation(
@@ -60,11 +59,10 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
   }
 
   /**
-   * Counts down.
+   * Subtracts an amount.
    *
-   * @param amount above 0
-   * @throws IllegalArgumentException if the amount is not above 0
-   * @throws ArithmeticException if all that this replica ever subtracted here would exceed 2^63 - 1; the state stands as it was
+   * @throws IllegalArgumentException if the amount is not positive
+   * @throws ArithmeticException if the replica's total subtractions would exceed 2^63 - 1
    */
   public Mutation<PNCounter> subtract(ReplicaId replica, long amount) {
     return mutation(
@@ -73,15 +71,15 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
   }
 
   /**
-   * The value.
+   * Returns the value.
    *
-   * @throws ArithmeticException if the value does not fit 64 bits; see {@link #exactValue()}
+   * @throws ArithmeticException if the value does not fit in 64 bits; see {@link #exactValue()}
    */
   public long value() {
     return store().value();
   }
 
-  /** The value, however large. */
+  /** Returns the value with arbitrary precision. */
   public BigInteger exactValue() {
     return store().exactValue();
   }

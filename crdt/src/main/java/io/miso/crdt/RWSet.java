@@ -5,14 +5,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A set in which a remove wins over a concurrent add of the same element (remove-wins set of Baquero, Almeida, Shoker 2014, "Making
- * operation-based CRDTs operation-based", moved into the causal kernel).
+ * A set in which a remove wins over a concurrent add of the same element. It is the remove-wins set
+ * of Baquero, Almeida, Shoker 2014, "Making operation-based CRDTs operation-based", built on a
+ * causal context.
  *
- * <p>Add and remove each write a dot that says which of the two it was, in place of the dots that the element has here. An element is in the set
- * while it has been added and no live dot says that it was removed.
+ * <p>Each add or remove replaces the element's dots with one new dot that records the kind of
+ * write. An element is present if it was added and none of its live dots is a remove.
  *
- * <p>A removed element keeps its dot, since an add that is still on its way must lose to it: the set grows with the elements ever removed
- * as well. Deleting the set takes everything away.
+ * <p>A removed element keeps its dot as a tombstone, so that a concurrent add loses to it. The
+ * state therefore also grows with every element ever removed. Deleting the set removes the
+ * tombstones.
  */
 public final class RWSet extends WritesCrdt<RWSet, Mark> {
 
@@ -45,7 +47,8 @@ public final class RWSet extends WritesCrdt<RWSet, Mark> {
   }
 
   /**
-   * Removes an element, one that is not here as well: an add elsewhere may be concurrent, and loses.
+   * Removes an element. Writes a tombstone even if the element is absent, to win over concurrent
+   * adds.
    *
    * @throws IllegalArgumentException if the element is null
    */
@@ -57,32 +60,32 @@ public final class RWSet extends WritesCrdt<RWSet, Mark> {
     return remembers(element) && !store().isAway(element);
   }
 
-  /** At no cost. */
+  /** Returns the number of elements, in constant time. */
   public int size() {
     return store().shownCount();
   }
 
-  /** How many elements are in the set or were removed from it: what it grows with. */
+  /** Returns the number of elements plus tombstones. */
   public int termCount() {
     return store().termCount();
   }
 
-  /** Whether an element is in the set or was removed from it. */
+  /** Returns true if the element is present or has a tombstone. */
   public boolean remembers(Value element) {
     return !dotsOf(element).isEmpty();
   }
 
-  /** The elements in no particular order; cheaper than {@link #values()}. */
+  /** Returns the elements in no particular order, which is cheaper than {@link #values()}. */
   public List<Value> elements() {
     return store().terms().stream().filter(this::contains).toList();
   }
 
-  /** The elements in canonical order; see {@link Value}. */
+  /** Returns the elements in canonical order; see {@link Value}. */
   public List<Value> values() {
     return remembered().stream().filter(this::contains).toList();
   }
 
-  /** As {@link #values()}, with the elements that were removed. Costs little where it was asked for before. */
+  /** Like {@link #values()}, but includes removed elements. Repeated calls are cheap. */
   public List<Value> remembered() {
     return store().orderedTerms();
   }

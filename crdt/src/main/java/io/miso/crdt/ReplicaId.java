@@ -1,21 +1,22 @@
 package io.miso.crdt;
 
 /**
- * The name under which one copy of a CRDT writes its events: a 128-bit node id and the birth of the copy on that node.
+ * The id under which one replica of a CRDT writes its events: a 128-bit node id and the replica's
+ * generation on that node.
  *
- * <p>Two copies must never write under one replica id; a copy that starts from empty takes a fresh birth. Order is that of the
- * three numbers, the node id read as one unsigned number.
+ * <p>Two replicas must never write under the same id, so a replica that starts from the empty state
+ * takes a new generation. Ids are ordered by node id as an unsigned number, then by generation.
  *
- * @param nodeHigh upper 64 bits of the node id
- * @param nodeLow lower 64 bits of the node id
- * @param birth counts the copies that started on that node; at least 1
+ * @param nodeHigh the upper 64 bits of the node id
+ * @param nodeLow the lower 64 bits of the node id
+ * @param birth the generation, which counts the replicas started on that node; at least 1
  */
 public record ReplicaId(long nodeHigh, long nodeLow, long birth) implements Comparable<ReplicaId> {
 
   /**
-   * Checks the birth.
+   * Validates the generation.
    *
-   * @throws IllegalArgumentException if {@code birth} is below 1
+   * @throws IllegalArgumentException if {@code birth} is less than 1
    */
   public ReplicaId {
     if (birth < 1) {
@@ -59,7 +60,7 @@ public record ReplicaId(long nodeHigh, long nodeLow, long birth) implements Comp
     return order != 0 ? order : Long.compare(birth, other.birth);
   }
 
-  /** The node id as 32 hexadecimal digits, a slash and the birth. */
+  /** Returns the node id as 32 hex digits, a slash and the generation. */
   @Override
   public String toString() {
     return String.format("%016x%016x/%d", nodeHigh, nodeLow, birth);

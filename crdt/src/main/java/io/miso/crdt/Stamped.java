@@ -1,16 +1,16 @@
 package io.miso.crdt;
 
 /**
- * What a dot of an {@link LWWRegister} wrote.
+ * The payload of a dot in an {@link LWWRegister}.
  *
- * @param stamp reading of a hybrid logical clock; at least 0
+ * @param stamp a timestamp of a hybrid logical clock; at least 0
  */
 public record Stamped(long stamp, Value value) implements Write<Stamped> {
 
   /**
-   * Checks the stamp.
+   * Validates the timestamp.
    *
-   * @throws IllegalArgumentException if it is below 0
+   * @throws IllegalArgumentException if the timestamp is negative
    */
   public Stamped {
     if (stamp < 0) {

@@ -5,14 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a copy says of its state so that a peer can make the delta it lacks: what it has heard of, and hashes of what is live. Both are needed,
- * for deltas are joined out of order: a context may cover a dot whose write never came, or that was live here and removed elsewhere.
+ * A summary of a replica, from which a peer computes the delta that the replica lacks. It contains
+ * both the causal context and hashes of the live dots. The context alone is not enough, because
+ * deltas are joined out of order: it can cover a dot whose write never arrived, or a dot that is
+ * live here but was removed elsewhere.
  *
  * @param type the type of the state
- * @param digest {@link Crdt#digest} of the state
- * @param context every dot heard of
- * @param live hashes of the live dots, by runs that do not overlap; outside of them nothing is live
- * @param counters what the state counted
+ * @param digest the state's {@link Crdt#digest}
+ * @param context all observed dots
+ * @param live hashes of the live dots in non-overlapping runs; no dot outside them is live
+ * @param counters the state's counter totals
  */
 public record Summary(
     CrdtType type, long digest, CausalContext context, List<LiveRange> live, Counters counters) {
@@ -28,22 +30,22 @@ public record Summary(
   public record LiveRange(DotRange range, long digest) {}
 
   /**
-   * The sum of the hashes of all counters whose fields have hashes in a range.
+   * The sum of the hashes of all counters whose field hashes lie in a range.
    *
-   * @param first lowest hash, unsigned
-   * @param last highest hash, unsigned, included
+   * @param first the lowest hash, unsigned
+   * @param last the highest hash, unsigned and inclusive
    */
   public record FieldRange(long first, long last, long digest) {}
 
   /**
-   * What is counted: the entries of a counter, or hashes of the counters in a map.
+   * The entries of a counter, or hashes of the counters in a map.
    *
-   * @param fields ascending, without overlap; outside of them there are no counters
+   * @param fields ascending, non-overlapping ranges; there are no counters outside them
    */
   public record Counters(
       List<CounterEntry> additions, List<CounterEntry> subtractions, List<FieldRange> fields) {
 
-    /** Nothing counted yet. */
+    /** Creates an empty instance. */
     public Counters() {
       this(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }

@@ -242,8 +242,7 @@ final class Tallies extends Store<Tallies> {
       int index = Arrays.binarySearch(replicas, replica);
       long before = index < 0 ? 0 : totals[index];
       if (amount > Long.MAX_VALUE - before) {
-        throw new ArithmeticException(
-            "adding " + amount + " to the " + before + " counted by " + replica + " overflows");
+        throw new ArithmeticException("the amount would overflow the total of replica " + replica);
       }
       long gone = index < 0 ? 0 : removed[index];
       return new Tally(new ReplicaId[] {replica}, new long[] {before + amount}, new long[] {gone});

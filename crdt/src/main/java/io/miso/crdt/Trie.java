@@ -6,22 +6,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent map from unsigned 64-bit keys to entries that know their key, ordered by key; immutable. A path-compressed radix tree of 32
- * ways (Okasaki and Gill 1998, widened as in Bagwell 2001), so that every operation touches at most 13 nodes and shares the rest.
+ * An immutable, persistent map from unsigned 64-bit keys to entries that contain their key, sorted
+ * by key. It is a path-compressed 32-way radix tree (Okasaki and Gill 1998, widened as in Bagwell
+ * 2001), so an operation touches at most 13 nodes and shares the rest.
  *
- * <p>Each node knows how many entries it has and the sum of their hashes, so count and digest of a range of keys are found without
- * looking at what is in the range.
+ * <p>Each node caches the count and hash sum of its entries. The count and digest of a key range
+ * therefore do not require visiting the entries.
  */
 public final class Trie<E extends Trie.Entry> implements Iterable<E> {
 
-  /** What a trie holds. */
+  /** An entry of a trie. */
   public interface Entry {
     long key();
 
-    /** What this entry adds to the sum of its trie. */
+    /** Returns this entry's contribution to the trie's sum. */
     long sum();
 
-    /** How many this entry counts for. */
+    /** Returns this entry's contribution to the trie's count. */
     default int count() {
       return 1;
     }
@@ -40,44 +41,46 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
     this.root = root;
   }
 
-  /** The trie without entries. */
+  /** Returns the empty trie. */
   @SuppressWarnings("unchecked") // it has no entries of any type
   public static <E extends Entry> Trie<E> empty() {
     return (Trie<E>) EMPTY;
   }
 
-  /** Builds all nodes once, which is cheaper than adding one entry after the other. The keys ascend strictly. */
+  /**
+   * Builds a trie from entries with strictly ascending keys, faster than adding them one by one.
+   */
   public static <E extends Entry> Trie<E> ofAscending(List<E> entries) {
     return entries.isEmpty() ? empty() : new Trie<>(TrieNode.ofAscending(entries));
   }
 
-  /** Whether there is no entry. */
+  /** Returns true if the trie has no entries. */
   public boolean isEmpty() {
     return root == null;
   }
 
-  /** How many all entries count for. */
+  /** Returns the total count of all entries. */
   public int count() {
     return root == null ? 0 : TrieNode.count(root);
   }
 
-  /** The sum of all entries, wrapping. */
+  /** Returns the sum of all entries, wrapping on overflow. */
   long sum() {
     return root == null ? 0 : TrieNode.sum(root);
   }
 
-  /** The entry of the key; null where there is none. */
+  /** Returns the entry with the key, or null if there is none. */
   @SuppressWarnings("unchecked") // nothing but entries of this type was put in
   public @Nullable E get(long key) {
     return (E) TrieNode.get(root, key);
   }
 
-  /** With the entry, in place of the one that has its key. */
+  /** Returns a trie with the entry, replacing any entry with the same key. */
   public Trie<E> plus(E entry) {
     return new Trie<>(root == null ? entry : TrieNode.plus(root, entry));
   }
 
-  /** Without the entry of the key; this very trie where there is none. */
+  /** Returns a trie without the key, which is this instance if the key is absent. */
   @SuppressWarnings("ReferenceEquality") // the very same part: nothing changed
   public Trie<E> minus(long key) {
     if (root == null) {
@@ -87,28 +90,31 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
     return rest == root ? this : rest == null ? empty() : new Trie<>(rest);
   }
 
-  /** The entries with keys from first to last, both included, in order. */
+  /** Iterates in order over the entries in the inclusive key range. */
   public Iterator<E> iterator(long first, long last) {
     return new TrieWalk<>(root, first, last);
   }
 
-  /** All entries in order. */
+  /** Iterates over all entries in order. */
   @Override
   public Iterator<E> iterator() {
     return iterator(0, -1);
   }
 
-  /** The sum of the entries with keys from first to last, both included. */
+  /** Returns the sum of the entries in the inclusive key range. */
   public long sum(long first, long last) {
     return root == null ? 0 : TrieNode.sum(root, first, last);
   }
 
-  /** How many the entries with keys from first to last, both included, count for. */
+  /** Returns the total count of the entries in the inclusive key range. */
   public int count(long first, long last) {
     return root == null ? 0 : TrieNode.count(root, first, last);
   }
 
-  /** Tells the entries that are not in the other trie, in order. The very same parts of both are passed over at once. */
+  /**
+   * Calls the action, in order, for each entry that is not in {@code before}. Skips shared
+   * subtrees.
+   */
   @SuppressWarnings("unchecked") // nothing but entries of this type was put in
   public void forEachNew(Trie<E> before, Consumer<E> action) {
     if (root != null) {
@@ -116,7 +122,10 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
     }
   }
 
-  /** Divides all entries, in order, into parts of at most so many; an entry that counts for more is a part of its own. */
+  /**
+   * Splits the entries, in order, into parts with a count of at most {@code atMost}. An entry with
+   * a higher count forms its own part.
+   */
   void cut(int atMost, Part part) {
     if (root != null) {
       TrieNode.cut(root, atMost, part);

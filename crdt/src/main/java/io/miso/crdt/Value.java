@@ -4,18 +4,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What sets and registers hold: text, a number, a boolean, bytes, or JSON-like arrays and objects of these; immutable.
+ * An immutable set element, register value or map key: a string, a number, a boolean, bytes, or a
+ * JSON-like array or object of these.
  *
- * <p><b>Numbers</b> are one domain. Whatever is integral and fits 64 bits is one {@link Whole}, whatever form it came in: 5, 5.0
- * and the text "5" given as a number are equal. Every other number is a {@link Real}: fractions, magnitudes from 2^63 on,
- * infinities, and NaN, which equals itself. -0.0 is 0.
+ * <p><b>Numbers</b> are normalized. An integral number that fits in 64 bits is always a
+ * {@link Whole}, so 5, 5.0 and the parsed text "5" are equal. Any other number is a {@link Real}:
+ * fractions, magnitudes of 2^63 or more, infinities, and NaN, which equals itself. -0.0 equals 0.
  *
- * <p><b>Objects</b> are equal regardless of the order of keys. {@link Null} stands only inside arrays and objects: nothing holds a
- * bare null.
+ * <p><b>Objects</b> are equal regardless of key order. {@link Null} is allowed only inside arrays
+ * and objects.
  *
- * <p><b>Canonical order</b>, total and consistent with equals: null, booleans (false first), numbers by value (NaN last), text by
- * UTF-16 code units, bytes unsigned, arrays element by element, objects entry by entry in key order; what is a prefix of the other
- * comes first. {@code toString} is for people, not for storage.
+ * <p>The <b>canonical order</b> is total and consistent with equals: null, booleans (false first),
+ * numbers by value (NaN last), strings by UTF-16 code units, bytes as unsigned values, arrays
+ * element by element, and objects entry by entry in key order. A prefix sorts before the longer
+ * value. {@code toString} is for display and not for storage.
  */
 public sealed interface Value extends Write<Value>
     permits Value.Null,
@@ -27,7 +29,7 @@ public sealed interface Value extends Write<Value>
         ArrayValue,
         ObjectValue {
 
-  /** Arrays and objects may be nested this deep. */
+  /** The maximum nesting depth of arrays and objects. */
   int MAX_DEPTH = 32;
 
   /** The kinds in canonical order. */
@@ -46,7 +48,7 @@ public sealed interface Value extends Write<Value>
       this.label = label;
     }
 
-    /** The word for it in messages, as users of the SDK and of the wire contract know it. */
+    /** Returns the name that messages, the SDKs and the wire protocol use for this kind. */
     public String label() {
       return label;
     }
@@ -54,11 +56,11 @@ public sealed interface Value extends Write<Value>
 
   Kind kind();
 
-  /** An estimate of the encoded size in bytes, in constant time. */
+  /** Returns an estimate of the encoded size in bytes, in constant time. */
   @Override
   long weight();
 
-  /** A 64-bit hash of the content, the same on every node and in every release. */
+  /** Returns a 64-bit hash of the content that is the same on every node and in every release. */
   default long hash() {
     return ValueHash.of(this);
   }
@@ -68,13 +70,16 @@ public sealed interface Value extends Write<Value>
     return own;
   }
 
-  /** This very value. */
+  /** Returns this value. */
   @Override
   default Value term() {
     return this;
   }
 
-  /** Levels of arrays and objects: 0 for scalars, 1 for an array of scalars, at most {@link #MAX_DEPTH}. */
+  /**
+   * Returns the nesting depth: 0 for a scalar, 1 for an array of scalars, at most
+   * {@link #MAX_DEPTH}.
+   */
   default int depth() {
     return 0;
   }
@@ -85,9 +90,9 @@ public sealed interface Value extends Write<Value>
   }
 
   /**
-   * Text, which is never read as a number.
+   * Returns a string value, which is never interpreted as a number.
    *
-   * @throws IllegalArgumentException if a surrogate stands alone: such text has no encoding
+   * @throws IllegalArgumentException if the string contains a lone surrogate
    */
   static Value of(String text) {
     return new Text(text);
@@ -97,7 +102,10 @@ public sealed interface Value extends Write<Value>
     return new Whole(number);
   }
 
-  /** A {@link Whole} if the number is integral and fits 64 bits, else a {@link Real}. */
+  /**
+   * Returns a {@link Whole} if the number is integral and fits in 64 bits, otherwise a
+   * {@link Real}.
+   */
   static Value of(double number) {
     return Numbers.of(number);
   }
@@ -106,24 +114,25 @@ public sealed interface Value extends Write<Value>
     return value ? Bool.TRUE : Bool.FALSE;
   }
 
-  /** Copies the bytes. */
+  /** Returns a value with a copy of the bytes. */
   static Value of(byte[] bytes) {
     return new ByteValue(bytes);
   }
 
   /**
-   * A number from its text: decimal, with fraction and exponent as in "5", "-0.5" or "1e3", or one of "NaN", "Infinity" and
-   * "-Infinity". Integers within 64 bits are exact in every form, other numbers are rounded to the nearest double.
+   * Parses a number: a decimal with optional fraction and exponent, such as "5", "-0.5" or "1e3",
+   * or one of "NaN", "Infinity" and "-Infinity". Integers that fit in 64 bits are exact in any
+   * notation; other numbers are rounded to the nearest double.
    *
-   * @throws NumberFormatException if the text is no such number, is longer than 1,000 characters, or is finite and beyond the range
-   *     of a double
+   * @throws NumberFormatException if the text is not such a number, is longer than 1,000
+   *     characters, or is finite but outside the range of a double
    */
   static Value number(String text) {
     return Numbers.parse(text);
   }
 
   /**
-   * An array of these elements, in this order.
+   * Returns an array of the elements, in the given order.
    *
    * @throws IllegalArgumentException if it would be nested deeper than {@link #MAX_DEPTH}
    */
@@ -132,20 +141,21 @@ public sealed interface Value extends Write<Value>
   }
 
   /**
-   * An object of these members.
+   * Returns an object with the given members.
    *
-   * @throws IllegalArgumentException if it would be nested deeper than {@link #MAX_DEPTH}, or a surrogate stands alone in a key
+   * @throws IllegalArgumentException if it would be nested deeper than {@link #MAX_DEPTH}, or a key
+   *     contains a lone surrogate
    */
   static Value object(Map<String, Value> members) {
     return new ObjectValue(members);
   }
 
-  /** The null of JSON, for use inside arrays and objects. */
+  /** Returns the JSON null, for use inside arrays and objects. */
   static Value nullValue() {
     return Null.NULL;
   }
 
-  /** The null of JSON. */
+  /** The JSON null. */
   record Null() implements Value {
 
     static final Null NULL = new Null();
@@ -188,7 +198,7 @@ public sealed interface Value extends Write<Value>
     }
   }
 
-  /** A number that is integral and fits 64 bits. */
+  /** An integral number that fits in 64 bits. */
   record Whole(long value) implements Value {
 
     @Override
@@ -211,13 +221,14 @@ public sealed interface Value extends Write<Value>
   record Real(double value) implements Value {
 
     /**
-     * Checks that the number has no form as {@link Whole}.
+     * Validates that the number cannot be represented as a {@link Whole}.
      *
-     * @throws IllegalArgumentException if the number is integral and fits 64 bits; use {@link Value#of(double)}
+     * @throws IllegalArgumentException if the number is integral and fits in 64 bits; use
+     *     {@link Value#of(double)}
      */
     public Real {
       if (Numbers.isWhole(value)) {
-        throw new IllegalArgumentException(value + " is a 64-bit integer; use Value.of(double)");
+        throw new IllegalArgumentException("a 64-bit integer cannot be stored as a real number");
       }
       value = Double.isNaN(value) ? Double.NaN : value; // one NaN, of one form in bytes
     }
@@ -238,13 +249,13 @@ public sealed interface Value extends Write<Value>
     }
   }
 
-  /** Text, well-formed Unicode. */
+  /** A string of well-formed Unicode. */
   record Text(String value) implements Value {
 
     /**
-     * Checks that the text is well-formed.
+     * Validates that the string is well-formed.
      *
-     * @throws IllegalArgumentException if a surrogate stands alone
+     * @throws IllegalArgumentException if the string contains a lone surrogate
      */
     public Text {
       WellFormed.require(value);

@@ -25,9 +25,6 @@ public final class JsonText {
           .build())
       .build();
 
-  /** Messages travel in a header, which clients bound. */
-  private static final int LONGEST_SHOWN = 100;
-
   private final JsonParser parser;
 
   private JsonText(JsonParser parser) {
@@ -81,10 +78,10 @@ public final class JsonText {
     Map<String, Value> members = new LinkedHashMap<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       String name = parser.currentName();
+      long character = parser.currentTokenLocation().getCharOffset();
       parser.nextToken();
       if (members.put(name, value(level + 1)) != null) {
-        throw new IllegalArgumentException(
-            "the key '" + shortened(name) + "' occurs twice in one object");
+        throw new IllegalArgumentException("duplicate key near character " + character);
       }
     }
     return Value.object(members);
@@ -97,10 +94,6 @@ public final class JsonText {
       elements.add(value(level + 1));
     }
     return Value.array(elements);
-  }
-
-  private static String shortened(String name) {
-    return name.length() <= LONGEST_SHOWN ? name : name.substring(0, LONGEST_SHOWN) + "...";
   }
 
   private static void requireDepth(int level) {

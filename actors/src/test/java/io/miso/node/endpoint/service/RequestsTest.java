@@ -163,7 +163,7 @@ final class RequestsTest {
     wrongJson("{\"a\":" + "[".repeat(5000), "deeper than 32 levels");
     wrongJson(
         "{\"a\":" + "1".repeat(2000) + "}", "number too long: 2000 characters, the limit is 1000");
-    wrongJson("{\"a\":{\"b\":1,\"b\":1}}", "the key 'b' occurs twice in one object");
+    wrongJson("{\"a\":{\"b\":1,\"b\":1}}", "duplicate key near character 12");
     wrongJson("{\"a\":1", "invalid or truncated JSON near character 6");
     assertThat(requests
             .value("{\"" + "k".repeat(900) + "\":1}", SetGenericType.OBJECT)
