@@ -27,7 +27,7 @@ final class ElementCodec {
   static Element decode(Value value) {
     Object plain = plain(value);
     if (plain == null) {
-      throw new ProtocolFault("a value is empty");
+      throw new ProtocolFault("the node returned null as a top-level value");
     }
     return PlainValues.element(plain);
   }
@@ -75,7 +75,8 @@ final class ElementCodec {
         value.getObject().getMembersMap().forEach((name, item) -> members.put(name, plain(item)));
         yield members;
       }
-      case NULL, KIND_NOT_SET -> null;
+      case NULL -> null;
+      case KIND_NOT_SET -> throw new ProtocolFault("unknown kind of value; upgrade the SDK");
     };
   }
 }
