@@ -10,7 +10,7 @@ final class Visits {
     pages = miso.statefulObject("pages");
   }
 
-  /** Answers how many visits there were, as far as this node knows. */
+  /** Returns the number of visits that this node has seen. */
   long visit(String page) {
     return pages.getPNCounter(page).add(1);
   }

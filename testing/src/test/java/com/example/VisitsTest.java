@@ -19,7 +19,7 @@ final class VisitsTest {
     nodes.advance(Duration.ofSeconds(1));
     assertEquals(2, there.visit("/"));
 
-    nodes.cut(0, 1);
+    nodes.partition(0, 1);
     assertEquals(3, there.visit("/"));
     nodes.advance(Duration.ofSeconds(5));
     assertEquals(2, here.visit("/"));

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running MISO node: the daemon's, or one embedded in a function. Its id and its states are on disk where the settings name a directory for them;
- * otherwise they are in memory alone, and the id is new at each start. Thread-safe.
+ * A running MISO node, in a daemon or embedded in a function. If the settings name a data
+ * directory, the node stores its id and its CRDTs there. Otherwise it keeps them only in memory and
+ * gets a new id at every start. This class is thread-safe.
  */
 public final class MisoNode implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MisoNode.class);
@@ -91,29 +92,30 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node with an actor system of its own and blocks until it listens.
+   * Starts a node in its own actor system and blocks until the node is listening.
    *
-   * @throws NodeStartException with a line for whoever started it, for example when the port is taken
+   * @throws NodeStartException if the node cannot start, for example because its port is in use
    */
   public static MisoNode start(NodeSettings settings) {
     return start(settings, system -> {});
   }
 
   /**
-   * As {@link #start(NodeSettings)}.
+   * Like {@link #start(NodeSettings)}, with a hook that runs during startup.
    *
-   * @param early is given the actor system before the node listens, for what has to answer while it starts; what it throws ends
-   *     the start
+   * @param early receives the actor system before the node listens, for services that must respond
+   *     during startup. If it throws, the start fails.
    */
   public static MisoNode start(NodeSettings settings, Consumer<ActorSystem<?>> early) {
     return start(settings, (system, server) -> early.accept(system));
   }
 
   /**
-   * As {@link #start(NodeSettings, Consumer)}.
+   * Like {@link #start(NodeSettings, Consumer)}, with HTTP server settings for the hook.
    *
-   * @param early is also given settings for an HTTP server beside gRPC, for probes: they bound its connections, and the node's status
-   *     counts what that refuses
+   * @param early also receives the settings for an additional HTTP server, such as one for health
+   *     probes. They limit the server's connections, and the node's status counts the rejected
+   *     ones.
    */
   public static MisoNode start(
       NodeSettings settings, BiConsumer<ActorSystem<?>, ServerSettings> early) {
@@ -121,10 +123,11 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /**
-   * As {@link #start(NodeSettings, BiConsumer)}.
+   * Like {@link #start(NodeSettings, BiConsumer)}, with a hook for a stalled handover.
    *
-   * @param withheld is run where the node takes over data ({@code miso.storage.take-over}) and whoever has them does not hand them over, as
-   *     nodes of release 0.1 never do: it waits until somebody stops that one
+   * @param withheld runs if this node is taking over a data directory
+   *     ({@code miso.storage.take-over}) and the current owner does not hand it over, which nodes
+   *     of release 0.1 never do. This node then waits for the owner to be stopped.
    */
   public static MisoNode start(
       NodeSettings settings, BiConsumer<ActorSystem<?>, ServerSettings> early, Runnable withheld) {
@@ -132,37 +135,46 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node inside an actor system, typed or classic, and blocks until it listens, which takes another thread of the system than that of
-   * the caller. The system needs no settings for it and keeps its own. Closing the node leaves the system as it was; the node leaves by itself when the system is shut down, in the phase {@code service-stop}
-   * of {@link akka.actor.CoordinatedShutdown}. Several nodes may live in one system.
+   * Starts a node in an existing typed or classic actor system and blocks until the node is
+   * listening. Startup needs a thread of the system other than the caller's. The system requires no
+   * extra configuration, and the node does not change it. One system can host several nodes.
    *
-   * @throws NodeStartException with a line for whoever started it, for example when the port is taken
+   * <p>Closing the node leaves the system running. Shutting down the system also shuts down the
+   * node, in the {@code service-stop} phase of {@link akka.actor.CoordinatedShutdown}.
+   *
+   * @throws NodeStartException if the node cannot start, for example because its port is in use
    */
   public static MisoNode start(NodeSettings settings, ClassicActorSystemProvider host) {
     return NodeLauncher.start(settings, NodeSystem.in(host), (system, server) -> {}, () -> {});
   }
 
-  /** Whether its heap is full, so that it refuses what would make it grow. Reads and removals go on. */
+  /**
+   * Returns true if the heap limit is exceeded. The node then rejects writes that need more memory;
+   * reads and removals continue.
+   */
   public boolean isFull() {
     return lives.heap().isFull();
   }
 
-  /** What the node does for its local functions. */
+  /** Returns the operations that the node offers to local functions. */
   public NodeOperations operations() {
     return operations;
   }
 
-  /** What the node holds, for those who look on. */
+  /** Returns a read-only view of the node's contents, for monitoring. */
   public Inventory inventory() {
     return new Inventory(lives::table, lives.clock());
   }
 
-  /** The same for people. */
+  /** Returns the node's contents in a form for display to operators. */
   public Inspection inspection() {
     return new Inspection(inventory());
   }
 
-  /** 32 hex digits. Another one after the other nodes forgot this one, because it was away for long or another node took its address. */
+  /**
+   * Returns the node id, 32 hex digits. The id changes if the node is removed from the cluster,
+   * because it was offline for too long or another node took its address.
+   */
   public String nodeId() {
     return lives.id().hex();
   }
@@ -171,31 +183,36 @@ public final class MisoNode implements AutoCloseable {
     return lives.settings();
   }
 
-  /** The address it can be reached at: the one configured for peers, else the bound one. */
+  /** Returns the address advertised to peers if one is configured, otherwise the bound address. */
   public String host() {
     return host;
   }
 
-  /** The port it listens on. */
+  /** Returns the port that the node listens on. */
   public int port() {
     return listening.address().getPort();
   }
 
   /**
-   * Why somebody is not shown what concerns the node as a whole; empty where it is.
+   * Checks whether a client may read node-wide information.
    *
-   * @param authorization header of that name in an HTTP request; empty where there is none
+   * @param authorization the {@code Authorization} header of the HTTP request; empty if there is
+   *     none
+   * @return the reason why access is denied; empty if access is allowed
    */
   public Optional<String> refusalOfOperator(String authorization) {
     return guard.refusalOfOperator(guard.caller(authorization));
   }
 
-  /** The port at which other nodes reach it: another one than {@link #port} where nodes have certificates. */
+  /**
+   * Returns the port that peers connect to. It differs from {@link #port} if nodes use
+   * certificates.
+   */
   public int peerPort() {
     return listening.peerPort();
   }
 
-  /** The actor system that it lives in. */
+  /** Returns the actor system that hosts the node. */
   public ActorSystem<?> system() {
     return system.system();
   }
@@ -243,19 +260,27 @@ public final class MisoNode implements AutoCloseable {
             present.storage().map(Storage::commits).orElse(Storage.Commits.NONE)));
   }
 
-  /** Completes when the first discovery round after the start is over: from then on first operations do not wait for it. At once where the node took over from another one. Bounded, never fails. */
+  /**
+   * Returns a stage that completes when the first round of peer discovery has finished. Until then,
+   * the first operations wait for it. The stage completes immediately if the node took over from
+   * another node. It always completes within a bounded time and never fails.
+   */
   public CompletionStage<Void> firstRound() {
     return firstRound;
   }
 
-  /** Completes when nothing of the node is left, whoever ended it: {@link #close}, its actor system, or a failure, which is in the log. */
+  /**
+   * Returns a stage that completes when the node has fully stopped, whether through {@link #close},
+   * the shutdown of its actor system, or a failure. A failure is logged.
+   */
   public CompletionStage<Done> whenStopped() {
     return stopped.minimalCompletionStage();
   }
 
   /**
-   * Leaves: refuses further operations, hands what is pending to the peers that can be reached, says goodbye and stops. Blocks until that is
-   * done, about twenty seconds at most; it goes on behind where the thread is interrupted. Idempotent.
+   * Shuts the node down cleanly: it rejects further operations, sends pending changes to reachable
+   * peers, notifies them and stops. Blocks for at most about twenty seconds. If the thread is
+   * interrupted, the shutdown continues in the background. This method is idempotent.
    */
   @Override
   public void close() {
@@ -268,14 +293,19 @@ public final class MisoNode implements AutoCloseable {
     }
   }
 
-  /** Where another node will serve that waits for the data directory of this one ({@code miso.storage.take-over}); empty where none does. */
+  /**
+   * Returns the address of a node that is waiting to take over this node's data directory
+   * ({@code miso.storage.take-over}); empty if there is none.
+   */
   public Optional<Address> wantedBy() {
     return handOver.wantedBy();
   }
 
   /**
-   * Leaves the data directory to a node that waits for it: answers what is under way, brings everything on disk, and stops. Blocks until that is done, which takes
-   * a second or two at most. Until {@link #close}, who calls this node is led to the other one, and this one stands by: see {@link #isDirectoryFree}.
+   * Hands the data directory over to a waiting node. This node completes the operations in flight,
+   * commits everything to disk and stops serving. Blocks for at most a second or two. Until
+   * {@link #close}, this node forwards connections to the successor and stands by; see
+   * {@link #isDirectoryFree}.
    */
   public void handOverTo(Address successor) {
     if (leaving.compareAndSet(false, true)) {
@@ -300,12 +330,15 @@ public final class MisoNode implements AutoCloseable {
     }
   }
 
-  /** Whether the node to which this one handed over has ended, and no other one has come: then another has to be started here. */
+  /**
+   * Returns true if the successor has stopped and no other node has claimed the data directory. The
+   * caller must then start a new node on it.
+   */
   public boolean isDirectoryFree() {
     return handOver.isDirectoryFree();
   }
 
-  /** Whether callers who come here are answered, by this node or by the one to which it handed over. */
+  /** Returns true if clients that connect here are served, by this node or by its successor. */
   public boolean leadsToANode() {
     return !handOver.hasBegun() || handOver.passesOn();
   }

@@ -1,6 +1,8 @@
 package io.miso.node;
 
-/** A node could not start; the message is one line for whoever started it and says what to do. */
+/**
+ * Thrown if a node cannot start. The message is a single line that tells the operator what to do.
+ */
 public final class NodeStartException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

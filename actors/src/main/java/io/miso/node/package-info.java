@@ -1,4 +1,7 @@
-/** A MISO node: {@link io.miso.node.MisoNode} starts one. In: settings. Out: its operations, status and metrics. */
+/**
+ * The MISO node. {@link io.miso.node.MisoNode} starts a node from its settings and exposes its
+ * operations, status and metrics.
+ */
 @NullMarked
 package io.miso.node;
 

@@ -37,7 +37,7 @@ final class SimulatedFunctionsTest {
       here.statefulObject().getPNCounter("sum").add(1);
       counter(cluster, 1).add(1);
       cluster.advance(Duration.ofSeconds(1));
-      cluster.network().cut(cluster.node(0), cluster.node(1));
+      cluster.network().partition(cluster.node(0), cluster.node(1));
       here.statefulObject().getPNCounter("sum").add(1);
       CompletableFuture<SyncResult> synced =
           here.statefulObject().syncAsync(Duration.ofSeconds(5)).toCompletableFuture();

@@ -4,8 +4,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations on CRDTs of one object that are applied together: all of them, or none where one is refused. They are gathered by the
- * asynchronous methods of its CRDTs, and sent by {@link #apply}; nothing is done before.
+ * A group of operations on the CRDTs of one object that the node applies atomically: if it rejects
+ * one operation, it applies none. The asynchronous methods of the batch's CRDTs only queue
+ * operations; {@link #apply} sends them.
  *
  * <pre>{@code
  * Batch batch = object.batch();
@@ -14,23 +15,27 @@ import org.jspecify.annotations.Nullable;
  * batch.apply();
  * }</pre>
  *
- * <p>Stages complete with the batch. To wait for one before the batch is applied is an {@link IllegalStateException}, and so is every blocking
- * method, and a watch. Reads see what the batch did before them.
+ * <p>The stages complete when the batch does. Waiting for a stage before {@code apply}, calling a
+ * blocking method and starting a watch all throw {@link IllegalStateException}. A read in the batch
+ * sees the writes that were queued before it.
  *
- * <p>Another batch on the object, on this node, sees all of it or nothing; single reads may see part. It reaches other nodes as one, unless
- * connections break: then it may arrive in parts.
+ * <p><b>Isolation.</b> Another batch on the same object and node sees all of this batch or none of
+ * it, but a read outside a batch may see only a part. The batch is replicated as a unit, unless a
+ * connection breaks: then peers may receive it in parts.
  */
 public interface Batch extends ObjectCrdts {
 
   /**
-   * Applies what was gathered; once.
+   * Sends the queued operations and waits until the node has applied them. A batch can be applied
+   * only once.
    *
-   * @throws MisoException what the operation ended with that was refused; nothing was applied then, and all stages end so. As for a single
-   *     operation, {@link MisoException.Unconfirmed} leaves open whether all of it was applied or nothing
-   * @throws IllegalStateException if it was applied before
+   * @throws MisoException the error of the rejected operation. Nothing was applied, and all stages
+   *     fail with this error. {@link MisoException.Unconfirmed} means that either all operations
+   *     were applied or none.
+   * @throws IllegalStateException if the batch was already applied
    */
   void apply();
 
-  /** {@link #apply} without waiting. */
+  /** Asynchronous version of {@link #apply}. */
   CompletionStage<@Nullable Void> applyAsync();
 }

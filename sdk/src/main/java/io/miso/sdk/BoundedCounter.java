@@ -4,78 +4,92 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A counter that is never below 0, on any node, whatever the connections do. Adding gives the node as many <i>rights</i> as the amount;
- * subtracting spends them. A node that has not enough asks others for some, and busy ones do so before they run out. It refuses where those that it reaches have
- * not enough either, within half a second, though the value may be above the amount: what is with nodes that are cut off cannot be subtracted elsewhere.
+ * A counter that never drops below 0 on any node, even during a network partition.
  *
- * <p>Rights are lost with a node that crashes for good, and with the memory of one that does; the value still counts them, until the counter is deleted. A
- * node that leaves in order hands them over. A deletion wins over changes made elsewhere at the same time.
+ * <p>Adding an amount gives the local node that many <i>rights</i>, and subtracting spends them. A
+ * node with too few rights requests more from its peers; a busy node does so before it runs out. If
+ * the reachable peers do not supply enough within half a second, the subtraction fails. This can
+ * happen even if the value is large enough, because rights held by unreachable nodes cannot be
+ * spent elsewhere.
  *
- * <p>Amounts are above 0; 0 and below end in {@link MisoException.InvalidRequest}. Sums are exact: nothing wraps. A map cannot hold it.
+ * <p>Rights are lost if their node fails permanently, or crashes and loses the state that it held
+ * in memory. The value includes lost rights until the counter is deleted. A node that shuts down
+ * cleanly hands its rights over. A deletion wins over concurrent changes on other nodes.
+ *
+ * <p>Amounts must be positive; otherwise the call throws {@link MisoException.InvalidRequest}.
+ * Arithmetic is exact and never wraps around. A bounded counter cannot expire and cannot be a map
+ * value.
  */
 public interface BoundedCounter extends Watchable<Long> {
 
   /**
-   * Adds an amount, and gives this node the rights to subtract it.
+   * Adds an amount and gives this node the rights to subtract it.
    *
-   * @param amount above 0
-   * @return the value on this node after the addition
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @param amount a positive amount
+   * @return the new value on this node
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long add(long amount);
 
-  /** {@link #add} without waiting. */
+  /** Asynchronous version of {@link #add}. */
   CompletionStage<Long> addAsync(long amount);
 
   /**
-   * Subtracts an amount.
+   * Subtracts an amount and spends the same number of rights.
    *
-   * @param amount above 0
-   * @return the value on this node after the subtraction
-   * @throws MisoException.InsufficientRights if the rights of this node and of those that it reaches are not enough; nothing is subtracted later
-   * @throws MisoException.OutOfRange if the value does not fit 64 bits
+   * @param amount a positive amount
+   * @return the new value on this node
+   * @throws MisoException.InsufficientRights if this node and its reachable peers have too few
+   *     rights; the subtraction is not applied, now or later
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long subtract(long amount);
 
-  /** {@link #subtract} without waiting. */
+  /** Asynchronous version of {@link #subtract}. */
   CompletionStage<Long> subtractAsync(long amount);
 
   /**
-   * Gives rights of this node to another one, which can use them once the change has reached it. That node must have added to the counter
-   * before, and this one must have heard of it. The value stays as it is. There is seldom a need: nodes ask for what they lack.
+   * Transfers rights from this node to another node without changing the value. The recipient can
+   * spend them once the change has been replicated to it. The recipient must have added to the
+   * counter, and this node must have received that addition.
    *
-   * @param nodeId 32 hex digits, as in {@link NodeInfo}
-   * @param amount above 0
-   * @throws MisoException.InsufficientRights if the rights of this node do not reach
-   * @throws MisoException.InvalidRequest if the node is this one, or has not added to the counter as far as this one knows
+   * <p>Most programs do not need this method, because nodes request rights automatically.
+   *
+   * @param nodeId the recipient's id: 32 hex digits, as in {@link NodeInfo}
+   * @param amount a positive amount
+   * @throws MisoException.InsufficientRights if this node has too few rights
+   * @throws MisoException.InvalidRequest if the recipient is this node, or if this node has seen no
+   *     addition by the recipient
    */
   void transfer(String nodeId, long amount);
 
-  /** {@link #transfer} without waiting. */
+  /** Asynchronous version of {@link #transfer}. */
   CompletionStage<@Nullable Void> transferAsync(String nodeId, long amount);
 
   /**
-   * How much this node may subtract without asking others: at most the value, and above 0 where it was given some or has added.
+   * Returns the amount that this node can subtract without contacting its peers. It is at most the
+   * counter's value. A node gains rights by adding to the counter or by receiving them from a peer.
    *
-   * @throws MisoException.InvalidRequest if the node is of a release that does not tell
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.InvalidRequest if the node runs an older release without this operation
+   * @throws MisoException.OutOfRange if the rights do not fit in 64 bits
    */
   default long getRights() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #getRights} without waiting. */
+  /** Asynchronous version of {@link #getRights}. */
   default CompletionStage<Long> getRightsAsync() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * The value on this node: the rights of all nodes together; 0 if never written, or deleted.
+   * Returns the value on this node, which is the sum of all nodes' rights. A counter that was never
+   * written or was deleted has the value 0.
    *
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long getValue();
 
-  /** {@link #getValue} without waiting. */
+  /** Asynchronous version of {@link #getValue}. */
   CompletionStage<Long> getValueAsync();
 }

@@ -4,14 +4,15 @@ import io.miso.surroundings.Address;
 import java.time.Duration;
 
 /**
- * What a connection to a daemon is opened with; made by {@link MisoBuilder}, validated there.
+ * The settings of a connection to a daemon. {@link MisoBuilder} creates and validates them.
  *
- * @param nodeName label of the node for its registry, may be empty
- * @param replicaId names this instance of the function
- * @param connectTimeout above 0
- * @param callTimeout above 0
- * @param session how the session is kept
- * @param tokenFile with what proves which function this is, read at each attempt to connect; empty where there is none
+ * @param nodeName the node's label in registrations; may be empty
+ * @param replicaId the name of this function instance
+ * @param connectTimeout a positive duration
+ * @param callTimeout a positive duration
+ * @param session the queueing and resumption settings
+ * @param tokenFile the file with the function's token, read at each connection attempt; empty if
+ *     there is no token
  */
 public record ConnectionSettings(
     String host,
@@ -24,7 +25,7 @@ public record ConnectionSettings(
     SessionSettings session,
     String tokenFile) {
 
-  /** Without a token. */
+  /** Creates settings without a token file. */
   public ConnectionSettings(
       String host,
       int port,
@@ -37,7 +38,7 @@ public record ConnectionSettings(
     this(host, port, function, nodeName, replicaId, connectTimeout, callTimeout, session, "");
   }
 
-  /** {@code host:port}, for messages. */
+  /** Returns the daemon's address as {@code host:port}. */
   public String address() {
     return new Address(host, port).toString();
   }

@@ -1,15 +1,18 @@
 package io.miso.sdk;
 
-/** Opens connections to a daemon; found by {@link java.util.ServiceLoader}, so that this package knows no binding. */
+/**
+ * The service provider interface for connections to a daemon. {@link MisoBuilder} loads the
+ * implementation with {@link java.util.ServiceLoader}; applications do not use it directly.
+ */
 public interface Connector {
 
-  /** Starts connecting and does not wait. */
+  /** Starts connecting in the background and returns immediately. */
   Miso open(ConnectionSettings settings);
 
   /**
-   * Connects and waits.
+   * Connects and waits until the session is established.
    *
-   * @throws MisoException.Unavailable if no node answers within the connect timeout
+   * @throws MisoException.Unavailable if no node responds within the connect timeout
    */
   Miso connect(ConnectionSettings settings);
 }

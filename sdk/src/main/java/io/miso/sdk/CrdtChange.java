@@ -4,65 +4,70 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A CRDT of a watched object, and its value when this was told; immutable. It is asked for the value by its type, as an {@link MapValue} is:
- * all of those methods throw {@link MisoException.WrongType} where the CRDT, or an element or key, is of another type than asked for.
+ * An immutable notification from a watch on an object: one CRDT and its value at that time. Read
+ * the value with the getter for the CRDT's type, as with a {@link MapValue}. A getter throws
+ * {@link MisoException.WrongType} if the CRDT, an element or a key has a different type than
+ * requested.
  */
 public interface CrdtChange {
 
-  /** The name and the type of the CRDT. */
+  /** Returns the name and type of the CRDT. */
   CrdtEntry crdt();
 
-  /** Whether it has no content any more. Its value is then that of what was never written. */
+  /**
+   * Returns true if the CRDT no longer has any content. The getters then return the value of a CRDT
+   * that was never written.
+   */
   boolean isDeleted();
 
   /**
-   * The value of a counter.
+   * Returns the counter's value.
    *
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long getGCounter();
 
   /**
-   * The value of a counter.
+   * Returns the counter's value.
    *
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long getPNCounter();
 
   /**
-   * The value of a counter.
+   * Returns the counter's value.
    *
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long getBoundedCounter();
 
-  /** The elements of a set, unmodifiable. */
+  /** Returns the set's elements as an unmodifiable set. */
   <E> Set<E> getGSet(ElementType<E> type);
 
-  /** The elements of a set, unmodifiable. */
+  /** Returns the set's elements as an unmodifiable set. */
   <E> Set<E> getORSet(ElementType<E> type);
 
-  /** The elements of a set, unmodifiable. */
+  /** Returns the set's elements as an unmodifiable set. */
   <E> Set<E> getRWSet(ElementType<E> type);
 
-  /** The values of a register, unmodifiable. */
+  /** Returns the register's values as an unmodifiable set. */
   <E> Set<E> getMVRegister(ElementType<E> type);
 
-  /** The value of a register. */
+  /** Returns the register's value, if it has one. */
   <E> Optional<E> getLWWRegister(ElementType<E> type);
 
-  /** The value of a register. */
+  /** Returns the register's value, if it has one. */
   <E> Optional<E> getMaxRegister(ElementType<E> type);
 
-  /** The value of a register. */
+  /** Returns the register's value, if it has one. */
   <E> Optional<E> getMinRegister(ElementType<E> type);
 
-  /** The flag. */
+  /** Returns the flag's value. */
   boolean getEWFlag();
 
-  /** The flag. */
+  /** Returns the flag's value. */
   boolean getDWFlag();
 
-  /** What is in a map. */
+  /** Returns a snapshot of the map. */
   <K> MapValue<K> getORMap(ElementType<K> keys);
 }

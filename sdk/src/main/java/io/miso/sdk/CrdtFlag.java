@@ -3,18 +3,18 @@ package io.miso.sdk;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What flags of both kinds have. */
+/** The operations common to {@link EWFlag} and {@link DWFlag}. */
 public interface CrdtFlag extends Watchable<Boolean>, Expiring {
 
-  /** Enables or disables the flag. */
+  /** Sets the flag to true or false. */
   void assign(boolean value);
 
-  /** {@link #assign} without waiting. */
+  /** Asynchronous version of {@link #assign}. */
   CompletionStage<@Nullable Void> assignAsync(boolean value);
 
-  /** The flag on this node; false if never written, or deleted. */
+  /** Returns the flag's value on this node, or false if it was never written or was deleted. */
   boolean getValue();
 
-  /** {@link #getValue} without waiting. */
+  /** Asynchronous version of {@link #getValue}. */
   CompletionStage<Boolean> getValueAsync();
 }

@@ -5,54 +5,63 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sets of all kinds have. Equal elements are one; {@link ElementType} says what is equal. A set may hold elements of other types than {@code
- * E}: those are counted, and make {@link #getValue} fail.
+ * The operations common to all sets. {@link ElementType} defines which elements are equal. A set
+ * can contain elements of other types than {@code E}; {@link #size} counts them, and
+ * {@link #getValue} fails on them.
  *
- * @param <E> what the elements are in Java
+ * @param <E> the Java type of the elements
  */
 public interface CrdtSet<E> extends Watchable<Set<E>>, Expiring {
 
-  /** Adds an element; changes nothing if it is in. */
+  /** Adds an element. The set's value does not change if it already contains the element. */
   void add(E element);
 
-  /** {@link #add} without waiting. */
+  /** Asynchronous version of {@link #add}. */
   CompletionStage<@Nullable Void> addAsync(E element);
 
-  /** Whether the element is in the set on this node. */
+  /** Returns true if the set contains the element on this node. */
   boolean contains(E element);
 
-  /** {@link #contains} without waiting. */
+  /** Asynchronous version of {@link #contains}. */
   CompletionStage<Boolean> containsAsync(E element);
 
-  /** How many elements the set has on this node; the elements are not sent. */
+  /** Returns the number of elements on this node, without transferring the elements. */
   int size();
 
-  /** {@link #size} without waiting. */
+  /** Asynchronous version of {@link #size}. */
   CompletionStage<Integer> sizeAsync();
 
-  /** Whether the set has no element on this node. */
+  /** Returns true if the set is empty on this node. */
   default boolean isEmpty() {
     return size() == 0;
   }
 
-  /** The elements on this node, read in parts: for large sets, and for some of their elements. */
+  /**
+   * Returns a scan that reads the elements on this node page by page. Use it for a large set or for
+   * a range of elements.
+   */
   default Scan<E> scan() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * The elements on this node, unmodifiable; empty if never written, or deleted.
+   * Returns the elements on this node as an unmodifiable set. The result is empty if the set was
+   * never written or was deleted.
    *
-   * @throws MisoException.WrongType if the set holds an element of another type than {@code E}
+   * @throws MisoException.WrongType if the set contains an element of another type than {@code E}
    */
   Set<E> getValue();
 
-  /** {@link #getValue} without waiting. */
+  /** Asynchronous version of {@link #getValue}. */
   CompletionStage<Set<E>> getValueAsync();
 
   /**
-   * Tells what is in the set on this node, as added, and from then on what is added and removed, whoever does it. For large sets, of which {@link #watch} makes a value
-   * at each change. What follows faster than the watcher takes it is told as one change; what was added and removed in between is not told.
+   * Watches the set and reports only the added and removed elements, from local and remote writes.
+   * The first notification reports all current elements as added. For a large set this is cheaper
+   * than {@link #watch}, which builds the whole value at each change.
+   *
+   * <p>If the watcher is slower than the changes, they are coalesced. An element that was added and
+   * removed between two notifications is not reported.
    */
   default Watch watchChanges(Watcher<? super SetChange<E>> watcher) {
     throw new UnsupportedOperationException("not supported by this implementation");

@@ -1,4 +1,4 @@
 package io.miso.sdk;
 
-/** A flag on which false wins over a true that was assigned at the same time elsewhere. */
+/** A disable-wins flag: if nodes concurrently assign true and false, the result is false. */
 public interface DWFlag extends CrdtFlag {}

@@ -3,8 +3,9 @@ package io.miso.sdk;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The CRDTs of an object, for changes of which it matters who else has them. Calls are answered as ever, by this node alone; but what they
- * change leaves at once, and {@link #report} waits until others have it.
+ * A view of an object's CRDTs whose writes are tracked until peers acknowledge them. A write
+ * returns as usual, without waiting for acknowledgements, but the node replicates it immediately.
+ * {@link #report} waits for the acknowledgements.
  *
  * <pre>{@code
  * Delivery delivery = object.delivery(Duration.ofSeconds(2));
@@ -12,21 +13,24 @@ import java.util.concurrent.CompletionStage;
  * DeliveryReport report = delivery.report();
  * }</pre>
  *
- * <p>Each change is waited for by itself, from when it is applied. A report is about all changes made through this before it was asked for,
- * so what has to be told apart takes a delivery each. Reads are as ever.
+ * <p>The timeout runs separately for each write, from the time that the node applies it. A report
+ * covers all earlier writes through this delivery, so use separate deliveries for separate reports.
+ * Reads behave as usual.
  */
 public interface Delivery extends ObjectCrdts {
 
   /**
-   * Waits until it is known who has the changes. Does not fail where others do not answer in time: the report names them.
+   * Waits for the acknowledgements of all earlier writes through this delivery. A peer that does
+   * not respond in time causes no exception; the report lists it.
    *
-   * @throws IllegalStateException if nothing was changed through this
-   * @throws MisoException what a change failed with that was made through this, so that no report covers it; or {@link
-   *     MisoException.Unavailable} and {@link MisoException.LimitExceeded} where all are applied and nobody waited for the others, or the
-   *     connection to the node broke meanwhile: {@link StatefulObject#sync} tells then
+   * @throws IllegalStateException if no write was made through this delivery
+   * @throws MisoException the error of a write through this delivery that failed. Also
+   *     {@link MisoException.Unavailable} or {@link MisoException.LimitExceeded} if all writes were
+   *     applied but the node could not track them, or the connection to the node broke; in that
+   *     case use {@link StatefulObject#sync}.
    */
   DeliveryReport report();
 
-  /** {@link #report} without waiting. */
+  /** Asynchronous version of {@link #report}. */
   CompletionStage<DeliveryReport> reportAsync();
 }

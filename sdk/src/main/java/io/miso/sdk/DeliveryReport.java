@@ -3,14 +3,15 @@ package io.miso.sdk;
 import java.util.List;
 
 /**
- * Who has the changes that were made through a {@link Delivery}. Where a number of nodes was enough, those that had not answered by then are
- * in no list.
+ * The replication status of the writes made through a {@link Delivery}. If the requested number of
+ * peers acknowledged early, peers that had not yet responded appear in none of the lists.
  *
- * @param enough whether as many nodes as were asked for have each change; of all that run the function, none is missing or unreachable
- * @param acknowledged have all changes
- * @param missing are connected and did not acknowledge a change in time
- * @param unreachable could not be reached when asked, or their connection broke before they acknowledged; nobody waited for them, and they
- *     get it once they are back
+ * @param enough true if the requested number of peers acknowledged each write; for a delivery to
+ *     all nodes, true if no node is missing or unreachable
+ * @param acknowledged the peers that have all writes
+ * @param missing connected peers that did not acknowledge a write in time
+ * @param unreachable peers that were disconnected, or lost their connection before they
+ *     acknowledged. The node did not wait for them; they receive the writes when they reconnect.
  */
 public record DeliveryReport(
     boolean enough,

@@ -1,4 +1,4 @@
 package io.miso.sdk;
 
-/** A flag on which true wins over a false that was assigned at the same time elsewhere. */
+/** An enable-wins flag: if nodes concurrently assign true and false, the result is true. */
 public interface EWFlag extends CrdtFlag {}

@@ -8,12 +8,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element of a set, a value of a register or a key of a map in the form in which nodes hold it: what an {@link ElementType} turns Java
- * values into and back. Elements are immutable and equal exactly where nodes hold them as one.
+ * A set element, register value or map key in the form in which nodes store it. An
+ * {@link ElementType} converts between Java values and elements. Elements are immutable, and two
+ * elements are equal exactly if nodes treat them as equal.
  */
 public sealed interface Element {
 
-  /** The kinds of elements. Those of two kinds are never equal. */
+  /** The kinds of elements. Elements of different kinds are never equal. */
   enum Kind {
     STRING("string"),
     NUMBER("number"),
@@ -28,7 +29,7 @@ public sealed interface Element {
       this.label = label;
     }
 
-    /** The word for it in messages. */
+    /** Returns the name that error messages use for this kind. */
     public String label() {
       return label;
     }
@@ -37,20 +38,24 @@ public sealed interface Element {
   Kind kind();
 
   /**
-   * Text.
+   * Returns a string element.
    *
-   * @throws MisoException.InvalidRequest if a surrogate stands alone: such text has no encoding
+   * @throws MisoException.InvalidRequest if the string contains a lone surrogate, which UTF-8
+   *     cannot encode
    */
   static Element of(String text) {
     return new Text(text);
   }
 
   /**
-   * A number: what is integral and fits 64 bits is one element in whatever form it came (5 and 5.0), every other one is a double;
-   * -0.0 is 0, NaN equals itself.
+   * Returns a number element. An integral value that fits in 64 bits is stored as an integer, so 5
+   * and 5.0 are the same element. Any other value is stored as a double. -0.0 equals 0, and NaN
+   * equals itself.
    *
-   * @param number a {@code Byte}, {@code Short}, {@code Integer}, {@code Long}, {@code Float} or {@code Double}
-   * @throws MisoException.InvalidRequest if it is of another class: it might not fit
+   * @param number a {@code Byte}, {@code Short}, {@code Integer}, {@code Long}, {@code Float} or
+   *     {@code Double}
+   * @throws MisoException.InvalidRequest if the number has any other class, because converting it
+   *     could lose precision
    */
   static Element of(Number number) {
     return new Numeric(number);
@@ -60,87 +65,90 @@ public sealed interface Element {
     return new Truth(truth);
   }
 
-  /** Bytes, copied. */
+  /** Returns an element with a copy of the bytes. */
   static Bytes of(byte[] bytes) {
     return new Bytes(bytes);
   }
 
   /**
-   * An array, in the order given.
+   * Returns an array element with a copy of the items, in the given order.
    *
-   * @param items what {@link #ofObject} takes for members; copied
-   * @throws MisoException.InvalidRequest if there is anything else
+   * @param items values of the types that {@link #ofObject} accepts
+   * @throws MisoException.InvalidRequest if an item has an unsupported type
    */
   static Element ofArray(List<? extends @Nullable Object> items) {
     return new Array(items);
   }
 
   /**
-   * A JSON object, equal regardless of the order of keys.
+   * Returns a JSON object element with a copy of the members. The order of keys does not affect
+   * equality.
    *
-   * @param members strings, numbers as in {@link #of(Number)}, booleans, null, {@link Bytes} or {@code byte[]}, and lists and maps of
-   *     these, 32 levels deep at most; copied
-   * @throws MisoException.InvalidRequest if there is anything else
+   * @param members strings, numbers as in {@link #of(Number)}, booleans, null, {@link Bytes} or
+   *     {@code byte[]}, and lists and maps of these, nested at most 32 levels deep
+   * @throws MisoException.InvalidRequest if a member has an unsupported type or is nested too
+   *     deeply
    */
   static Element ofObject(Map<String, ? extends @Nullable Object> members) {
     return new Json(members);
   }
 
   /**
-   * The text.
+   * Returns the string.
    *
-   * @throws MisoException.WrongType if it is of another kind
+   * @throws MisoException.WrongType if this element is not a string
    */
   default String asString() {
     throw Canonical.notOf(Kind.STRING, this);
   }
 
   /**
-   * The number: a {@code Long} if integral within 64 bits, else a {@code Double}.
+   * Returns the number: a {@code Long} if it is integral and fits in 64 bits, otherwise a
+   * {@code Double}.
    *
-   * @throws MisoException.WrongType if it is of another kind
+   * @throws MisoException.WrongType if this element is not a number
    */
   default Number asNumber() {
     throw Canonical.notOf(Kind.NUMBER, this);
   }
 
   /**
-   * The boolean.
+   * Returns the boolean.
    *
-   * @throws MisoException.WrongType if it is of another kind
+   * @throws MisoException.WrongType if this element is not a boolean
    */
   default boolean asBoolean() {
     throw Canonical.notOf(Kind.BOOLEAN, this);
   }
 
   /**
-   * The bytes.
+   * Returns the bytes.
    *
-   * @throws MisoException.WrongType if it is of another kind
+   * @throws MisoException.WrongType if this element is not a byte string
    */
   default Bytes asBytes() {
     throw Canonical.notOf(Kind.BYTES, this);
   }
 
   /**
-   * The items of an array; see {@link Array#items}.
+   * Returns the items of the array; see {@link Array#items}.
    *
-   * @throws MisoException.WrongType if it is of another kind
+   * @throws MisoException.WrongType if this element is not an array
    */
   default List<@Nullable Object> asArray() {
     throw Canonical.notOf(Kind.ARRAY, this);
   }
 
   /**
-   * The members of an object; see {@link Json#members}.
+   * Returns the members of the object; see {@link Json#members}.
    *
-   * @throws MisoException.WrongType if it is of another kind
+   * @throws MisoException.WrongType if this element is not an object
    */
   default Map<String, @Nullable Object> asObject() {
     throw Canonical.notOf(Kind.OBJECT, this);
   }
 
-  /** Well-formed text. */
+  /** A string of well-formed Unicode. */
   record Text(String value) implements Element {
     public Text {
       Names.requireWellFormed("value", value);
@@ -160,7 +168,8 @@ public sealed interface Element {
   /**
    * A number.
    *
-   * @param value a {@code Long} if integral within 64 bits, else a {@code Double}
+   * @param value a {@code Long} if the number is integral and fits in 64 bits, otherwise a
+   *     {@code Double}
    */
   record Numeric(Number value) implements Element {
     public Numeric {
@@ -191,11 +200,11 @@ public sealed interface Element {
     }
   }
 
-  /** Bytes, equal by content, which arrays of Java are not. */
+  /** An immutable byte string. Unlike a Java array, it is compared by content. */
   final class Bytes implements Element {
     private final byte[] content;
 
-    /** Copies the bytes. */
+    /** Creates a byte string from a copy of the array. */
     public Bytes(byte[] bytes) {
       this.content = bytes.clone();
     }
@@ -214,7 +223,7 @@ public sealed interface Element {
       return content.length;
     }
 
-    /** A copy. */
+    /** Returns a copy of the bytes. */
     public byte[] toArray() {
       return content.clone();
     }
@@ -229,7 +238,7 @@ public sealed interface Element {
       return Arrays.hashCode(content);
     }
 
-    /** Hex digits. */
+    /** Returns the bytes as hex digits. */
     @Override
     public String toString() {
       return HexFormat.of().formatHex(content);
@@ -239,7 +248,7 @@ public sealed interface Element {
   /**
    * An array.
    *
-   * @param items unmodifiable; of the classes that {@link Json#members} has
+   * @param items an unmodifiable list of the types described in {@link Json#members}
    */
   record Array(List<? extends @Nullable Object> items) implements Element {
     public Array {
@@ -260,8 +269,9 @@ public sealed interface Element {
   /**
    * A JSON object.
    *
-   * @param members unmodifiable, in the order of their keys; numbers are {@code Long} or {@code Double} as in {@link Numeric}, bytes
-   *     are {@link Bytes}, all else is {@code String}, {@code Boolean}, null, {@code List} or {@code Map}
+   * @param members an unmodifiable map, sorted by key. Numbers are {@code Long} or {@code Double}
+   *     as in {@link Numeric}, and bytes are {@link Bytes}. Other values are {@code String},
+   *     {@code Boolean}, null, {@code List} or {@code Map}.
    */
   record Json(Map<String, ? extends @Nullable Object> members) implements Element {
     public Json {

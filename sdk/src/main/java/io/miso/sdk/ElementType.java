@@ -5,13 +5,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How elements of a set, values of a register and keys of a map look in Java: a codec. An implementation of your own maps a class of
- * yours to {@link Element}s; it must be thread-safe, and turn equal values into equal elements. {@code JacksonElements} in {@code
- * io.miso.sdk.jackson} makes them for records and other classes.
+ * A codec between Java values and the {@link Element}s that nodes store as set elements, register
+ * values and map keys. You can implement it for your own classes. An implementation must be
+ * thread-safe and must encode equal values as equal elements. {@code JacksonElements} in
+ * {@code io.miso.sdk.jackson} creates codecs for records and other classes.
  *
  * <pre>{@code
  * ElementType<Duration> DURATION = ElementType.of(
- *     duration -> Element.of(duration.toMillis()), element -> Duration.ofMillis(element.asNumber().longValue()));
+ *     duration -> Element.of(duration.toMillis()),
+ *     element -> Duration.ofMillis(element.asNumber().longValue()));
  * }</pre>
  *
  * @param <E> the Java type
@@ -22,30 +24,33 @@ public interface ElementType<E> {
   ElementType<String> STRING = of(Element::of, Element::asString);
 
   /**
-   * Numbers of one domain: what is integral and fits 64 bits is a {@code Long} when read, whatever it was written as; every other
-   * number is a {@code Double}.
+   * Numbers. An integral value that fits in 64 bits is read as a {@code Long}, whichever class it
+   * was written with. Any other value is read as a {@code Double}.
    */
   ElementType<Number> NUMBER = of(Element::of, Element::asNumber);
 
   /** Booleans. */
   ElementType<Boolean> BOOLEAN = of(Element::of, Element::asBoolean);
 
-  /** Bytes, in a form that is equal by content. */
+  /** Byte strings, which are compared by content. */
   ElementType<Element.Bytes> BYTES = of(bytes -> bytes, Element::asBytes);
 
-  /** Arrays: unmodifiable lists of what {@link #OBJECT} has for members, and equal like them. */
+  /**
+   * Arrays, as unmodifiable lists. Items follow the same rules as the members of {@link #OBJECT}.
+   */
   ElementType<List<@Nullable Object>> ARRAY = of(Element::ofArray, Element::asArray);
 
   /**
-   * JSON objects: unmodifiable maps of strings, {@code Long}, {@code Double}, booleans, null, {@link Element.Bytes}, lists and maps.
-   * Numbers inside follow the rule of {@link #NUMBER}, so that {@code 5} (an {@code Integer}) is read as {@code 5L}.
+   * JSON objects, as unmodifiable maps of strings, {@code Long}, {@code Double}, booleans, null,
+   * {@link Element.Bytes}, lists and maps. Numbers follow the rule of {@link #NUMBER}, so the
+   * {@code Integer} {@code 5} is read as {@code 5L}.
    */
   ElementType<Map<String, @Nullable Object>> OBJECT = of(Element::ofObject, Element::asObject);
 
-  /** Elements of any kind, as they are. */
+  /** Elements of any kind, without conversion. */
   ElementType<Element> ELEMENT = of(element -> element, element -> element);
 
-  /** A codec of two functions; see {@link #encode} and {@link #decode}. */
+  /** Creates a codec from two functions; see {@link #encode} and {@link #decode}. */
   static <E> ElementType<E> of(Encoder<E> encoder, Decoder<E> decoder) {
     return new ElementType<>() {
       @Override
@@ -61,16 +66,17 @@ public interface ElementType<E> {
   }
 
   /**
-   * To the form that nodes hold.
+   * Converts a Java value to an element.
    *
-   * @throws MisoException.InvalidRequest if the value has no such form
+   * @throws MisoException.InvalidRequest if the value cannot be represented as an element
    */
   Element encode(E value);
 
   /**
-   * From the form that nodes hold.
+   * Converts an element to a Java value.
    *
-   * @throws MisoException.WrongType if another value than one of {@code E} is stored, as {@link Element#asString} and its like throw it
+   * @throws MisoException.WrongType if the element does not represent an {@code E};
+   *     {@link Element#asString} and the other accessors throw this exception for you
    */
   E decode(Element element);
 

@@ -6,68 +6,79 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What can be over at some time. From then on it is on every node as though nobody had written it, and leaves memory, disk and network. Whoever writes afterwards begins anew,
- * without an end.
+ * A CRDT that can have an expiry time, set directly or as a TTL (time to live). Once the CRDT has
+ * expired, every node treats it as never written, stops replicating it and removes it from memory
+ * and disk. A later write starts a new value without an expiry time.
  *
- * <p>The end is a part of the value: changes made until then, on whatever node, are over with it. Of ends set at the same time on several nodes the latest counts, so
- * that what somebody renewed without a connection to the others is there again once he is back. A deletion takes the end with it.
+ * <p>The expiry time is part of the replicated value and covers all earlier writes from any node.
+ * If several nodes set an expiry time concurrently, the latest time wins. A value that was renewed
+ * during a network partition therefore reappears on the other nodes when the partition heals.
+ * Deleting a CRDT also removes its expiry time.
  *
- * <p>What is under a key of a map is over with the map, or earlier where it has an end of its own. What is in a map in a map has none: it is over with that.
+ * <p>A map value expires with its map, or earlier if it has its own expiry time. A value in a
+ * nested map cannot have its own expiry time; it expires with the nested map.
  *
- * <p>Where each change is to let it last anew, {@link StatefulObject#lasting} and {@link ORMap#lasting} set the end with the change.
+ * <p>To renew the TTL with every write, use {@link StatefulObject#withTtl} or
+ * {@link ORMap#withTtl}.
+ * The manual's page on expiry lists the known limitations with several nodes.
  */
 public interface Expiring {
 
   /**
-   * Has it be over so long after the node was asked.
+   * Sets a TTL, counted from the time that the node receives the request.
    *
-   * @param time from 1 ms on
-   * @return whether there was anything: what was never written, deleted or over already stays so
+   * @param time the TTL, at least 1 ms
+   * @return true if the CRDT exists; false if it was never written, was deleted or has expired, in
+   *     which case nothing changes
    */
   default boolean expireAfter(Duration time) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #expireAfter} without waiting. */
+  /** Asynchronous version of {@link #expireAfter}. */
   default CompletionStage<Boolean> expireAfterAsync(Duration time) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * Has it be over at a time; at once where that has passed.
+   * Sets the expiry time. If that time has passed, the CRDT expires immediately.
    *
-   * @param moment after 1970
-   * @return as {@link #expireAfter}
+   * @param moment a time after the Unix epoch
+   * @return true if the CRDT exists, as for {@link #expireAfter}
    */
   default boolean expireAt(Instant moment) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #expireAt} without waiting. */
+  /** Asynchronous version of {@link #expireAt}. */
   default CompletionStage<Boolean> expireAtAsync(Instant moment) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * Takes the end away: it stays.
+   * Removes the expiry time, so that the CRDT no longer expires.
    *
-   * @return as {@link #expireAfter}
+   * @return true if the CRDT exists, as for {@link #expireAfter}
    */
   default boolean persist() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #persist} without waiting. */
+  /** Asynchronous version of {@link #persist}. */
   default CompletionStage<Boolean> persistAsync() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** When it is over, by the clocks of the nodes; empty where it stays, or there is nothing. Of what is in a map the end of its own, not that of the map. */
+  /**
+   * Returns the expiry time, which is measured by the nodes' clocks. The result is empty if the
+   * CRDT has no expiry time or does not exist. For a map value, this is the value's own expiry time
+   * and not the map's.
+   */
   default Optional<Instant> expiresAt() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #expiresAt} without waiting. */
+  /** Asynchronous version of {@link #expiresAt}. */
   default CompletionStage<Optional<Instant>> expiresAtAsync() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }

@@ -1,8 +1,8 @@
 package io.miso.sdk;
 
 /**
- * A set that elements are only added to.
+ * A grow-only set: elements can be added but not removed.
  *
- * @param <E> what the elements are in Java
+ * @param <E> the Java type of the elements
  */
 public interface GSet<E> extends CrdtSet<E> {}

@@ -1,10 +1,10 @@
 package io.miso.sdk;
 
 /**
- * A register that shows the latest assignment, by the clocks of the nodes. An assignment always wins over what its node had seen, whatever
- * the clocks say; of assignments made at the same time on different nodes the clocks choose one and the others are lost. Where that matters,
- * take an {@link MVRegister}.
+ * A last-writer-wins register. An assignment always replaces the value that its node has seen,
+ * regardless of clock skew. Among concurrent assignments on different nodes, the one with the
+ * latest timestamp wins and the others are lost. Use an {@link MVRegister} to keep them all.
  *
- * @param <E> what the values are in Java
+ * @param <E> the Java type of the value
  */
 public interface LWWRegister<E> extends SingleValueRegister<E> {}

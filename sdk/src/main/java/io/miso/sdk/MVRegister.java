@@ -5,25 +5,27 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register that keeps every value assigned at the same time on different nodes, until a later assignment replaces them all.
+ * A multi-value register. It keeps all values that were assigned concurrently on different nodes,
+ * until a later assignment replaces them.
  *
- * @param <E> what the values are in Java
+ * @param <E> the Java type of the values
  */
 public interface MVRegister<E> extends Watchable<Set<E>>, Expiring {
 
-  /** Assigns a value in place of those that this node shows. */
+  /** Assigns a value, replacing all values that this node has seen. */
   void assign(E value);
 
-  /** {@link #assign} without waiting. */
+  /** Asynchronous version of {@link #assign}. */
   CompletionStage<@Nullable Void> assignAsync(E value);
 
   /**
-   * The values on this node, unmodifiable: one, or several where assignments were concurrent; none if never assigned, or deleted.
+   * Returns the values on this node as an unmodifiable set. The set has several values after
+   * concurrent assignments, and none if the register was never assigned or was deleted.
    *
-   * @throws MisoException.WrongType if it holds a value of another type than {@code E}
+   * @throws MisoException.WrongType if the register holds a value of another type than {@code E}
    */
   Set<E> getValue();
 
-  /** {@link #getValue} without waiting. */
+  /** Asynchronous version of {@link #getValue}. */
   CompletionStage<Set<E>> getValueAsync();
 }

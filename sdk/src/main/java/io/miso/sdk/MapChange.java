@@ -3,10 +3,11 @@ package io.miso.sdk;
 import java.util.Set;
 
 /**
- * What changed in a map since its watcher was told last; immutable. No key is in both.
+ * The immutable changes to a map since the watcher's previous notification. No key is both changed
+ * and removed.
  *
- * @param changed keys that are new, or under which something changed, each with all that is under it now; and no others
- * @param removed keys that are gone
- * @param <K> what the keys are in Java
+ * @param changed only the keys that were added or modified, each with its complete current value
+ * @param removed the keys that were removed
+ * @param <K> the Java type of the keys
  */
 public record MapChange<K>(MapValue<K> changed, Set<K> removed) {}

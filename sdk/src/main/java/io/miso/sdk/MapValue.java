@@ -5,67 +5,69 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What an {@link ORMap} held at one moment; immutable. It is asked as the map is, and answers with values where the map answers with CRDTs:
- * what is not there reads as what was never written.
+ * An immutable snapshot of an {@link ORMap}. Its getters mirror the map's, but return values
+ * instead of CRDT handles. A missing key has the value of a CRDT that was never written.
  *
- * <p>All methods throw {@link MisoException.WrongType} where an element or key is of another type than asked for.
+ * <p>All methods throw {@link MisoException.WrongType} if an element or key has a different type
+ * than requested.
  *
- * @param <K> what the keys are in Java
+ * @param <K> the Java type of the keys
  */
 public interface MapValue<K> {
 
-  /** The keys, each once, in the order of elements; unmodifiable. */
+  /** Returns the keys as an unmodifiable set, in element order (see {@link Scan}). */
   Set<K> keys();
 
   /**
-   * The data types under each key, under the names that {@link CrdtEntry} has for them; unmodifiable, in the order of {@link #keys}. For who does
-   * not know what is in a map.
+   * Returns the data types stored under each key, named as in {@link CrdtEntry}. The map is
+   * unmodifiable and ordered like {@link #keys}. Use it to read a map whose structure you do not
+   * know.
    */
   default Map<K, Set<String>> types() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * The value of a counter; 0 if there is none.
+   * Returns the value of the counter under the key, or 0 if there is none.
    *
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long getGCounter(K key);
 
   /**
-   * The value of a counter; 0 if there is none.
+   * Returns the value of the counter under the key, or 0 if there is none.
    *
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long getPNCounter(K key);
 
-  /** The elements of a set, unmodifiable; none if there is no set. */
+  /** Returns the unmodifiable elements of the set under the key; empty if there is no set. */
   <E> Set<E> getGSet(K key, ElementType<E> type);
 
-  /** The elements of a set, unmodifiable; none if there is no set. */
+  /** Returns the unmodifiable elements of the set under the key; empty if there is no set. */
   <E> Set<E> getORSet(K key, ElementType<E> type);
 
-  /** The elements of a set, unmodifiable; none if there is no set. */
+  /** Returns the unmodifiable elements of the set under the key; empty if there is no set. */
   <E> Set<E> getRWSet(K key, ElementType<E> type);
 
-  /** The values of a register, unmodifiable; none if there is no register. */
+  /** Returns the unmodifiable values of the register under the key; empty if there is none. */
   <E> Set<E> getMVRegister(K key, ElementType<E> type);
 
-  /** The value of a register. */
+  /** Returns the value of the register under the key; empty if there is none. */
   <E> Optional<E> getLWWRegister(K key, ElementType<E> type);
 
-  /** The value of a register. */
+  /** Returns the value of the register under the key; empty if there is none. */
   <E> Optional<E> getMaxRegister(K key, ElementType<E> type);
 
-  /** The value of a register. */
+  /** Returns the value of the register under the key; empty if there is none. */
   <E> Optional<E> getMinRegister(K key, ElementType<E> type);
 
-  /** The flag; false if there is none. */
+  /** Returns the value of the flag under the key, or false if there is none. */
   boolean getEWFlag(K key);
 
-  /** The flag; false if there is none. */
+  /** Returns the value of the flag under the key, or false if there is none. */
   boolean getDWFlag(K key);
 
-  /** What was in a map inside this one; empty if there is none. */
+  /** Returns the snapshot of the nested map under the key; empty if there is none. */
   <J> MapValue<J> getORMap(K key, ElementType<J> keys);
 }

@@ -1,11 +1,14 @@
 package io.miso.sdk;
 
 /**
- * A register that shows the greatest value assigned to it. An assignment that is not above what this node shows changes nothing.
+ * A register that keeps the greatest value assigned to it. Assigning a value that is not greater
+ * than this node's current value has no effect.
  *
- * <p>Values are compared in the order of {@link Element}s: booleans, false first; numbers by value, NaN above all; strings by UTF-16 code units;
- * bytes unsigned; arrays item by item; objects entry by entry. What is of a later kind in this list is above all of an earlier one.
+ * <p>{@link Element}s are ordered first by kind: booleans, numbers, strings, bytes, arrays,
+ * objects. Within a kind, false is less than true, numbers compare by value with NaN greatest,
+ * strings by UTF-16 code units, bytes as unsigned values, arrays item by item, and objects entry by
+ * entry.
  *
- * @param <E> what the values are in Java
+ * @param <E> the Java type of the value
  */
 public interface MaxRegister<E> extends SingleValueRegister<E> {}

@@ -1,7 +1,7 @@
 package io.miso.sdk;
 
 /**
- * The way of one function to its Stateful Objects; the first thing to open.
+ * The entry point of the SDK: a function's connection to its Stateful Objects.
  *
  * <pre>{@code
  * try (Miso miso = Miso.connect()) {
@@ -11,53 +11,65 @@ package io.miso.sdk;
  * }
  * }</pre>
  *
- * <p><b>Consistency.</b> An operation is applied and answered by the node, and sees everything that was acknowledged on this node
- * before. Nodes that run the same function exchange changes in the background; those that have seen the same changes hold the same
- * values. Nothing waits for another node but {@link StatefulObject#sync}.
+ * <p><b>Consistency.</b> The local node applies each operation, and the operation sees every write
+ * that this node acknowledged before. Nodes that run the same function replicate changes in the
+ * background and are eventually consistent: nodes that have received the same changes hold the same
+ * values. A call waits for other nodes only in these cases: {@link StatefulObject#sync}, a
+ * {@link Delivery} report, a {@link BoundedCounter} that needs more rights, and the first use of a
+ * CRDT on a node, which may fetch the state from peers.
  *
- * <p><b>Errors.</b> Blocking methods throw {@link MisoException}, stages of {@code ...Async} methods complete exceptionally with it.
+ * <p><b>Errors.</b> Blocking methods throw {@link MisoException}. The stages returned by
+ * {@code ...Async} methods complete exceptionally with it.
  *
- * <p><b>Threads.</b> Thread-safe and meant to be shared; open one per process. No lock is held while waiting, so virtual threads may
- * wait in any number. Stages complete on a thread of the SDK or of the node, over a daemon on the very thread that reads answers:
- * dependents that block, or compute for long, belong on an executor of your own ({@code thenApplyAsync(..., executor)}). One that waits
- * there for another answer is an {@link IllegalStateException}, at once.
+ * <p><b>Threads.</b> A {@code Miso} is thread-safe; open one per process and share it. A waiting
+ * call holds no lock, so any number of virtual threads can wait. Stages complete on a thread of the
+ * SDK or of the embedded node. With a daemon, that is the I/O thread that reads all responses. Run
+ * callbacks that block or take long on your own executor, with {@code thenApplyAsync(...,
+ * executor)}. Waiting for another response on the I/O thread throws {@link IllegalStateException}.
  *
- * <p>Interfaces of this package are made to be used, not implemented: methods will be added.
+ * <p>The interfaces in this package are not meant to be implemented by applications. Later releases
+ * will add methods.
  */
 public interface Miso extends AutoCloseable {
 
   /**
-   * Connects to the daemon that the environment names; see {@link MisoBuilder}.
+   * Connects to the daemon with the settings from the environment; see {@link MisoBuilder}.
    *
-   * @throws MisoException.InvalidRequest if {@code MISO_FUNCTION_NAME} is missing or another variable cannot be used
-   * @throws MisoException.Unavailable if no node answers within the connect timeout
+   * @throws MisoException.InvalidRequest if {@code MISO_FUNCTION_NAME} is missing or another
+   *     variable is invalid
+   * @throws MisoException.Unavailable if no node responds within the connect timeout
    */
   static Miso connect() {
     return builder().connect();
   }
 
-  /** Settings other than those of the environment. */
+  /** Returns a builder for settings that override the environment. */
   static MisoBuilder builder() {
     return new MisoBuilder();
   }
 
-  /** The function that owns the objects. */
+  /** Returns the name of the function that owns the objects. */
   String function();
 
-  /** The default object of the function; its id is the lower-case hex SHA-256 of the function's name. Nothing is sent. */
+  /**
+   * Returns the function's default object, without sending a request. Its id is the SHA-256 hash of
+   * the function name in lower-case hex.
+   */
   StatefulObject statefulObject();
 
   /**
-   * Another object of the function. Objects come into being with their first CRDT. Nothing is sent.
+   * Returns the function's object with the given id, without sending a request. The first write to
+   * one of its CRDTs creates the object.
    *
-   * @param id any text but the empty one
-   * @throws MisoException.InvalidRequest if the id is empty or no well-formed text
+   * @param id any non-empty string
+   * @throws MisoException.InvalidRequest if the id is empty or is not well-formed Unicode
    */
   StatefulObject statefulObject(String id);
 
   /**
-   * Ends the session with the daemon, and with it the registration of this instance; or closes the node if this started it. Calls in
-   * flight may still be answered for a moment.
+   * Closes the session with the daemon, which also ends this instance's registration. If this
+   * instance started an embedded node, stops that node. Calls in flight have a short time to
+   * complete.
    */
   @Override
   void close();

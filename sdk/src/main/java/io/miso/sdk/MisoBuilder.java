@@ -11,9 +11,12 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a connection to a daemon. What is not set comes from the environment: {@code MISO_HOST_IP} (default {@code
- * 127.0.0.1}), {@code MISO_HOST_PORT} (5001), {@code MISO_FUNCTION_NAME} (required), {@code MISO_NODE_NAME} (none), {@code
- * MISO_REPLICA_ID} (the host name), {@code MISO_TOKEN_FILE} (none). A variable that is blank counts as not set, and all are read as UTF-8 whatever the locale. Not
+ * Configures a connection to a daemon. A setting that you do not set comes from the environment:
+ * {@code MISO_HOST_IP} (default {@code 127.0.0.1}), {@code MISO_HOST_PORT} (default 5001),
+ * {@code MISO_FUNCTION_NAME} (required), {@code MISO_NODE_NAME} (optional), {@code MISO_REPLICA_ID}
+ * (default: the host name) and {@code MISO_TOKEN_FILE} (optional).
+ *
+ * <p>A blank variable counts as unset. Variables are read as UTF-8 in any locale. A builder is not
  * thread-safe.
  */
 public final class MisoBuilder {
@@ -39,69 +42,80 @@ public final class MisoBuilder {
 
   MisoBuilder() {}
 
-  /** Variables to use in place of those of the process. */
+  /** Sets the variables to use instead of the process environment. */
   public MisoBuilder environment(Map<String, String> variables) {
     environment = Map.copyOf(variables);
     return this;
   }
 
-  /** Name or address of the daemon's host, an IPv6 address with or without brackets. */
+  /** Sets the daemon's host name or IP address. Brackets around an IPv6 address are optional. */
   public MisoBuilder host(String name) {
     host = name;
     return this;
   }
 
   /**
-   * Port of the daemon.
+   * Sets the daemon's port.
    *
-   * @param number from 1 to 65535
+   * @param number a port from 1 to 65535
    */
   public MisoBuilder port(int number) {
     port = number;
     return this;
   }
 
-  /** Name of the function that owns the objects. */
+  /** Sets the name of the function that owns the objects. */
   public MisoBuilder function(String name) {
     function = name;
     return this;
   }
 
-  /** Label of the node, for registrations. */
+  /** Sets the node's label in registrations. */
   public MisoBuilder nodeName(String name) {
     nodeName = name;
     return this;
   }
 
-  /** Name of this instance of the function, for registrations and diagnostics. Two instances may share one without harm. */
+  /**
+   * Sets the name of this function instance in registrations and diagnostics. Two instances can
+   * safely use the same name.
+   */
   public MisoBuilder replicaId(String id) {
     replicaId = id;
     return this;
   }
 
   /**
-   * The file with the token that proves which function this is, where the node asks for one. It is read at each attempt to connect, so that a new one needs no restart.
+   * Sets the file with the function's token, for nodes that require authentication. The SDK reads
+   * the file at each connection attempt, so you can rotate the token without a restart.
    */
   public MisoBuilder tokenFile(Path file) {
     tokenFile = file.toString();
     return this;
   }
 
-  /** How long {@link #connect} waits, and a call that finds no connection; default 5 s. */
+  /**
+   * Sets how long {@link #connect} waits for the daemon, and how long a call waits for a
+   * connection. The default is 5 s.
+   */
   public MisoBuilder connectTimeout(Duration timeout) {
     connectTimeout = above0("connectTimeout", timeout, timeout.compareTo(Duration.ZERO) > 0);
     return this;
   }
 
-  /** How long a call may take; default 10 s. A {@code sync} may take its own timeout on top. */
+  /**
+   * Sets the deadline of each call. The default is 10 s. A {@code sync} call adds its own timeout
+   * to it.
+   */
   public MisoBuilder callTimeout(Duration timeout) {
     callTimeout = above0("callTimeout", timeout, timeout.compareTo(Duration.ZERO) > 0);
     return this;
   }
 
   /**
-   * What becomes of operations while the daemon is away. If not set, they wait for an attempt to connect that is under way, at most for
-   * the connect timeout, and end {@link MisoException.Unavailable} at once after one has failed, until the daemon is back.
+   * Sets how operations are handled while the SDK is disconnected from the daemon. By default they
+   * wait for the current connection attempt, at most for the connect timeout. After an attempt has
+   * failed, they fail immediately with {@link MisoException.Unavailable} until the SDK reconnects.
    */
   public MisoBuilder whileAway(WhileAway choice) {
     whileAway = choice;
@@ -109,8 +123,9 @@ public final class MisoBuilder {
   }
 
   /**
-   * Whether the session goes on when the connection comes back, which is so if not set: what was sent and not answered is then answered
-   * after all, and applied once. Otherwise it is {@link MisoException.Unconfirmed} as soon as the connection breaks.
+   * Sets whether the session resumes after a reconnect. The default is true: operations in flight
+   * are then applied exactly once and complete normally. If false, writes in flight fail with
+   * {@link MisoException.Unconfirmed} as soon as the connection breaks.
    */
   public MisoBuilder resume(boolean chosen) {
     resume = chosen;
@@ -118,32 +133,47 @@ public final class MisoBuilder {
   }
 
   /**
-   * How many operations may be sent and not answered; default 4,096, and never more than the node allows. Others wait for their turn.
+   * Sets the maximum number of operations in flight, that is, sent and awaiting a response. Further
+   * operations are queued. The default is 4,096; a lower limit on the node takes precedence.
    *
-   * @param operations above 0
+   * @param operations a positive number
    */
+  public MisoBuilder maxInFlight(int operations) {
+    unanswered = above0("maxInFlight", operations, operations > 0);
+    return this;
+  }
+
+  /** Alias of {@link #maxInFlight}. */
   public MisoBuilder unanswered(int operations) {
     unanswered = above0("unanswered", operations, operations > 0);
     return this;
   }
 
   /**
-   * How many operations may wait to be sent; default 100,000. Those beyond end {@link MisoException.Unavailable} at once. They wait where
-   * callers do not wait for answers, and so make more than the node answers.
+   * Sets the maximum number of operations that are queued to be sent. Further operations fail
+   * immediately with {@link MisoException.Unavailable}. The default is 100,000. The queue grows if
+   * asynchronous calls are made faster than the node completes them.
    *
-   * @param operations above 0
+   * @param operations a positive number
    */
+  public MisoBuilder maxQueued(int operations) {
+    waiting = above0("maxQueued", operations, operations > 0);
+    return this;
+  }
+
+  /** Alias of {@link #maxQueued}. */
   public MisoBuilder waiting(int operations) {
     waiting = above0("waiting", operations, operations > 0);
     return this;
   }
 
   /**
-   * Connects, repeating attempts until a node answers.
+   * Connects to the daemon, retrying until the connect timeout.
    *
-   * @throws MisoException.InvalidRequest if a setting is missing or cannot be used; the message names it
-   * @throws MisoException.NotAllowed if the node asks for a token, and this program has none that it accepts
-   * @throws MisoException.Unavailable if no node answers within the connect timeout
+   * @throws MisoException.InvalidRequest if a setting is missing or invalid; the message names it
+   * @throws MisoException.NotAllowed if the node requires a token, and the token is missing or
+   *     rejected
+   * @throws MisoException.Unavailable if no node responds within the connect timeout
    */
   public Miso connect() {
     ConnectionSettings settings = settings();
@@ -151,9 +181,10 @@ public final class MisoBuilder {
   }
 
   /**
-   * Starts connecting and does not wait: calls fail with {@link MisoException.Unavailable} until a node answers.
+   * Starts connecting in the background and returns immediately. Until a node responds, calls are
+   * handled as {@link #whileAway} specifies.
    *
-   * @throws MisoException.InvalidRequest if a setting is missing or cannot be used; the message names it
+   * @throws MisoException.InvalidRequest if a setting is missing or invalid; the message names it
    */
   public Miso build() {
     ConnectionSettings settings = settings();

@@ -3,11 +3,15 @@ package io.miso.sdk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why an operation did not answer. The type says what to do next; each message is one sentence for a person.
+ * The base class of all errors from MISO operations. The subclass tells the program what to do
+ * next; the message is for people, and its wording can change between releases.
  *
- * <p>Asynchronous calls complete exceptionally with one of these (as the cause of a {@code CompletionException}), blocking calls throw
- * it; what is wrong with the arguments alone is thrown at once by both. Nothing was applied, unless it is {@link Unconfirmed}, or {@link OutOfRange} and the message says so. Using a {@link Miso}
- * after it was closed is a mistake in the program and an {@link IllegalStateException}.
+ * <p>Blocking calls throw these exceptions. Asynchronous calls complete exceptionally with them, as
+ * the cause of a {@code CompletionException}. Both throw immediately if an argument is invalid.
+ *
+ * <p>A failed operation was not applied, unless the exception is {@link Unconfirmed} or its message
+ * says that it was, as with some cases of {@link OutOfRange}. Using a closed {@link Miso} is a
+ * programming error and throws {@link IllegalStateException}.
  */
 public abstract sealed class MisoException extends RuntimeException {
 
@@ -17,14 +21,17 @@ public abstract sealed class MisoException extends RuntimeException {
     super(message, cause);
   }
 
-  /** A value that is never accepted: an empty name, an amount of 0, JSON that is none. Change the program; do not repeat. */
+  /**
+   * An argument or setting is invalid, such as an empty name, an amount of 0 or malformed JSON. Fix
+   * the program; retrying does not help.
+   */
   public static final class InvalidRequest extends MisoException {
 
     private static final long serialVersionUID = 1;
     private final String field;
 
     /**
-     * Refuses a request.
+     * Creates the exception.
      *
      * @param field see {@link #field()}
      */
@@ -38,8 +45,9 @@ public abstract sealed class MisoException extends RuntimeException {
     }
 
     /**
-     * The parameter or variable at fault, under the name it has in the wire contract or in the environment, for example {@code
-     * value} or {@code MISO_FUNCTION_NAME}; empty where the node did not say.
+     * Returns the invalid parameter or variable, named as in the wire protocol or the environment,
+     * for example {@code value} or {@code MISO_FUNCTION_NAME}. Returns an empty string if the node
+     * did not name one.
      */
     public String field() {
       return field;
@@ -47,8 +55,9 @@ public abstract sealed class MisoException extends RuntimeException {
   }
 
   /**
-   * The name belongs to a CRDT of another type, or it holds elements of another type than asked for. Use the type that the message
-   * names, take another name, or delete the CRDT first.
+   * The name is in use by a CRDT of another type, or the CRDT contains elements of another type
+   * than requested. Use the type that the message names, choose another name, or delete the CRDT
+   * first.
    */
   public static final class WrongType extends MisoException {
 
@@ -64,8 +73,9 @@ public abstract sealed class MisoException extends RuntimeException {
   }
 
   /**
-   * This program has no token, or one that does not grant what it asks for; the message says which. Nothing was applied. Have {@code MISO_TOKEN_FILE} name the
-   * file with the function's token, or have the operator grant more.
+   * Access was denied: the program has no token, or its token does not permit the operation. The
+   * message says which. Nothing was applied. Set {@code MISO_TOKEN_FILE} to the function's token
+   * file, or ask the operator for a token with more permissions.
    */
   public static final class NotAllowed extends MisoException {
 
@@ -80,7 +90,10 @@ public abstract sealed class MisoException extends RuntimeException {
     }
   }
 
-  /** A limit of the node is reached, which the message names. Store less, or have the operator raise the limit. */
+  /**
+   * The operation would exceed a limit of the node. The message names the limit. Store less, or ask
+   * the operator to raise the limit.
+   */
   public static final class LimitExceeded extends MisoException {
 
     private static final long serialVersionUID = 1;
@@ -91,9 +104,11 @@ public abstract sealed class MisoException extends RuntimeException {
   }
 
   /**
-   * A number cannot be told exactly: a counter whose value does not fit 64 bits. What is stored is intact. An addition ends so in two ways that the message
-   * tells apart: it was refused, because the share of this node would overflow; or it was applied, and the sum over all nodes cannot
-   * be told until subtractions bring it back into range. Do not repeat it.
+   * A counter's value does not fit in 64 bits. The stored state is intact. Do not retry.
+   *
+   * <p>An addition can fail in two ways, which the message distinguishes. Either the node rejected
+   * it because the node's own share would overflow, or the node applied it and the sum over all
+   * nodes is unreadable until subtractions bring it back into range.
    */
   public static final class OutOfRange extends MisoException {
 
@@ -109,8 +124,10 @@ public abstract sealed class MisoException extends RuntimeException {
   }
 
   /**
-   * This node, and those that it reaches, have not the rights to count a {@link BoundedCounter} down that far; the value may well be above the amount. Or
-   * this node has not as many as it was to give away. Nothing was applied. Ask for less, or again once the other nodes can be reached.
+   * This node and its reachable peers have too few rights to subtract the amount from a
+   * {@link BoundedCounter}, even though the value may be large enough. A transfer fails in the same
+   * way if this node has too few rights. Nothing was applied. Use a smaller amount, or retry when
+   * the other nodes are reachable.
    */
   public static final class InsufficientRights extends MisoException {
 
@@ -126,8 +143,8 @@ public abstract sealed class MisoException extends RuntimeException {
   }
 
   /**
-   * The node could not be reached, or is starting or leaving. Nothing was applied, so the call may be repeated: at once for a short
-   * interruption, better after a pause. The connection comes back by itself.
+   * The node is unreachable, starting or shutting down. Nothing was applied, so the call is safe to
+   * retry, preferably with backoff. The SDK reconnects automatically.
    */
   public static final class Unavailable extends MisoException {
 
@@ -139,12 +156,17 @@ public abstract sealed class MisoException extends RuntimeException {
   }
 
   /**
-   * The operation was sent and no answer came: the deadline passed, the daemon lost the session (it was restarted, or away for too
-   * long), the caller was interrupted or the node failed. It <b>may or may not have been applied</b>. A connection that breaks is no
-   * such end: the session goes on with the next one, and each operation is applied once. Adding to a set, assigning and deleting
-   * may be repeated without harm; before repeating an addition to a counter, decide whether counting twice or not at all is worse.
-   * Where the message says that the change is applied, the node cannot write to its disk: it counts unless the node crashes first, so do not repeat it.
-   * Only operations that change something end so.
+   * A write was sent, but its outcome is unknown: it <b>may or may not have been applied</b>. The
+   * deadline passed, the daemon lost the session (it restarted, or the session expired), the
+   * calling thread was interrupted, or the node failed. Reads never fail with this exception. A
+   * broken connection alone does not cause it either: the session resumes and applies each
+   * operation once.
+   *
+   * <p>Adding to a set, assigning and deleting are safe to retry. Before you retry an addition to a
+   * counter, decide whether counting twice or not at all is worse.
+   *
+   * <p>If the message says that the change was applied, the node cannot write to its disk. The
+   * change holds unless the node crashes first, so do not retry it.
    */
   public static final class Unconfirmed extends MisoException {
 

@@ -1,17 +1,18 @@
 package io.miso.sdk;
 
 /**
- * What text may name functions, objects and CRDTs, for bindings: the wire would replace what is not well-formed, and the empty text
- * means something else there.
+ * Validates the names of functions, objects and CRDTs for the SDK's transports. A name must be
+ * well-formed Unicode, because encoding would otherwise alter it. It must not be empty, because the
+ * empty string has a special meaning in the protocol.
  */
 public final class Names {
 
   private Names() {}
 
   /**
-   * Passes a name on.
+   * Returns the name if it is valid.
    *
-   * @throws MisoException.InvalidRequest if it is empty or no well-formed Unicode
+   * @throws MisoException.InvalidRequest if the name is empty or is not well-formed Unicode
    */
   public static String require(String field, String name) {
     if (name.isEmpty()) {
@@ -21,9 +22,9 @@ public final class Names {
   }
 
   /**
-   * Passes text on.
+   * Returns the string if it is well-formed Unicode.
    *
-   * @throws MisoException.InvalidRequest if a surrogate stands alone
+   * @throws MisoException.InvalidRequest if the string contains a lone surrogate
    */
   public static String requireWellFormed(String field, String text) {
     for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {

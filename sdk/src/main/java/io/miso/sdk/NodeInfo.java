@@ -1,10 +1,10 @@
 package io.miso.sdk;
 
 /**
- * A node as others know it.
+ * The identity of a node in the cluster.
  *
- * @param nodeId 32 hex digits, unique
- * @param name its label; its id where the node that answers never met it
- * @param address {@code host:port}
+ * @param nodeId the node's unique id, 32 hex digits
+ * @param name the node's label, or its id if the local node has never been connected to it
+ * @param address the node's address as {@code host:port}
  */
 public record NodeInfo(String nodeId, String name, String address) {}

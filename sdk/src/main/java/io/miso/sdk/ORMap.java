@@ -6,8 +6,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from keys to CRDTs of any type but {@link BoundedCounter}, maps among them. What is under a key is got as from an object, and used in
- * the same way:
+ * An observed-remove map from keys to CRDTs. A value can have any type except
+ * {@link BoundedCounter}, including another map. Get and use the values like the CRDTs of an
+ * object:
  *
  * <pre>{@code
  * ORMap<String> cart = object.getORMap("cart");
@@ -15,76 +16,94 @@ import org.jspecify.annotations.Nullable;
  * cart.getORMap("addresses").getLWWRegister("home").assign("Main Street 1");
  * }</pre>
  *
- * <p>A key is in the map while something under it has content; an emptied set takes its key with it. Values of two types under one key are two
- * values that do not touch each other. Removing a key takes away what this node has seen under it; what others write there at the same time
- * survives, as if just created.
+ * <p>A key is present while a value under it has content, so removing the last element of a set
+ * also removes its key. Values of different types under the same key are independent. Removing a
+ * key removes the writes that this node has seen. Concurrent writes on other nodes survive, as if
+ * they had created the key.
  *
- * <p>Each method is one operation. There is none that changes several keys.
+ * <p>Each method is one operation. To change several keys atomically, use a {@link Batch}.
  *
- * @param <K> what the keys are in Java
+ * @param <K> the Java type of the keys
  */
 public interface ORMap<K> extends Crdts<K>, Watchable<MapValue<K>>, Expiring {
 
-  /** Removes what this node has seen under a key, of whatever type; changes nothing if there is nothing. */
+  /** Removes the values of all types that this node has seen under the key, if there are any. */
   void remove(K key);
 
-  /** {@link #remove} without waiting. */
+  /** Asynchronous version of {@link #remove}. */
   CompletionStage<@Nullable Void> removeAsync(K key);
 
-  /** Whether something under the key has content on this node. */
+  /** Returns true if a value under the key has content on this node. */
   boolean contains(K key);
 
-  /** {@link #contains} without waiting. */
+  /** Asynchronous version of {@link #contains}. */
   CompletionStage<Boolean> containsAsync(K key);
 
   /**
-   * What is in this map, to be used in the same way; each change of it sets when it is over, and of that alone. So a key that nobody changes for that time is gone, and leaves nothing behind:
+   * Returns a view of this map in which every write also sets the TTL of the value that it changes.
+   * The map and its other values are not affected. A key that is not written for the TTL expires
+   * and is purged later.
+   * Only the values of a top-level map can have a TTL.
    *
    * <pre>{@code
-   * object.getORMap("visits").lasting(Duration.ofMinutes(1)).getPNCounter(address).add(1);
+   * object.getORMap("visits").withTtl(Duration.ofMinutes(1)).getPNCounter(address).add(1);
    * }</pre>
    *
-   * @param time from 1 ms on, from when the node applies the change
+   * @param ttl at least 1 ms, counted from the time that the node applies the write
    */
+  default Crdts<K> withTtl(Duration ttl) {
+    // Delegates to the older name, which existing implementations override.
+    return lasting(ttl);
+  }
+
+  /** Alias of {@link #withTtl}. */
   default Crdts<K> lasting(Duration time) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** How many keys the map has on this node; the keys are not sent. */
+  /** Returns the number of keys on this node, without transferring the keys. */
   int size();
 
-  /** {@link #size} without waiting. */
+  /** Asynchronous version of {@link #size}. */
   CompletionStage<Integer> sizeAsync();
 
-  /** Whether the map has no key on this node. */
+  /** Returns true if the map is empty on this node. */
   default boolean isEmpty() {
     return size() == 0;
   }
 
   /**
-   * The keys on this node, in the order of elements; unmodifiable. The values are read as well: this costs as much as {@link #getValue}.
+   * Returns the keys on this node as an unmodifiable set, in element order. This method also reads
+   * the values, so it costs as much as {@link #getValue}; {@link #scanKeys} does not.
    *
-   * @throws MisoException.WrongType if it holds a key of another type than {@code K}
+   * @throws MisoException.WrongType if the map has a key of another type than {@code K}
    */
   Set<K> keys();
 
-  /** {@link #keys} without waiting. */
+  /** Asynchronous version of {@link #keys}. */
   CompletionStage<Set<K>> keysAsync();
 
-  /** The keys on this node, read in parts and without the values: for large maps, and for some of their keys. */
+  /**
+   * Returns a scan that reads the keys on this node page by page, without their values. Use it for
+   * a large map or for a range of keys.
+   */
   default Scan<K> scanKeys() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** All that is in the map on this node, of one moment. */
+  /** Returns a consistent snapshot of the whole map on this node. */
   MapValue<K> getValue();
 
-  /** {@link #getValue} without waiting. */
+  /** Asynchronous version of {@link #getValue}. */
   CompletionStage<MapValue<K>> getValueAsync();
 
   /**
-   * Tells what is in the map on this node, as changed, and from then on which keys change, each with all that is under it, and which are gone, whoever does it. For
-   * large maps, of which {@link #watch} makes a value at each change. What follows faster than the watcher takes it is told as one change.
+   * Watches the map and reports only the changed and removed keys, from local and remote writes.
+   * Each changed key comes with its complete value. The first notification reports all current keys
+   * as changed. For a large map this is cheaper than {@link #watch}, which builds the whole value
+   * at each change.
+   *
+   * <p>If the watcher is slower than the changes, they are coalesced.
    */
   default Watch watchChanges(Watcher<? super MapChange<K>> watcher) {
     throw new UnsupportedOperationException("not supported by this implementation");

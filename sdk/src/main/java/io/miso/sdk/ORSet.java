@@ -4,15 +4,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set with removal, on which an addition wins over a removal made at the same time elsewhere.
+ * An observed-remove set: an addition wins over a concurrent removal on another node.
  *
- * @param <E> what the elements are in Java
+ * @param <E> the Java type of the elements
  */
 public interface ORSet<E> extends CrdtSet<E> {
 
-  /** Removes an element, wherever it was added; changes nothing if it is not in. Additions that this node has not seen survive. */
+  /**
+   * Removes an element, whichever node added it. Has no effect if the set does not contain the
+   * element. Additions that this node has not yet received survive.
+   */
   void remove(E element);
 
-  /** {@link #remove} without waiting. */
+  /** Asynchronous version of {@link #remove}. */
   CompletionStage<@Nullable Void> removeAsync(E element);
 }

@@ -1,8 +1,11 @@
 package io.miso.sdk;
 
-/** What the CRDTs of an object are got from, by their names: those that a map can have, and {@link BoundedCounter}s. */
+/**
+ * The CRDTs of an object, addressed by name: all types that a map can hold, and
+ * {@link BoundedCounter}.
+ */
 public interface ObjectCrdts extends Crdts<String> {
 
-  /** A counter that is never below 0; unlike all others it has no place in a map. */
+  /** Returns a handle to a counter that never drops below 0. A map cannot hold this type. */
   BoundedCounter getBoundedCounter(String name);
 }

@@ -3,43 +3,44 @@ package io.miso.sdk;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A counter that goes up and down.
+ * A counter that can be incremented and decremented.
  *
- * <p>Amounts are above 0; 0 and below end in {@link MisoException.InvalidRequest}. Sums are exact: nothing wraps.
+ * <p>Amounts must be positive; otherwise the call throws {@link MisoException.InvalidRequest}.
+ * Arithmetic is exact and never wraps around.
  */
 public interface PNCounter extends Watchable<Long>, Expiring {
 
   /**
    * Adds an amount.
    *
-   * @param amount above 0
-   * @return the value on this node after the addition
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @param amount a positive amount
+   * @return the new value on this node
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long add(long amount);
 
-  /** {@link #add} without waiting. */
+  /** Asynchronous version of {@link #add}. */
   CompletionStage<Long> addAsync(long amount);
 
   /**
    * Subtracts an amount.
    *
-   * @param amount above 0
-   * @return the value on this node after the subtraction, which may be negative
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @param amount a positive amount
+   * @return the new value on this node, which can be negative
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long subtract(long amount);
 
-  /** {@link #subtract} without waiting. */
+  /** Asynchronous version of {@link #subtract}. */
   CompletionStage<Long> subtractAsync(long amount);
 
   /**
-   * The value on this node; 0 if never written, or deleted.
+   * Returns the value on this node, or 0 if the counter was never written or was deleted.
    *
-   * @throws MisoException.OutOfRange if it does not fit 64 bits
+   * @throws MisoException.OutOfRange if the value does not fit in 64 bits
    */
   long getValue();
 
-  /** {@link #getValue} without waiting. */
+  /** Asynchronous version of {@link #getValue}. */
   CompletionStage<Long> getValueAsync();
 }

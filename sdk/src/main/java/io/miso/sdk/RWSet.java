@@ -4,19 +4,20 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set with removal, on which a removal wins over an addition made at the same time elsewhere. It remembers what was removed, until it is deleted: for elements that come and go and rarely return, an {@link ORSet}
- * is smaller.
+ * A remove-wins set: a removal wins over a concurrent addition on another node. The set keeps a
+ * tombstone for each removed element until the set is deleted. If removed elements rarely return,
+ * an {@link ORSet} uses less space.
  *
- * @param <E> what the elements are in Java
+ * @param <E> the Java type of the elements
  */
 public interface RWSet<E> extends CrdtSet<E> {
 
   /**
-   * Removes an element, wherever it was added, and also one that is not in on this node: additions that this node has not seen
-   * lose. Adding it again after that puts it back.
+   * Removes an element, even if this node's replica does not contain it. The removal also wins over
+   * additions that this node has not yet received. A later addition puts the element back.
    */
   void remove(E element);
 
-  /** {@link #remove} without waiting. */
+  /** Asynchronous version of {@link #remove}. */
   CompletionStage<@Nullable Void> removeAsync(E element);
 }

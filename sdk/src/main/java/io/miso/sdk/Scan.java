@@ -5,44 +5,48 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The elements of a set, or the keys of a map, on this node, read in parts while they are iterated over: as many as there may be, neither side holds them
- * all. They come in order: booleans, numbers, strings by their UTF-16 code units, bytes, arrays, objects.
+ * A paged iteration over the elements of a set or the keys of a map on this node. The iterator
+ * fetches one page at a time, so no response has to contain the whole collection. Elements are
+ * returned in order: booleans, numbers, strings (by UTF-16 code units), bytes, arrays, objects.
  *
  * <pre>{@code
  * for (String day : days.scan().from("2026-01").until("2026-07")) {
- * ...
+ *   ...
  * }
  * }</pre>
  *
- * <p>It is no picture of one moment: what is there all the time comes once; what is added or removed meanwhile may come or not. An iterator asks the node
- * whenever a part is taken, blocks for the answer, and throws what a blocking call throws. Immutable, and iterated over as often as wanted.
+ * <p>A scan is not a snapshot. An element that is present throughout the scan is returned exactly
+ * once. An element that is added or removed during the scan may or may not be returned. The
+ * iterator blocks while it fetches a page, and throws the same exceptions as a blocking call. A
+ * {@code Scan} is immutable and can be iterated repeatedly.
  *
- * @param <E> what the elements are in Java
+ * @param <E> the Java type of the elements
  */
 public interface Scan<E> extends Iterable<E> {
 
-  /** Only from this element on, whether it is there or not. */
+  /** Returns a scan that starts at this element, inclusive. The element need not exist. */
   Scan<E> from(E first);
 
-  /** Only what comes before this element. */
+  /** Returns a scan that ends before this element. */
   Scan<E> until(E end);
 
   /**
-   * Only strings that begin so.
+   * Returns a scan of only the strings with this prefix.
    *
-   * @throws MisoException.InvalidRequest if a surrogate stands alone in the prefix
+   * @throws MisoException.InvalidRequest if the prefix contains a lone surrogate
    */
   Scan<E> startingWith(String prefix);
 
   /**
-   * Begins to read.
+   * Starts the scan.
    *
-   * @throws MisoException.WrongType here, or later, where an element is of another type than {@code E}
+   * @throws MisoException.WrongType from this method or from the iterator, if an element has
+   *     another type than {@code E}
    */
   @Override
   Iterator<E> iterator();
 
-  /** The same as a stream, which asks for parts as it goes. */
+  /** Returns the scan as a stream that fetches pages on demand. */
   default Stream<E> stream() {
     return StreamSupport.stream(spliterator(), false);
   }

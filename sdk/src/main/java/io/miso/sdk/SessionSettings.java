@@ -1,12 +1,13 @@
 package io.miso.sdk;
 
 /**
- * How the session with a daemon is kept; made by {@link MisoBuilder}, validated there.
+ * The settings of a session with a daemon. {@link MisoBuilder} creates and validates them.
  *
- * @param whileAway what becomes of operations without a connection
- * @param resume whether a session goes on after a broken connection; if not, what was sent and not answered is {@link
- *     MisoException.Unconfirmed} at once
- * @param unanswered how many operations are sent without an answer, where the node does not allow fewer
- * @param waiting how many operations wait to be sent while there is a connection
+ * @param whileAway how operations are handled while disconnected
+ * @param resume whether the session resumes after a reconnect; if false, writes in flight fail with
+ *     {@link MisoException.Unconfirmed} as soon as the connection breaks
+ * @param unanswered the maximum number of operations in flight; see {@link MisoBuilder#maxInFlight}
+ * @param waiting the maximum number of queued operations while connected; see
+ *     {@link MisoBuilder#maxQueued}
  */
 public record SessionSettings(WhileAway whileAway, boolean resume, int unanswered, int waiting) {}

@@ -3,10 +3,11 @@ package io.miso.sdk;
 import java.util.Set;
 
 /**
- * What changed in a set since its watcher was told last; immutable. No element is in both.
+ * The immutable changes to a set since the watcher's previous notification. No element is both
+ * added and removed.
  *
- * @param added elements that are new
- * @param removed elements that are gone
- * @param <E> what the elements are in Java
+ * @param added the elements that were added
+ * @param removed the elements that were removed
+ * @param <E> the Java type of the elements
  */
 public record SetChange<E>(Set<E> added, Set<E> removed) {}

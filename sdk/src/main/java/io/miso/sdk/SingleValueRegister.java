@@ -5,25 +5,25 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What registers have that show one value, of all that were assigned.
+ * The operations common to registers that keep a single value.
  *
- * @param <E> what the values are in Java
+ * @param <E> the Java type of the value
  */
 public interface SingleValueRegister<E> extends Watchable<Optional<E>>, Expiring {
 
-  /** Assigns a value; what becomes of it, the kind of the register says. */
+  /** Assigns a value. The register's type determines whether it replaces the current value. */
   void assign(E value);
 
-  /** {@link #assign} without waiting. */
+  /** Asynchronous version of {@link #assign}. */
   CompletionStage<@Nullable Void> assignAsync(E value);
 
   /**
-   * The value on this node; empty if never assigned, or deleted.
+   * Returns the value on this node; empty if the register was never assigned or was deleted.
    *
-   * @throws MisoException.WrongType if it holds a value of another type than {@code E}
+   * @throws MisoException.WrongType if the register holds a value of another type than {@code E}
    */
   Optional<E> getValue();
 
-  /** {@link #getValue} without waiting. */
+  /** Asynchronous version of {@link #getValue}. */
   CompletionStage<Optional<E>> getValueAsync();
 }

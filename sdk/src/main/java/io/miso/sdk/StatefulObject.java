@@ -7,179 +7,209 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A named group of CRDTs of one function. Getting a CRDT sends nothing and creates nothing: it comes into being with the first
- * write. A name belongs to one type at a time; operations of another type end in {@link MisoException.WrongType}.
+ * A named group of CRDTs that belongs to one function. The getters return a local handle and send
+ * no request; the first write creates the CRDT. A name has one type at a time, and operations for
+ * another type fail with {@link MisoException.WrongType}.
  *
- * <p>Names are any text but the empty one; another one is {@link MisoException.InvalidRequest} at once.
+ * <p>A name can be any non-empty string of well-formed Unicode. An invalid name throws
+ * {@link MisoException.InvalidRequest} immediately.
  */
 public interface StatefulObject extends ObjectCrdts {
 
-  /** The function that owns this object. */
+  /** Returns the name of the function that owns this object. */
   String function();
 
-  /** The id of this object. */
+  /** Returns the id of this object. */
   String id();
 
   /**
-   * Deletes what the node has seen under a name, of whatever type, on all nodes; changes made elsewhere at the same time survive. A
-   * deleted counter is 0 and counts on from there. Proxies stay usable.
+   * Deletes the CRDT with this name, of any type, on all nodes. The deletion removes the writes
+   * that this node has seen; concurrent writes on other nodes survive, except on a
+   * {@link BoundedCounter}. Handles remain usable: a deleted counter, for example, counts from 0
+   * again.
    *
-   * @return whether there was anything: false for a name that was never written or is already deleted
+   * @return true if the CRDT existed; false if it was never written or was already deleted
    */
   boolean deleteCrdt(String name);
 
-  /** {@link #deleteCrdt} without waiting. */
+  /** Asynchronous version of {@link #deleteCrdt}. */
   CompletionStage<Boolean> deleteCrdtAsync(String name);
 
   /**
-   * Deletes every CRDT of this object as {@link #deleteCrdt} does. Not atomic: where it ends {@link MisoException.Unconfirmed}, some
-   * may be deleted and others not; it may be repeated without harm.
+   * Deletes every CRDT of this object, as {@link #deleteCrdt} does. The deletion is not atomic:
+   * after {@link MisoException.Unconfirmed}, only some CRDTs may have been deleted. It is safe to
+   * retry.
    *
-   * @return how many there were
+   * @return the number of deleted CRDTs
    */
   int delete();
 
-  /** {@link #delete} without waiting. */
+  /** Asynchronous version of {@link #delete}. */
   CompletionStage<Integer> deleteAsync();
 
-  /** The CRDTs that carry content on this node, sorted by name; those deleted or never written are not among them. */
+  /**
+   * Returns the CRDTs that have content on this node, sorted by name. CRDTs that were deleted or
+   * never written are not listed.
+   */
   List<CrdtEntry> list();
 
-  /** {@link #list} without waiting. */
+  /** Asynchronous version of {@link #list}. */
   CompletionStage<List<CrdtEntry>> listAsync();
 
   /**
-   * Registers this instance of the function (its replica id) with the node, which then receives what other nodes write for the
-   * function. Over a daemon an instance is registered from the greeting to the farewell, so this is for those that unregistered; any
-   * operation does the same. A daemon that is restarted is told again, as soon as the connection to it is back.
+   * Registers this function instance, identified by its replica id, with the node. The node then
+   * receives the function's writes from other nodes.
    *
-   * @return true if the instance is new to the node, false if it was registered
+   * <p>With a daemon, an instance is registered automatically from connecting until
+   * {@link Miso#close}, and again after the daemon restarts. This method is therefore needed only
+   * after {@link #unregisterServerlessFunction}, and any other operation has the same effect.
+   *
+   * @return true if the instance was not registered before
    */
   boolean registerServerlessFunction();
 
-  /** {@link #registerServerlessFunction} without waiting. */
+  /** Asynchronous version of {@link #registerServerlessFunction}. */
   CompletionStage<Boolean> registerServerlessFunctionAsync();
 
   /**
-   * Takes this instance of the function from the node. Where it was the last one, what the node has not yet sent of the function goes
-   * out first, to the nodes that it reaches, which takes two seconds at most.
+   * Unregisters this function instance from the node. If it was the last instance, the node first
+   * sends the function's pending changes to its reachable peers, which takes at most two seconds.
    *
    * @return true if the instance was registered
    */
   boolean unregisterServerlessFunction();
 
-  /** {@link #unregisterServerlessFunction} without waiting. */
+  /** Asynchronous version of {@link #unregisterServerlessFunction}. */
   CompletionStage<Boolean> unregisterServerlessFunctionAsync();
 
   /**
-   * Waits until every node that runs the function and can be reached has what this node held of the object when called. Does not fail when
-   * some do not answer in time: the result names them. Nor does it wait for a node that cannot be reached, or for the return of one whose
-   * connection breaks meanwhile: the result names those as well, at once where no other node is waited for.
+   * Waits until every reachable node that runs the function has the state of this object that the
+   * local node held at the time of the call.
+   *
+   * <p>A peer that does not respond in time causes no exception; the result lists it as missing.
+   * The call does not wait for peers that are unreachable or lose their connection; the result
+   * lists them as unreachable. If no other peer is pending, the call returns immediately.
    *
    * @param timeout how long to wait, from 1 ms to 10 minutes
    */
   SyncResult sync(Duration timeout);
 
-  /** {@link #sync} without waiting. */
+  /** Asynchronous version of {@link #sync}. */
   CompletionStage<SyncResult> syncAsync(Duration timeout);
 
   /**
-   * The CRDTs of this object, each of which lasts so long after each change that is made through this: a counter of a minute, a cart of a visitor.
+   * Returns a view of this object in which every write also sets the TTL of the CRDT that it
+   * changes. This gives a sliding expiry, for example for a rate limit counter or a shopping cart.
    *
    * <pre>{@code
-   * long requests = object.lasting(Duration.ofMinutes(1)).getPNCounter("12:05").add(1);
+   * long requests = object.withTtl(Duration.ofMinutes(1)).getPNCounter("12:05").add(1);
    * }</pre>
    *
-   * <p>No node ever has such a change without its end. A {@link BoundedCounter} does not expire: its changes are {@link MisoException.InvalidRequest} here.
+   * <p>The write and its TTL are atomic: no node ever has the write without the expiry time. A
+   * {@link BoundedCounter} cannot expire, so writing to one through this view fails with
+   * {@link MisoException.InvalidRequest}.
    *
-   * @param time from 1 ms on
+   * @param ttl at least 1 ms, counted from the time that the node applies the write
    */
+  default ObjectCrdts withTtl(Duration ttl) {
+    // Delegates to the older name, which existing implementations override.
+    return lasting(ttl);
+  }
+
+  /** Alias of {@link #withTtl}. */
   default ObjectCrdts lasting(Duration time) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * Has every CRDT that there is in this object be over after a time, as {@link Expiring#expireAfter} does, but BoundedCounters. Those that come into being later are not
-   * over with them. Not atomic, as {@link #delete}.
+   * Sets a TTL on every existing CRDT of this object except bounded counters, as
+   * {@link Expiring#expireAfter} does. CRDTs that are created later are not affected. Like
+   * {@link #delete}, this is not atomic.
    *
-   * @param time from 1 ms on
-   * @return how many there were
+   * @param time the TTL, at least 1 ms
+   * @return the number of affected CRDTs
    */
   default int expireAfter(Duration time) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #expireAfter} without waiting. */
+  /** Asynchronous version of {@link #expireAfter}. */
   default CompletionStage<Integer> expireAfterAsync(Duration time) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * As {@link #expireAfter}, at a time; at once where that has passed.
+   * Like {@link #expireAfter}, but sets an absolute expiry time. If that time has passed, the CRDTs
+   * expire immediately.
    *
-   * @param moment after 1970
-   * @return how many there were
+   * @param moment a time after the Unix epoch
+   * @return the number of affected CRDTs
    */
   default int expireAt(Instant moment) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #expireAt} without waiting. */
+  /** Asynchronous version of {@link #expireAt}. */
   default CompletionStage<Integer> expireAtAsync(Instant moment) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * Takes the end of every CRDT of this object away. Fields of maps keep their own. Not atomic, as {@link #delete}.
+   * Removes the expiry time from every CRDT of this object. Map values keep their own expiry times.
+   * Like {@link #delete}, this is not atomic.
    *
-   * @return as {@link #expireAfter}
+   * @return the number of affected CRDTs
    */
   default int persist() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #persist} without waiting. */
+  /** Asynchronous version of {@link #persist}. */
   default CompletionStage<Integer> persistAsync() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
   /**
-   * When the last CRDT of this object is over, by the clocks of the nodes; empty where there is none, or one of them stays, as a {@link BoundedCounter} always does.
-   * They are not read at one moment.
+   * Returns the latest expiry time of this object's CRDTs, measured by the nodes' clocks. The
+   * result is empty if the object has no CRDT or if any CRDT has no expiry time, which is always
+   * true of a {@link BoundedCounter}. The CRDTs are not read atomically.
    */
   default Optional<Instant> expiresAt() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** {@link #expiresAt} without waiting. */
+  /** Asynchronous version of {@link #expiresAt}. */
   default CompletionStage<Optional<Instant>> expiresAtAsync() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** The CRDTs of this object, for operations that are applied all or none. */
+  /** Starts a batch of operations on this object that are applied atomically. */
   Batch batch();
 
   /**
-   * Tells what every CRDT of this object holds on this node, then each change, as {@link Watchable#watch} does for one. CRDTs without content
-   * are told where they lose it.
+   * Watches all CRDTs of this object. The watcher receives each CRDT's current value on this node
+   * and then every change, as with {@link Watchable#watch}. A CRDT without content is reported only
+   * at the time that it loses its content.
    */
   Watch watch(Watcher<? super CrdtChange> watcher);
 
-  /** As {@link #watch(Watcher)}, of the CRDTs whose names begin so. */
+  /** Like {@link #watch(Watcher)}, but only for the CRDTs whose names start with the prefix. */
   Watch watch(String prefix, Watcher<? super CrdtChange> watcher);
 
   /**
-   * The CRDTs of this object, for changes that all nodes that run the function should have.
+   * Returns a view of this object that tracks each write until all nodes that run the function have
+   * acknowledged it.
    *
-   * @param timeout how long to wait for them after each change, from 1 ms to 10 minutes
+   * @param timeout how long to wait after each write, from 1 ms to 10 minutes
    */
   Delivery delivery(Duration timeout);
 
   /**
-   * The CRDTs of this object, for changes that so many other nodes should have.
+   * Returns a view of this object that tracks each write until the given number of peers have
+   * acknowledged it.
    *
-   * @param nodes above 0
-   * @param timeout how long to wait for them after each change, from 1 ms to 10 minutes
+   * @param nodes the number of peers, at least 1
+   * @param timeout how long to wait after each write, from 1 ms to 10 minutes
    */
   Delivery delivery(int nodes, Duration timeout);
 }

@@ -3,12 +3,14 @@ package io.miso.sdk;
 import java.util.List;
 
 /**
- * Which nodes that run the function have what was held when {@link StatefulObject#sync} was called.
+ * The result of {@link StatefulObject#sync}: which of the nodes that run the function have the
+ * state that the local node held at the time of the call.
  *
- * @param acknowledged have all of it
- * @param missing are connected and did not acknowledge in time, or have no room for it on their heap
- * @param unreachable could not be reached when asked, or their connection broke before they acknowledged; nobody waited for them, and they
- *     get it once they are back
+ * @param acknowledged the peers that have the complete state
+ * @param missing connected peers that did not acknowledge in time, or that have reached their heap
+ *     limit
+ * @param unreachable peers that were disconnected, or lost their connection before they
+ *     acknowledged. The node did not wait for them; they receive the state when they reconnect.
  */
 public record SyncResult(
     List<NodeInfo> acknowledged, List<NodeInfo> missing, List<NodeInfo> unreachable) {
@@ -19,7 +21,7 @@ public record SyncResult(
     unreachable = List.copyOf(unreachable);
   }
 
-  /** Whether every node that this one knows to run the function has it. */
+  /** Returns true if every node that is known to run the function has the state. */
   public boolean complete() {
     return missing.isEmpty() && unreachable.isEmpty();
   }

@@ -1,11 +1,14 @@
 package io.miso.sdk;
 
-/** A watch that was begun. It goes on until it is closed, its {@link Miso} is, or its watcher is told that it has ended. */
+/**
+ * An active subscription to changes. It lasts until it is closed, its {@link Miso} is closed, or
+ * {@link Watcher#ended} is called.
+ */
 public interface Watch extends AutoCloseable {
 
   /**
-   * Ends the watch. What its watcher is being told at this moment it may still be told; nothing after that. Closing it again, or once it has
-   * ended, does nothing.
+   * Cancels the watch. A notification that is already in progress may still complete, but no
+   * further one starts. Has no effect if the watch is already closed or has ended.
    */
   @Override
   void close();

@@ -1,17 +1,19 @@
 package io.miso.sdk;
 
 /**
- * What can be watched.
+ * A value whose changes can be watched.
  *
- * @param <V> its value
+ * @param <V> the type of the value
  */
 public interface Watchable<V> {
 
   /**
-   * Tells the value on this node, and from then on every change of it, whoever made it. Changes that follow each other faster than the watcher
-   * takes them are told as one. What was never written, or was deleted, has the value that reading it answers.
+   * Notifies the watcher of the current value on this node, and then of every change, from local
+   * and remote writes. If the watcher is slower than the changes, they are coalesced. A CRDT that
+   * was never written or was deleted is reported with the value that a read returns.
    *
-   * <p>Nothing is told while there is no connection to the node; once it is back, the value is told if it differs.
+   * <p>There are no notifications while the SDK is disconnected. After a reconnect, the watcher is
+   * notified if the value has changed.
    */
   Watch watch(Watcher<? super V> watcher);
 }

@@ -1,35 +1,42 @@
 package io.miso.sdk;
 
 /**
- * Who is told values. Called on a thread of the SDK that no other watcher waits for, by one call at a time: it may block, and call the SDK. A
- * watcher that is slow is told fewer values, always the latest. What it throws goes to the uncaught exception handler of that thread, and the
- * watch goes on.
+ * Receives the notifications of a watch. The SDK makes one call at a time, on a thread that other
+ * watchers do not wait for, so a watcher can block and can call the SDK. A slow watcher skips
+ * intermediate values and always receives the latest. If a method throws, the exception goes to the
+ * thread's uncaught exception handler and the watch continues.
  *
- * @param <V> what it is told
+ * @param <V> the type of the notifications
  */
 @FunctionalInterface
 public interface Watcher<V> {
 
-  /** The value as it is when the watch begins, then whenever it differs from what was told last. */
+  /** Called with the initial value, and then whenever the value differs from the previous one. */
   void changed(V value);
 
-  /** Everything that there was when the watch began has been told. Once, before any change that came later. */
+  /** Called once after all initial values have been reported, before any later change. */
   default void complete() {}
 
   /**
-   * A value cannot be told, for example for elements of another type than asked for. The watch goes on.
+   * Called if a value cannot be read, for example because it contains elements of another type than
+   * requested. The watch continues.
    *
-   * @throws MisoException it, unless this is implemented
+   * @throws MisoException the given exception, by default
    */
-  default void untold(MisoException why) {
+  default void unreadable(MisoException why) {
     throw why;
   }
 
+  /** Alias of {@link #unreadable}. Override only one of the two. */
+  default void untold(MisoException why) {
+    unreadable(why);
+  }
+
   /**
-   * The node refused the watch or ended it; nothing is told after this. A connection that breaks is no such end: the watch goes on with the
-   * next one.
+   * Called if the node rejects or terminates the watch. No further notifications follow. A broken
+   * connection does not end a watch; it resumes after the reconnect.
    *
-   * @throws MisoException it, unless this is implemented
+   * @throws MisoException the given exception, by default
    */
   default void ended(MisoException why) {
     throw why;

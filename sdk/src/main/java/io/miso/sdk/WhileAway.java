@@ -3,12 +3,16 @@ package io.miso.sdk;
 import java.time.Duration;
 
 /**
- * What becomes of operations while there is no connection to the daemon. They are those that were never sent: what was sent before the
- * connection broke waits for its answer in any case, for as long as a call may take.
+ * The policy for operations that cannot be sent because the SDK is disconnected from the daemon:
+ * fail fast, or wait in an offline queue. It does not apply to operations that were already in
+ * flight, which wait for their response until the call timeout.
  *
- * @param operations how many may wait; those beyond end {@link MisoException.Unavailable} at once
- * @param time how long each may wait; then it ends {@link MisoException.Unavailable}
- * @param untilRefused whether all end {@link MisoException.Unavailable} as soon as an attempt to connect has failed
+ * @param operations the maximum number of queued operations; further ones fail immediately with
+ *     {@link MisoException.Unavailable}
+ * @param time how long an operation can stay queued before it fails with
+ *     {@link MisoException.Unavailable}
+ * @param untilRefused if true, all queued operations fail with {@link MisoException.Unavailable} as
+ *     soon as a connection attempt fails
  */
 public record WhileAway(int operations, Duration time, boolean untilRefused) {
 
@@ -22,22 +26,22 @@ public record WhileAway(int operations, Duration time, boolean untilRefused) {
     }
   }
 
-  /** Nothing waits: an operation that finds no connection ends at once. */
+  /** Returns a policy that fails operations immediately while the SDK is disconnected. */
   public static WhileAway failFast() {
     return new WhileAway(0, Duration.ZERO, true);
   }
 
   /**
-   * Operations wait for the daemon, in order, and are sent when it is there.
+   * Returns a policy that queues operations and sends them in order after the SDK reconnects.
    *
-   * @param operations how many, above 0
-   * @param time how long each, above 0
+   * @param operations the maximum number of queued operations; positive
+   * @param time the maximum time that an operation stays queued; positive
    */
   public static WhileAway buffer(int operations, Duration time) {
     return new WhileAway(operations, time, false);
   }
 
-  /** Operations wait for the attempt that is under way; once it has failed, they end at once until the daemon is back. */
+  /** The default policy: operations wait for the current attempt, and fail fast after it fails. */
   static WhileAway attempt(int operations, Duration connectTimeout) {
     return new WhileAway(operations, connectTimeout, true);
   }

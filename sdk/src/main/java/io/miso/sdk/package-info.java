@@ -1,9 +1,12 @@
 /**
- * What a function imports: {@link io.miso.sdk.Miso} opens Stateful Objects, their counters, sets, registers, flags and maps are used as if
- * they were local. The same interfaces work over a daemon ({@link io.miso.sdk.Miso#connect()}) and embedded in this process
- * ({@code io.miso.sdk.embedded.EmbeddedMiso}); what is behind them stands in {@code binding} and {@code remote}.
+ * The MISO SDK for Java. {@link io.miso.sdk.Miso} opens a function's Stateful Objects, which hold
+ * replicated counters, sets, registers, flags and maps. The same interfaces work with a daemon
+ * ({@link io.miso.sdk.Miso#connect()}) and with a node embedded in the process
+ * ({@code io.miso.sdk.embedded.EmbeddedMiso}). The subpackages {@code binding} and {@code remote}
+ * are internal.
  *
- * <p>An {@link io.miso.sdk.Element} is no value of {@code crdt}, since a function over a daemon has none of that on its class path.
+ * <p>The SDK has its own value type, {@link io.miso.sdk.Element}, so a function that uses a daemon
+ * does not need {@code io.miso.crdt} on its class path.
  */
 @NullMarked
 package io.miso.sdk;

@@ -120,6 +120,22 @@ final class MisoBuilderTest {
   }
 
   @Test
+  void maxInFlightAndMaxQueued_setTheSameBounds_andErrorsNameThem() {
+    MisoBuilder builder =
+        with(Map.of("MISO_FUNCTION_NAME", "sums")).whileAway(WhileAway.failFast());
+
+    assertThat(builder.maxInFlight(10).maxQueued(20).settings().session())
+        .isEqualTo(new SessionSettings(WhileAway.failFast(), true, 10, 20));
+    assertThat(
+            catchThrowableOfType(MisoException.InvalidRequest.class, () -> builder.maxInFlight(0))
+                .field())
+        .isEqualTo("maxInFlight");
+    assertThat(catchThrowableOfType(MisoException.InvalidRequest.class, () -> builder.maxQueued(-1))
+            .field())
+        .isEqualTo("maxQueued");
+  }
+
+  @Test
   void boundOfNothing_isRefused() {
     assertThat(catchThrowableOfType(
                 MisoException.InvalidRequest.class, () -> Miso.builder().unanswered(0))

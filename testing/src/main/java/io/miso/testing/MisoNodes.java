@@ -14,15 +14,17 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Several complete nodes in memory, for tests of functions: without ports, processes or waiting. Time stands still unless {@link #advance} lets it
- * pass, or a function waits for an answer.
+ * A JUnit 5 extension that runs a cluster of complete nodes in memory, for testing functions
+ * without ports, processes or sleeps. The cluster uses virtual time, which passes only in
+ * {@link #advance} and while a function waits for a response.
  *
  * <pre>{@code
  * @RegisterExtension
  * final MisoNodes nodes = MisoNodes.of(2);
  * }</pre>
  *
- * <p>Each test has new nodes. In a static field, all tests of a class have the same ones.
+ * <p>In an instance field, the extension starts new nodes for each test. In a static field, all
+ * tests of the class share the nodes.
  */
 public final class MisoNodes
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -36,16 +38,16 @@ public final class MisoNodes
     this.settings = settings;
   }
 
-  /** So many nodes, numbered from 0, which know each other. */
+  /** Returns an extension with the given number of connected nodes, numbered from 0. */
   public static MisoNodes of(int count) {
     return of(count, Map.of());
   }
 
   /**
-   * The same with settings of the nodes.
+   * Like {@link #of(int)}, with settings for the nodes.
    *
-   * @param settings by full key, for example {@code miso.replication.interval}
-   * @throws IllegalArgumentException if there is to be no node
+   * @param settings values by full key, for example {@code miso.replication.interval}
+   * @throws IllegalArgumentException if the count is less than 1
    */
   public static MisoNodes of(int count, Map<String, ?> settings) {
     if (count < 1) {
@@ -55,50 +57,58 @@ public final class MisoNodes
   }
 
   /**
-   * A function on a node, with its state there.
+   * Opens a function on a node.
    *
-   * @param node its number
-   * @param function the function's name: those with one name share their state
+   * @param node the number of the node
+   * @param function the function's name; functions with the same name share their state
    */
   public Miso miso(int node, String function) {
     return EmbeddedMiso.of(node(node), function);
   }
 
-  /** Lets time pass: nodes that reach each other exchange what is new, connections are found broken, leases end. */
+  /**
+   * Advances virtual time. Meanwhile connected nodes replicate their changes, failure detection
+   * runs and leases expire.
+   */
   public void advance(Duration duration) {
     cluster().advance(duration);
   }
 
-  /** Nothing passes between two nodes any more. */
-  public void cut(int one, int other) {
-    cluster().network().cut(node(one), node(other));
+  /** Creates a network partition between two nodes, blocking traffic in both directions. */
+  public void partition(int one, int other) {
+    cluster().network().partition(node(one), node(other));
   }
 
-  /** Cuts a node off from all others. */
+  /** Alias of {@link #partition}. */
+  public void cut(int one, int other) {
+    partition(one, other);
+  }
+
+  /** Partitions a node from all other nodes. */
   public void isolate(int node) {
     cluster().network().isolate(node(node));
   }
 
-  /** Ends all cuts. Within a minute, nodes have told each other what they missed. */
+  /** Heals all network partitions. The nodes converge within a minute of virtual time. */
   public void heal() {
     cluster().network().heal();
   }
 
-  /** Ends a node at once, with all that it held alone. */
+  /** Kills a node. Changes that it has neither replicated nor saved to disk are lost. */
   public void crash(int node) {
     cluster().crash(existing(node));
   }
 
-  /** Starts a node that crashed; functions on it need {@link #miso} again. */
+  /** Restarts a crashed node. Call {@link #miso} again to open functions on it. */
   public void restart(int node) {
     cluster().restart(existing(node));
   }
 
-  /** For all else that can happen to nodes. */
+  /** Returns the underlying cluster, which can inject further faults. */
   public SimulatedCluster cluster() {
     if (cluster == null) {
       throw new IllegalStateException(
-          "the nodes run during tests alone: is the field annotated with @RegisterExtension?");
+          "the nodes run only during a test: is the field annotated with @RegisterExtension?");
     }
     return cluster;
   }
@@ -110,7 +120,7 @@ public final class MisoNodes
   private int existing(int node) {
     int size = cluster().nodes().size();
     if (node < 0 || node >= size) {
-      throw new IllegalArgumentException("there is no node " + node + ", but 0 to " + (size - 1));
+      throw new IllegalArgumentException("node must be from 0 to " + (size - 1) + ", not " + node);
     }
     return node;
   }

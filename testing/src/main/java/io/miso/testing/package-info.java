@@ -1,4 +1,4 @@
-/** Tests of functions on several nodes. */
+/** JUnit 5 support for testing functions on a simulated cluster. */
 @NullMarked
 package io.miso.testing;
 

@@ -61,9 +61,28 @@ final class MisoNodesTest {
   }
 
   @Test
+  void partitionAndItsAliasCut_blockReplication_untilHealed() {
+    for (int node = 0; node < 3; node++) {
+      counter(nodes, node).getValue();
+    }
+    nodes.partition(0, 1);
+    nodes.cut(0, 2);
+
+    counter(nodes, 0).add(1);
+    nodes.advance(Duration.ofSeconds(30));
+    assertThat(counter(nodes, 1).getValue()).isZero();
+    assertThat(counter(nodes, 2).getValue()).isZero();
+
+    nodes.heal();
+    nodes.advance(Duration.ofMinutes(1));
+    assertThat(counter(nodes, 1).getValue()).isEqualTo(1);
+    assertThat(counter(nodes, 2).getValue()).isEqualTo(1);
+  }
+
+  @Test
   void wrongUse_isNamed() {
     assertThatThrownBy(() -> MisoNodes.of(0)).hasMessage("count must be at least 1, not 0");
-    assertThatThrownBy(() -> nodes.cut(0, 3)).hasMessage("there is no node 3, but 0 to 2");
+    assertThatThrownBy(() -> nodes.partition(0, 3)).hasMessage("node must be from 0 to 2, not 3");
     assertThatThrownBy(() -> MisoNodes.of(1).heal())
         .hasMessageEndingWith("is the field annotated with @RegisterExtension?");
   }

@@ -6,20 +6,20 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * What befalls single frames by chance, and how often it did. All but a break are more than TCP allows: they stand for whatever else may make
- * frames go wrong, so that nothing hangs on their order or number. The first frame of each side is spared but for breaks, as nothing follows a
- * handshake that failed.
+ * Injects random faults into single frames and counts them. TCP allows only {@code BREAK}; the
+ * other faults verify that the protocol does not depend on the order or number of frames. They
+ * spare the first frame in each direction, because nothing follows a failed handshake.
  */
 public final class FrameFaults {
-  /** Kinds of misfortune. */
+  /** The kinds of faults. */
   public enum Kind {
-    /** The stream breaks, and both ends hear of it. */
+    /** The stream breaks, and both ends are notified. */
     BREAK,
-    /** The frame is lost; the stream goes on. */
+    /** The frame is lost, and the stream continues. */
     LOSS,
-    /** The frame comes twice. */
+    /** The frame is delivered twice. */
     DUPLICATION,
-    /** The frame after it overtakes it. */
+    /** The next frame overtakes this frame. */
     REORDERING
   }
 
@@ -31,22 +31,22 @@ public final class FrameFaults {
     this.random = random;
   }
 
-  /** From now on a frame meets with it that often. */
+  /** Sets the probability that a frame suffers this fault. */
   public synchronized void set(Kind kind, double probability) {
     probabilities.put(kind, probability);
   }
 
-  /** Nothing befalls a frame any more. */
+  /** Stops injecting faults. */
   public synchronized void clear() {
     probabilities.clear();
   }
 
-  /** How many frames met with it. */
+  /** Returns the number of frames that suffered this fault. */
   public synchronized long count(Kind kind) {
     return counts.getOrDefault(kind, 0L);
   }
 
-  /** Whether the frame meets with it. */
+  /** Decides at random whether the frame suffers this fault. */
   synchronized boolean befalls(Kind kind, PeerFrame frame) {
     double probability = probabilities.getOrDefault(kind, 0.0);
     boolean befalls = probability > 0

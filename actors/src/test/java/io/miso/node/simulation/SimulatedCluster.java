@@ -18,9 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * A cluster of complete nodes in one process. Time stands still unless {@link #advance} or {@link #await} lets it pass; the same seed gives
- * the same run. Functions open it with {@code EmbeddedMiso.of(cluster.node(0), "visits")} of the SDK; while they wait for an answer, time
- * passes as well.
+ * A deterministic simulation of a cluster of complete nodes in one process. Virtual time passes
+ * only in methods such as {@link #advance} and {@link #await}, and the same seed produces the same
+ * run. Open a function with the SDK's {@code EmbeddedMiso.of(cluster.node(0), "visits")}; time also
+ * passes while a function waits for a response.
  *
  * <pre>{@code
  * try (SimulatedCluster cluster = SimulatedCluster.of(3)) {
@@ -52,15 +53,16 @@ public final class SimulatedCluster implements AutoCloseable {
     this.network = new SimulatedNetwork(time, executor, new Random(random.nextLong()));
   }
 
-  /** Nodes that know the first as their seed, connected to each other. */
+  /** Starts a cluster of connected nodes. The first node is the seed node of the others. */
   public static SimulatedCluster of(int size) {
     return of(size, 1, Map.of());
   }
 
   /**
-   * The same with a seed for everything random and settings that override {@code reference.conf}.
+   * Like {@link #of(int)}, with a random seed and with settings that override
+   * {@code reference.conf}.
    *
-   * @param settings by full key, for example {@code miso.replication.interval}
+   * @param settings values by full key, for example {@code miso.replication.interval}
    */
   public static SimulatedCluster of(int size, long seed, Map<String, ?> settings) {
     SimulatedCluster cluster = new SimulatedCluster(seed, ConfigFactory.parseMap(settings));
@@ -71,17 +73,17 @@ public final class SimulatedCluster implements AutoCloseable {
     return cluster;
   }
 
-  /** No node yet. */
+  /** Creates a cluster without nodes. */
   public static SimulatedCluster empty() {
     return of(0);
   }
 
-  /** Starts one more node, which knows the first as its seed. */
+  /** Starts another node, with the first node as its seed node. */
   public SimulatedNode startNode() {
     return startNode(seedAddress());
   }
 
-  /** Starts one more node, which knows another one as its seed. */
+  /** Starts another node, with the given seed node. */
   public SimulatedNode startNode(SimulatedNode seed) {
     return startNode(seed.address());
   }
@@ -105,22 +107,25 @@ public final class SimulatedCluster implements AutoCloseable {
     return network;
   }
 
-  /** The disk of a machine, which nodes use where {@code miso.storage.mode} says so. */
+  /** Returns a machine's disk. The node uses it if {@code miso.storage.mode} enables storage. */
   public MemoryDisk disk(int index) {
     return disks.computeIfAbsent(index, i -> new MemoryDisk());
   }
 
-  /** A machine gets a copy of what is on the disk of another one; for one that is off, or to come. */
+  /** Copies one machine's disk to another machine, which must be down or not yet started. */
   public void copyDisk(int from, int to) {
     disks.put(to, disk(from).copied());
   }
 
-  /** The machine gets an empty disk; for one that is off. */
+  /** Replaces a machine's disk with an empty one. The machine must be down. */
   public void replaceDisk(int index) {
     disks.remove(index);
   }
 
-  /** Kills a node as kill -9 does: without a goodbye, and all that it held is gone, but for what is on its disk. */
+  /**
+   * Kills a node as {@code kill -9} does. It does not notify its peers and keeps only what is on
+   * its disk.
+   */
   public synchronized void crash(int index) {
     SimulatedNode crashed = nodes.get(index);
     disk(index).crash();
@@ -130,7 +135,10 @@ public final class SimulatedCluster implements AutoCloseable {
     settle();
   }
 
-  /** Starts a crashed node again at its address: under a new id and empty, or with what is on its disk. */
+  /**
+   * Restarts a crashed node at the same address. It loads the data on its disk; without any, it
+   * starts empty with a new id.
+   */
   public synchronized SimulatedNode restart(int index) {
     SimulatedNode restarted = SimulatedNode.start(
         this, index, List.of(nodes.get(index == 0 ? nodes.size() - 1 : 0).address()));
@@ -139,28 +147,28 @@ public final class SimulatedCluster implements AutoCloseable {
     return restarted;
   }
 
-  /** The machine of a node freezes: its actors do nothing and what comes for them waits. */
+  /** Freezes a node's machine. Its actors do not run, and incoming messages are queued. */
   public void pause(int index) {
     executor.partOf(nodes.get(index).name()).pause();
   }
 
-  /** The machine of a node goes on. */
+  /** Resumes a paused machine. */
   public synchronized void resume(int index) {
     executor.partOf(nodes.get(index).name()).resume();
     settle();
   }
 
-  /** Somebody sets the clock of a machine. */
+  /** Moves a machine's wall clock by the given duration. */
   public void jumpClock(int index, Duration by) {
     clock(index).jump(by);
   }
 
-  /** Until when somebody waits who calls a node now. */
+  /** Returns the deadline for a call to the node that starts now and has the given timeout. */
   public Deadline deadline(int index, Duration patience) {
     return Deadline.after(patience.toMillis(), clock(index));
   }
 
-  /** Lets time pass. */
+  /** Advances virtual time. */
   public synchronized void advance(Duration duration) {
     long endMs = time.millis() + duration.toMillis();
     settle();
@@ -168,14 +176,14 @@ public final class SimulatedCluster implements AutoCloseable {
     time.moveTo(endMs);
   }
 
-  /** Lets time pass until the stage completes. */
+  /** Advances virtual time until the stage completes, and returns its result. */
   public <T> T await(CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
     awaitTrue("the stage completes", future::isDone);
     return future.join();
   }
 
-  /** Lets time pass until the condition holds. */
+  /** Advances virtual time until the condition holds. */
   public synchronized void awaitTrue(String what, BooleanSupplier condition) {
     long endMs = time.millis() + PATIENCE.toMillis();
     settle();
@@ -186,7 +194,7 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /** Runs blocking function code on a thread of its own while time passes, and answers what it answers. */
+  /** Runs blocking code on its own thread while virtual time advances, and returns its result. */
   public <T> T run(Callable<T> code) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread thread = new Thread(

@@ -18,8 +18,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams between simulated nodes. They behave as TCP does: in order, without loss while they stand. A cut does not close a stream,
- * nobody is told; what was sent waits and arrives after the cut if both ends still hold the stream. A lost frame breaks its stream.
+ * The network between simulated nodes. Like TCP connections, its streams deliver frames in order
+ * and without loss while they are open. A network partition neither closes a stream nor notifies
+ * its ends. Frames sent during the partition arrive after it heals, if both ends still have the
+ * stream open. A lost frame breaks its stream.
  */
 public final class SimulatedNetwork {
   private record Direction(Seed from, Seed to) {}
@@ -41,18 +43,28 @@ public final class SimulatedNetwork {
     this.frames = new FrameFaults(random);
   }
 
-  /** Nothing passes between the two any more, in either direction. */
-  public synchronized void cut(SimulatedNode one, SimulatedNode other) {
-    cutOneWay(one, other);
-    cutOneWay(other, one);
+  /** Creates a network partition between two nodes, blocking traffic in both directions. */
+  public synchronized void partition(SimulatedNode one, SimulatedNode other) {
+    partitionOneWay(one, other);
+    partitionOneWay(other, one);
   }
 
-  /** Nothing passes from one to the other any more; the way back stays open. */
-  public synchronized void cutOneWay(SimulatedNode from, SimulatedNode to) {
+  /** Alias of {@link #partition}. */
+  public synchronized void cut(SimulatedNode one, SimulatedNode other) {
+    partition(one, other);
+  }
+
+  /** Blocks traffic from one node to another. The opposite direction stays open. */
+  public synchronized void partitionOneWay(SimulatedNode from, SimulatedNode to) {
     cuts.add(new Direction(from.address(), to.address()));
   }
 
-  /** Cuts a node off from all others. */
+  /** Alias of {@link #partitionOneWay}. */
+  public synchronized void cutOneWay(SimulatedNode from, SimulatedNode to) {
+    partitionOneWay(from, to);
+  }
+
+  /** Partitions a node from all other nodes. */
   public synchronized void isolate(SimulatedNode node) {
     for (Seed other : List.copyOf(listeners.keySet())) {
       if (!other.equals(node.address())) {
@@ -62,32 +74,37 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Ends all cuts. */
+  /** Heals all network partitions. */
   public synchronized void heal() {
     cuts.clear();
   }
 
-  /** Each frame from one to the other takes this long. */
+  /** Sets the latency of each frame from one node to another. */
   public synchronized void delay(SimulatedNode from, SimulatedNode to, Duration delay) {
     delays.put(new Direction(from.address(), to.address()), delay);
   }
 
-  /** Every frame breaks its stream with this probability, everything after it is lost with it. */
+  /**
+   * Sets the probability that a frame breaks its stream. Later frames on that stream are lost too.
+   */
   public void dropFrames(double probability) {
     frames.set(FrameFaults.Kind.BREAK, probability);
   }
 
-  /** What befalls single frames on any stream. */
+  /** Returns the fault injector for single frames, which applies to all streams. */
   public FrameFaults frames() {
     return frames;
   }
 
-  /** No more than so much passes from one to the other. */
+  /** Limits the bandwidth from one node to another. */
   public synchronized void slow(SimulatedNode from, SimulatedNode to, long bytesEachSecond) {
     bytesPerSecond.put(new Direction(from.address(), to.address()), bytesEachSecond);
   }
 
-  /** Puts everything right: no cuts, no delays, no slow links, and nothing befalls a frame. Streams that broke silently stay so. */
+  /**
+   * Removes all partitions, delays, bandwidth limits and frame faults. Silently broken streams stay
+   * broken.
+   */
   public synchronized void restore() {
     heal();
     delays.clear();
@@ -96,7 +113,7 @@ public final class SimulatedNetwork {
     frames.clear();
   }
 
-  /** Breaks the streams between two nodes now, as a connection reset does. */
+  /** Breaks the streams between two nodes immediately, like a connection reset. */
   public void breakStreams(SimulatedNode one, SimulatedNode other) {
     List<SimulatedLink> broken;
     synchronized (this) {
@@ -106,7 +123,11 @@ public final class SimulatedNetwork {
     reset(broken);
   }
 
-  /** Streams between two nodes swallow whatever is sent from now on, and nobody says so; answers whether there was one. */
+  /**
+   * Makes the streams between two nodes discard all further frames, without notifying either end.
+   *
+   * @return true if there was such a stream
+   */
   public synchronized boolean breakSilently(SimulatedNode one, SimulatedNode other) {
     List<SimulatedLink> broken =
         links.stream().filter(l -> l.joins(one.address(), other.address())).toList();
@@ -114,7 +135,7 @@ public final class SimulatedNetwork {
     return !broken.isEmpty();
   }
 
-  /** Batches of states that arrived at one node from the other. */
+  /** Returns the number of replication batches delivered from one node to another. */
   public synchronized long statesDelivered(SimulatedNode from, SimulatedNode to) {
     return delivered.getOrDefault(new Direction(from.address(), to.address()), 0L);
   }

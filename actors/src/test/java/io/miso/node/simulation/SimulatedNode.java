@@ -63,12 +63,14 @@ public final class SimulatedNode implements LocalNode {
     return new SimulatedNode(name, address, kit, actors, cluster.callers(), settings);
   }
 
-  /** What a function on this node can do. Time does not pass by itself while somebody waits for an answer. */
+  /** Returns the node's operations. Waiting for a result does not advance virtual time. */
   public NodeOperations operations() {
     return operations;
   }
 
-  /** The same for code that blocks: time passes while it waits for an answer. */
+  /**
+   * Returns the node's operations for blocking code. Waiting for a result advances virtual time.
+   */
   @Override
   public NodeOperations forFunctions() {
     return forFunctions;
@@ -88,7 +90,10 @@ public final class SimulatedNode implements LocalNode {
     return name;
   }
 
-  /** 32 hex digits; new after a restart without a disk, and after the others forgot it. */
+  /**
+   * Returns the node id, 32 hex digits. It changes after a restart without a disk, and after the
+   * node was removed from the cluster.
+   */
   public String nodeId() {
     return id().hex();
   }
@@ -97,32 +102,34 @@ public final class SimulatedNode implements LocalNode {
     return address;
   }
 
-  /** Completes when the first discovery round is over. */
+  /** Returns a stage that completes when the first round of peer discovery has finished. */
   public CompletionStage<Void> firstRound() {
     return actors.firstRound();
   }
 
-  /** Who runs, keeps and holds what, as the node knows it. */
+  /** Returns this node's view of which nodes run or store each function. */
   public FunctionView functions() {
     return actors.functions();
   }
 
-  /** How many CRDTs of a function the node has a copy of. */
+  /** Returns the number of the function's CRDTs of which this node has a replica. */
   public int copies(String function) {
     return actors.copies(function);
   }
 
-  /** From now on the heap of the node counts as full, or as having room. */
+  /** Sets whether the node behaves as if its heap limit were exceeded. */
   public void heapIsFull(boolean isFull) {
     actors.heap().see(new HeapUse(0, 0, 0, 0), isFull);
   }
 
-  /** Has what it held when the others forgot it exported, as a node does that leaves. */
+  /**
+   * Exports the state that the node held when it was removed from the cluster, as a shutdown does.
+   */
   public CompletionStage<Void> export() {
     return actors.export();
   }
 
-  /** What others call it. */
+  /** Returns the id by which peers know this node. */
   public NodeId id() {
     return actors.id();
   }

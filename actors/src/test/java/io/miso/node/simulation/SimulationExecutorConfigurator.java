@@ -7,7 +7,7 @@ import com.typesafe.config.Config;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 
-/** How Akka's configuration names a node's part of a {@link SimulationExecutor}. */
+/** Lets Akka's configuration refer to one node's share of a {@link SimulationExecutor}. */
 public final class SimulationExecutorConfigurator extends ExecutorServiceConfigurator {
   private final String id;
   private final String part;

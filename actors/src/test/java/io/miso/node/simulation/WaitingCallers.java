@@ -128,7 +128,7 @@ final class WaitingCallers {
     if (cluster.millis() > call.lateMs()) {
       call.answer()
           .completeExceptionally(new TimeoutException(
-              call.what() + " was not answered in time: was the node paused or crashed?"));
+              call.what() + " got no response in time: was the node paused or crashed?"));
     }
   }
 }

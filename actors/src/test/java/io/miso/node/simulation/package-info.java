@@ -1,6 +1,8 @@
 /**
- * Complete nodes in one process: production actors in TestKit systems with manual time, over an in-memory network that can delay, cut
- * and break. For MISO's own tests and for those of function authors; {@link io.miso.node.simulation.SimulatedCluster} is the way in.
+ * A simulated cluster for MISO's own tests and for tests of functions. It runs the production
+ * actors in TestKit systems with virtual time, over an in-memory network that can inject delays,
+ * network partitions and broken connections. Start with
+ * {@link io.miso.node.simulation.SimulatedCluster}.
  */
 @NullMarked
 package io.miso.node.simulation;

@@ -18,8 +18,9 @@ import io.miso.surroundings.Variables;
 import java.util.Map;
 
 /**
- * Opens a {@link Miso} over a node in this process, for long-lived functions on the JVM: the function is a node of its own and exchanges
- * state with other nodes, daemons or embedded ones. Calls take the way of a method call; everything else is as over a daemon.
+ * Opens a {@link Miso} on a node that is embedded in this process, for long-running JVM functions.
+ * The embedded node replicates with other nodes, whether daemons or embedded. Operations are direct
+ * method calls and otherwise behave as they do with a daemon.
  */
 public final class EmbeddedMiso {
 
@@ -28,13 +29,15 @@ public final class EmbeddedMiso {
   private EmbeddedMiso() {}
 
   /**
-   * Starts a node as the environment says and opens the function of {@code MISO_FUNCTION_NAME}. The variables of a node apply, except
-   * that a free port is taken where {@code MISO_GRPC_PORT} is not set. Blocks until the node listens. Closing what is returned stops
-   * the node.
+   * Starts a node configured by the environment and opens the function named by
+   * {@code MISO_FUNCTION_NAME}. The node reads the same variables as a daemon, but picks a free
+   * port if {@code MISO_GRPC_PORT} is unset. Blocks until the node is listening. Closing the result
+   * stops the node.
    *
    * @throws MisoException.InvalidRequest if {@code MISO_FUNCTION_NAME} is missing
-   * @throws io.miso.node.settings.InvalidSettingsException if another variable cannot be used
-   * @throws io.miso.node.NodeStartException if the node cannot start, for example because its port is taken
+   * @throws io.miso.node.settings.InvalidSettingsException if another variable is invalid
+   * @throws io.miso.node.NodeStartException if the node cannot start, for example because its port
+   *     is in use
    */
   public static Miso start() {
     Map<String, String> environment = System.getenv();
@@ -43,8 +46,9 @@ public final class EmbeddedMiso {
   }
 
   /**
-   * As {@link #start()}, with a node inside an actor system, typed or classic, whose configuration may have a section {@code miso}. The system
-   * goes on when what is returned is closed; when it is shut down, its node leaves by itself.
+   * Like {@link #start()}, but runs the node in an existing typed or classic actor system, whose
+   * configuration can have a {@code miso} section. Closing the result leaves the system running.
+   * Shutting down the system also shuts down the node cleanly.
    */
   public static Miso start(ClassicActorSystemProvider host) {
     Map<String, String> environment = System.getenv();
@@ -55,11 +59,13 @@ public final class EmbeddedMiso {
   }
 
   /**
-   * Starts a node and opens a function on it. Blocks until the node listens. Closing what is returned stops the node.
+   * Starts a node and opens a function on it. Blocks until the node is listening. Closing the
+   * result stops the node.
    *
-   * @param function name of the function that owns the objects
-   * @throws MisoException.InvalidRequest if the name is empty or no well-formed text
-   * @throws io.miso.node.NodeStartException if the node cannot start, for example because its port is taken
+   * @param function the name of the function that owns the objects
+   * @throws MisoException.InvalidRequest if the name is empty or is not well-formed Unicode
+   * @throws io.miso.node.NodeStartException if the node cannot start, for example because its port
+   *     is in use
    */
   public static Miso start(NodeSettings settings, String function) {
     requireFunction(function);
@@ -67,7 +73,10 @@ public final class EmbeddedMiso {
     return bound(node, function, defaultReplicaId(), node::close);
   }
 
-  /** As {@link #start(NodeSettings, String)}, with a node inside an actor system; see {@link #start(ClassicActorSystemProvider)}. */
+  /**
+   * Like {@link #start(NodeSettings, String)}, but runs the node in an existing actor system; see
+   * {@link #start(ClassicActorSystemProvider)}.
+   */
   public static Miso start(
       NodeSettings settings, ClassicActorSystemProvider host, String function) {
     requireFunction(function);
@@ -76,22 +85,22 @@ public final class EmbeddedMiso {
   }
 
   /**
-   * Opens a function on a running node, named by {@code MISO_REPLICA_ID} or else by the host. Closing what is returned leaves the node
-   * alone.
+   * Opens a function on a running node. The instance is named by {@code MISO_REPLICA_ID}, or by the
+   * host name if that is unset. Closing the result does not stop the node.
    *
-   * @param function name of the function that owns the objects
-   * @throws MisoException.InvalidRequest if the name is empty or no well-formed text
+   * @param function the name of the function that owns the objects
+   * @throws MisoException.InvalidRequest if the name is empty or is not well-formed Unicode
    */
   public static Miso of(MisoNode node, String function) {
     return of(node, function, defaultReplicaId());
   }
 
   /**
-   * Opens a function on a running node. Closing what is returned leaves the node alone.
+   * Opens a function on a running node. Closing the result does not stop the node.
    *
-   * @param function name of the function that owns the objects
-   * @param replicaId names this instance of the function, for registrations
-   * @throws MisoException.InvalidRequest if a name is empty or no well-formed text
+   * @param function the name of the function that owns the objects
+   * @param replicaId the name of this function instance in registrations
+   * @throws MisoException.InvalidRequest if a name is empty or is not well-formed Unicode
    */
   public static Miso of(MisoNode node, String function, String replicaId) {
     requireFunction(function);
@@ -99,11 +108,12 @@ public final class EmbeddedMiso {
   }
 
   /**
-   * Opens a function on a node in this process that is no running {@link MisoNode}, but one of a simulated cluster in a test, for example. The
-   * instance is named after the node. Closing what is returned leaves the node alone.
+   * Opens a function on an in-process node other than a {@link MisoNode}, such as a node of a
+   * simulated cluster. The instance is named after the node. Closing the result does not stop the
+   * node.
    *
-   * @param function name of the function that owns the objects
-   * @throws MisoException.InvalidRequest if the name is empty or no well-formed text
+   * @param function the name of the function that owns the objects
+   * @throws MisoException.InvalidRequest if the name is empty or is not well-formed Unicode
    */
   public static Miso of(LocalNode node, String function) {
     requireFunction(function);

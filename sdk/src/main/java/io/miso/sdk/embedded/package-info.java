@@ -1,6 +1,7 @@
 /**
- * The binding to a node in this very process, for long-lived functions on the JVM: operations enter and become calls of the node, whose outcomes leave as
- * results. The only package of the SDK that knows the node, and with it Akka: its users add {@code io.miso:miso-actors} to their dependencies.
+ * Runs a node inside a long-running JVM function; see {@link io.miso.sdk.embedded.EmbeddedMiso}.
+ * This is the only package of the SDK that depends on the node and on Akka. To use it, add
+ * {@code io.miso:miso-actors} to your dependencies.
  */
 @NullMarked
 package io.miso.sdk.embedded;

@@ -16,8 +16,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.util.TokenBuffer;
 
 /**
- * {@link JacksonElements} for projects that have Jackson 3 ({@code tools.jackson}), as those with Spring Boot 4: records, enumerations, sealed interfaces
- * and whatever else it can write and read. Jackson 2 is not needed.
+ * The equivalent of {@link JacksonElements} for Jackson 3 ({@code tools.jackson}), which Spring
+ * Boot 4 uses. It supports records, enums, sealed interfaces and any other type that Jackson can
+ * serialize, and does not need Jackson 2.
  *
  * <pre>{@code
  * record Order(String id, Instant at) {}
@@ -25,7 +26,8 @@ import tools.jackson.databind.util.TokenBuffer;
  * ORSet<Order> orders = object.getORSet("orders", Jackson3Elements.of(Order.class));
  * }</pre>
  *
- * <p>The elements are those that {@link JacksonElements} makes of the same classes, so that functions with either work on the same sets. Errors are the same as well.
+ * <p>It produces the same elements and errors as {@link JacksonElements}, so functions with either
+ * Jackson version can share a set.
  */
 public final class Jackson3Elements {
 
@@ -45,15 +47,17 @@ public final class Jackson3Elements {
 
   private Jackson3Elements() {}
 
-  /** Elements of a class. */
+  /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
     return of(STRICT, type);
   }
 
   /**
-   * Elements of a class, by a mapper of your own. It must be set up before, and write equal values as equal JSON.
+   * Returns a codec that uses your own mapper. The mapper must be fully configured and must
+   * serialize equal values to equal JSON.
    *
-   * @param type a class, or a generic type as {@code new TypeReference<List<Order>>() {}.getType()} tells it
+   * @param type a class, or a generic type such as {@code new TypeReference<List<Order>>()
+   *     {}.getType()}
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
     JavaType known = mapper.constructType(type);

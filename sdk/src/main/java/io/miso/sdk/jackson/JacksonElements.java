@@ -19,7 +19,8 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 
 /**
- * Makes {@link ElementType}s for records, enumerations, sealed interfaces and whatever else Jackson can write and read.
+ * Creates {@link ElementType}s for records, enums, sealed interfaces and any other type that
+ * Jackson can serialize.
  *
  * <pre>{@code
  * record Order(String id, long total) {}
@@ -27,17 +28,24 @@ import java.lang.reflect.Type;
  * ORSet<Order> orders = object.getORSet("orders", JacksonElements.of(Order.class));
  * }</pre>
  *
- * <p>A record is an object, a list an array, {@code byte[]} bytes, an enumeration its name. What an element is does not depend on the order of
- * members or of map entries, but it does on that of lists and sets: a component that is a {@code HashSet} makes equal values unequal
- * elements, a {@code TreeSet} does not. Times keep their nanoseconds, offsets and zones. Numbers are equal by value: a {@code BigDecimal} of 19.90 is read as
- * 19.9, and -0.0 as 0.
+ * <p>A record is stored as an object, a list as an array, a {@code byte[]} as bytes, and an enum
+ * constant as its name. The order of members and map entries does not affect equality, but the
+ * iteration order of lists and sets does. A {@code HashSet} component can therefore turn equal
+ * values into different elements; use a {@code TreeSet} instead. Times keep their nanoseconds,
+ * offsets and zones. Numbers are compared by value: the {@code BigDecimal} 19.90 is read as 19.9,
+ * and -0.0 as 0.
  *
- * <p><b>Errors.</b> A number that neither 64 bits nor a double can tell, such as a {@code BigDecimal} of twenty digits, is {@link
- * MisoException.InvalidRequest}, which names the component: have it written as a string. What is stored and cannot be read as the class is {@link
- * MisoException.WrongType}. The mapper that is used unless another one is given converts nothing: missing members, unknown members, null for a primitive, text
- * for a number and a fraction for an integer are all {@code WrongType}. It has the modules on the class path, such as that for {@code java.time}.
+ * <p><b>Errors.</b> Writing a number that neither a long nor a double represents exactly, such as a
+ * {@code BigDecimal} with twenty digits, throws {@link MisoException.InvalidRequest}, which names
+ * the component. Serialize such a number as a string. Reading a stored value that does not match
+ * the class throws {@link MisoException.WrongType}.
  *
- * <p>This class needs Jackson 2 ({@code com.fasterxml.jackson}); {@link Jackson3Elements} does the same with Jackson 3, and both make the same elements.
+ * <p>The default mapper is strict. A missing or unknown member, null for a primitive, a string for
+ * a number and a fraction for an integer all throw {@code WrongType}. It registers the Jackson
+ * modules on the class path, such as the one for {@code java.time}.
+ *
+ * <p>This class requires Jackson 2 ({@code com.fasterxml.jackson}). {@link Jackson3Elements}
+ * produces the same elements with Jackson 3.
  */
 public final class JacksonElements {
 
@@ -57,15 +65,17 @@ public final class JacksonElements {
 
   private JacksonElements() {}
 
-  /** Elements of a class. */
+  /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
     return of(STRICT, type);
   }
 
   /**
-   * Elements of a class, by a mapper of your own. It must be set up before, and write equal values as equal JSON.
+   * Returns a codec that uses your own mapper. The mapper must be fully configured and must
+   * serialize equal values to equal JSON.
    *
-   * @param type a class, or a generic type as {@code new TypeReference<List<Order>>() {}.getType()} tells it
+   * @param type a class, or a generic type such as {@code new TypeReference<List<Order>>()
+   *     {}.getType()}
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
     JavaType known = mapper.constructType(type);

@@ -1,7 +1,9 @@
 /**
- * Records and other classes as elements and back, by Jackson. The only package of the SDK that knows Jackson: its users add either {@code
- * com.fasterxml.jackson.core:jackson-databind} (2) or {@code tools.jackson.core:jackson-databind} (3) to their dependencies. Classes that know Jackson 3 end in 3
- * or begin with {@code Jackson3}, and none of them needs Jackson 2 or the other way round.
+ * Converts records and other classes to and from elements with Jackson. This is the only package of
+ * the SDK that depends on Jackson. To use it, add either
+ * {@code com.fasterxml.jackson.core:jackson-databind} (Jackson 2) or
+ * {@code tools.jackson.core:jackson-databind} (Jackson 3) to your dependencies. The classes for
+ * Jackson 3 have a 3 in their names, and neither version needs the other.
  */
 @NullMarked
 package io.miso.sdk.jackson;

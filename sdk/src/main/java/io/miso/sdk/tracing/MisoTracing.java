@@ -4,17 +4,21 @@ import io.miso.sdk.Miso;
 import io.miso.sdk.binding.proxy.BoundMiso;
 import io.opentelemetry.api.OpenTelemetry;
 
-/** Makes spans of OpenTelemetry ({@code io.opentelemetry:opentelemetry-api}) of what a function asks of its node. */
+/**
+ * Traces a function's operations with OpenTelemetry. Requires
+ * {@code io.opentelemetry:opentelemetry-api}.
+ */
 public final class MisoTracing {
   private static final String SCOPE = "io.miso.sdk";
 
   private MisoTracing() {}
 
   /**
-   * The same function over the same connection, where each operation, each batch and each {@code sync} is a span in the trace of the thread that calls.
-   * They have the names of objects and CRDTs, and no values. Close one of the two.
+   * Returns a view of the same function and connection that records each operation, batch and
+   * {@code sync} as a span in the calling thread's trace. Spans contain the names of objects and
+   * CRDTs, but no values. Closing either instance closes both.
    *
-   * @throws IllegalArgumentException if the SDK did not make it
+   * @throws IllegalArgumentException if {@code miso} was not created by the SDK
    */
   public static Miso traced(Miso miso, OpenTelemetry telemetry) {
     if (!(miso instanceof BoundMiso bound)) {

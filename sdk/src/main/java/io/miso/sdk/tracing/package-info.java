@@ -1,5 +1,6 @@
 /**
- * Spans of OpenTelemetry: a binding enters, and one leaves that tells of each call. Nothing else of the SDK needs OpenTelemetry on the class path.
+ * OpenTelemetry tracing for the SDK; see {@link io.miso.sdk.tracing.MisoTracing}. No other package
+ * of the SDK needs OpenTelemetry on the class path.
  */
 @NullMarked
 package io.miso.sdk.tracing;

@@ -3,6 +3,7 @@ package io.miso.sdk.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.ActorSystem;
+import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.sdk.BoundedCounter;
 import io.miso.sdk.CrdtEntry;
@@ -40,11 +41,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The examples of docs/sdk.md, compiled and run. */
+/** Compiles and runs the Java examples of the manual. */
 final class GuideExamplesTest {
 
-  private static final Path GUIDE = Path.of("..", "docs", "sdk.md");
+  private static final Path MANUAL = Path.of("..", "docs");
   private static final Path SOURCES = Path.of("src/test/java/io/miso/sdk/contract");
 
   private static Miso miso;
@@ -59,23 +62,31 @@ final class GuideExamplesTest {
     miso.close();
   }
 
-  @Test
-  void everyExampleOfTheGuide_isOneOfThese() throws IOException {
+  @ParameterizedTest
+  @CsvSource({
+    "sdk.md, 20",
+    "sessions.md, 1",
+    "expiry.md, 1",
+    "embedding.md, 1",
+    "crdts.md, 0",
+    "concepts.md, 0"
+  })
+  void everyExampleOfAPage_isOneOfThese(String page, int minExamples) throws IOException {
     String source = squeezed(Files.readString(SOURCES.resolve("GuideExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTogetherExamplesTest.java")));
     List<String> examples = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(GUIDE))
+        .matcher(Files.readString(MANUAL.resolve(page)))
         .results()
         .map(example -> example.group(1))
         .toList();
 
-    assertThat(examples).hasSizeGreaterThan(8);
+    assertThat(examples).hasSizeGreaterThanOrEqualTo(minExamples);
     assertThat(examples).allSatisfy(example -> assertThat(source).contains(squeezed(example)));
   }
 
-  /** Formatting and indentation differ. */
+  /** Removes comments and whitespace, which may differ. */
   private static String squeezed(String code) {
-    return code.replaceAll("\\s+", "");
+    return code.replaceAll("(?<!\\S)//.*", "").replaceAll("\\s+", "");
   }
 
   /** Compiled alone: it needs the variables of a function. */
@@ -90,13 +101,19 @@ final class GuideExamplesTest {
 
   @Test
   void building() {
-    Miso miso = Miso.builder()
-        .host("10.0.0.7")
-        .function("orders")
-        .callTimeout(Duration.ofSeconds(2))
-        .build();
-    assertThat(miso.function()).isEqualTo("orders");
-    miso.close();
+    try (MisoNode daemon = MisoNode.start(settings())) {
+      int port = daemon.port();
+      Miso miso = Miso.builder()
+          .host("127.0.0.1")
+          .port(port)
+          .function("orders")
+          .callTimeout(Duration.ofSeconds(2))
+          .build();
+      try (miso) {
+        assertThat(miso.function()).isEqualTo("orders");
+        assertThat(miso.statefulObject().getPNCounter("sum").add(5)).isEqualTo(5);
+      }
+    }
   }
 
   @Test
@@ -123,15 +140,15 @@ final class GuideExamplesTest {
     object.getORSet("cart").add("milk");
 
     long requests =
-        object.lasting(Duration.ofMinutes(1)).getPNCounter("requests/12:05").add(1);
+        object.withTtl(Duration.ofMinutes(1)).getPNCounter("requests/12:05").add(1);
     ORSet<String> cart = object.getORSet("cart");
-    boolean there = cart.expireAfter(Duration.ofMinutes(30));
-    Optional<Instant> end = cart.expiresAt();
+    boolean exists = cart.expireAfter(Duration.ofMinutes(30));
+    Optional<Instant> expiry = cart.expiresAt();
     cart.persist(); // it stays
 
     assertThat(requests).isEqualTo(1);
-    assertThat(there).isTrue();
-    assertThat(end).isPresent();
+    assertThat(exists).isTrue();
+    assertThat(expiry).isPresent();
     assertThat(cart.expiresAt()).isEmpty();
   }
 
@@ -141,7 +158,7 @@ final class GuideExamplesTest {
 
     ORMap<String> visitors = object.getORMap("visitors");
     visitors
-        .lasting(Duration.ofMinutes(1))
+        .withTtl(Duration.ofMinutes(1))
         .getPNCounter("10.0.0.7")
         .add(1); // a minute from each visit on
     visitors.getPNCounter("10.0.0.8").add(1);
@@ -157,13 +174,13 @@ final class GuideExamplesTest {
     StatefulObject object = miso.statefulObject("order-17");
     object.getGCounter("views").add(1);
     List<CrdtEntry> entries = object.list();
-    boolean there = object.deleteCrdt("views");
+    boolean existed = object.deleteCrdt("views");
     int deleted = object.delete();
     boolean isNew = object.registerServerlessFunction();
     SyncResult result = object.sync(Duration.ofSeconds(5));
 
     assertThat(entries).containsExactly(new CrdtEntry("views", "GCOUNTER"));
-    assertThat(there).isTrue();
+    assertThat(existed).isTrue();
     assertThat(deleted).isZero();
     assertThat(isNew).isTrue();
     assertThat(result.complete()).isTrue();
@@ -173,13 +190,13 @@ final class GuideExamplesTest {
   void counters() {
     StatefulObject object = miso.statefulObject("counters");
     GCounter views = object.getGCounter("views");
-    long viewsNow = views.add(1);
+    long viewCount = views.add(1);
 
     PNCounter stock = object.getPNCounter("stock");
     stock.add(10);
     long left = stock.subtract(3);
 
-    assertThat(viewsNow).isEqualTo(1);
+    assertThat(viewCount).isEqualTo(1);
     assertThat(left).isEqualTo(7);
   }
 
@@ -188,14 +205,14 @@ final class GuideExamplesTest {
     StatefulObject object = miso.statefulObject("sets");
     GSet<String> visitors = object.getGSet("visitors");
     visitors.add("ann");
-    Set<String> everybody = visitors.getValue();
+    Set<String> allVisitors = visitors.getValue();
 
     ORSet<String> tags = object.getORSet("tags");
     tags.add("new");
     tags.remove("new");
     boolean tagged = tags.contains("new");
 
-    assertThat(everybody).containsExactly("ann");
+    assertThat(allVisitors).containsExactly("ann");
     assertThat(tagged).isFalse();
   }
 
@@ -224,10 +241,10 @@ final class GuideExamplesTest {
     } catch (MisoException.InsufficientRights e) {
       // fewer are left, or they are with nodes that cannot be reached
     }
-    long soldWithoutAsking = seats.getRights(); // of this node
+    long localRights = seats.getRights(); // of this node
 
     assertThat(seats.getValue()).isEqualTo(98);
-    assertThat(soldWithoutAsking).isEqualTo(98);
+    assertThat(localRights).isEqualTo(98);
   }
 
   @Test
@@ -236,12 +253,12 @@ final class GuideExamplesTest {
     RWSet<String> allowed = object.getRWSet("allowed"); // a removal wins
     allowed.add("ann");
     allowed.remove("ann");
-    int howMany = allowed.size();
+    int size = allowed.size();
 
     DWFlag enabled = object.getDWFlag("enabled"); // false wins
     enabled.assign(true);
 
-    assertThat(howMany).isZero();
+    assertThat(size).isZero();
     assertThat(enabled.getValue()).isTrue();
   }
 
@@ -250,18 +267,18 @@ final class GuideExamplesTest {
     StatefulObject object = miso.statefulObject("one-value");
     LWWRegister<String> status = object.getLWWRegister("status"); // the latest by the clocks
     status.assign("shipped");
-    Optional<String> statusNow = status.getValue();
+    Optional<String> currentStatus = status.getValue();
 
     MaxRegister<Number> highest = object.getMaxRegister("highest", ElementType.NUMBER);
     highest.assign(12);
     highest.assign(7); // changes nothing
-    Optional<Number> most = highest.getValue();
+    Optional<Number> maximum = highest.getValue();
 
     MinRegister<Number> lowest = object.getMinRegister("lowest", ElementType.NUMBER);
     lowest.assign(7);
 
-    assertThat(statusNow).contains("shipped");
-    assertThat(most).contains(12L);
+    assertThat(currentStatus).contains("shipped");
+    assertThat(maximum).contains(12L);
     assertThat(lowest.getValue()).contains(7L);
   }
 
@@ -275,11 +292,11 @@ final class GuideExamplesTest {
     long milk = cart.getPNCounter("milk").getValue();
     cart.remove("notes");
     Set<String> keys = cart.keys();
-    MapValue<String> everything = cart.getValue(); // of one moment
-    long milkThen = everything.getPNCounter("milk");
+    MapValue<String> snapshot = cart.getValue(); // of one moment
+    long milkInSnapshot = snapshot.getPNCounter("milk");
 
     assertThat(milk).isEqualTo(2);
-    assertThat(milkThen).isEqualTo(2);
+    assertThat(milkInSnapshot).isEqualTo(2);
     assertThat(keys).containsExactly("address", "milk");
   }
 

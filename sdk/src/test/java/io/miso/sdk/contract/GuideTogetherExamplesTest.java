@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/sdk.md that are about more than one operation and its answer. {@link GuideExamplesTest} finds them here. */
+/** The manual's examples of scans, deliveries, watches and batches. {@link GuideExamplesTest} finds them here. */
 final class GuideTogetherExamplesTest {
 
   private static Miso miso;
@@ -67,11 +67,11 @@ final class GuideTogetherExamplesTest {
       show(day);
     }
     Optional<String> firstOfMay = days.scan().startingWith("2026-05").stream().findFirst();
-    long keysInAll = cart.scanKeys().stream().count();
+    long keyCount = cart.scanKeys().stream().count();
 
     assertThat(next()).isEqualTo("2026-03-01");
     assertThat(firstOfMay).contains("2026-05-02");
-    assertThat(keysInAll).isEqualTo(1);
+    assertThat(keyCount).isEqualTo(1);
   }
 
   @Test
@@ -81,11 +81,10 @@ final class GuideTogetherExamplesTest {
     delivery.getORSet("orders").add("o-1");
     DeliveryReport report = delivery.report();
     if (!report.enough()) {
-      warn("only here so far; missing " + report.missing() + ", unreachable "
-          + report.unreachable());
+      warn("not replicated; missing " + report.missing() + ", unreachable " + report.unreachable());
     }
 
-    assertThat(next()).isEqualTo("only here so far; missing [], unreachable []");
+    assertThat(next()).isEqualTo("not replicated; missing [], unreachable []");
   }
 
   @Test
@@ -107,12 +106,12 @@ final class GuideTogetherExamplesTest {
     StatefulObject object = miso.statefulObject("party");
     object.getORSet("guests").add("ann");
     Watch guests = object.getORSet("guests").watchChanges(change -> {
-      show("came: " + change.added() + ", left: " + change.removed());
+      show("added: " + change.added() + ", removed:" + change.removed());
     });
 
-    assertThat(next()).isEqualTo("came: [ann], left: []");
+    assertThat(next()).isEqualTo("added: [ann], removed:[]");
     object.getORSet("guests").remove("ann");
-    assertThat(next()).isEqualTo("came: [], left: [ann]");
+    assertThat(next()).isEqualTo("added: [], removed:[ann]");
     guests.close();
   }
 
@@ -123,12 +122,12 @@ final class GuideTogetherExamplesTest {
     ORMap<String> stock = object.getORMap("stock");
     Watch changes = stock.watchChanges(change -> {
       change.changed().keys().forEach(key -> show(key + ": " + change.changed().getPNCounter(key)));
-      change.removed().forEach(key -> show(key + " is gone"));
+      change.removed().forEach(key -> show(key + " was removed"));
     });
 
     assertThat(next()).isEqualTo("milk: 3");
     stock.remove("milk");
-    assertThat(next()).isEqualTo("milk is gone");
+    assertThat(next()).isEqualTo("milk was removed");
     changes.close();
   }
 
