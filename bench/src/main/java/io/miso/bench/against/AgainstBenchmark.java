@@ -101,7 +101,7 @@ public final class AgainstBenchmark {
         List.of(
             before.home().getFileName().toString(), after.home().getFileName().toString()));
     report.setting("storage mode", Daemon.storage());
-    report.setting("seconds of a round, for either build", seconds);
+    report.setting("seconds per round and build", seconds);
     Path body = Files.createTempFile("miso-bench", ".grpc");
     try {
       Files.write(body, CounterClient.body());
@@ -117,7 +117,7 @@ public final class AgainstBenchmark {
       for (String way : only) {
         if (!ways.containsKey(way)) {
           throw new Arguments.Wrong(
-              "%s: '%s' is none of %s".formatted(WAY, way, String.join(", ", ways.keySet())));
+              "%s: '%s' is not one of %s".formatted(WAY, way, String.join(", ", ways.keySet())));
         }
       }
       ways.keySet().retainAll(only.isEmpty() ? USUAL : only);
@@ -148,10 +148,10 @@ public final class AgainstBenchmark {
     }
     MachineLoad.report();
     Table table = report.table("after / before", "rounds", "95 % interval of the median", "");
-    Plot plot = report.plot("rounds", new Plot("Operations a second, after / before", "round"));
+    Plot plot = report.plot("rounds", new Plot("ops/s, after / before", "round"));
     measured.forEach((way, pairs) -> {
-      row(report, table, way + ", operations a second", pairs, true);
-      row(report, table, way + ", processor time of one", pairs, false);
+      row(report, table, way + ", ops/s", pairs, true);
+      row(report, table, way + ", CPU per op", pairs, false);
       IntStream.range(0, pairs.size())
           .forEach(i -> plot.add(way, i + 1, pairs.get(i).ratio(Measurement::requestsPerSecond)));
     });
@@ -226,6 +226,6 @@ public final class AgainstBenchmark {
         what,
         pairs.size(),
         String.format(Locale.ROOT, "%.3f to %.3f", ratio.low(), ratio.high()),
-        missed || isNarrow(ratio) ? "" : "take more rounds");
+        missed || isNarrow(ratio) ? "" : "inconclusive: run more rounds");
   }
 }

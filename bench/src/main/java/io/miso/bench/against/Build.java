@@ -2,6 +2,7 @@ package io.miso.bench.against;
 
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.Ports;
 import io.miso.bench.session.SessionClient;
 import io.miso.bench.unary.UnaryServer;
 import io.miso.sdk.Miso;
@@ -12,8 +13,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +44,7 @@ record Build(Path home, Duration scrapeEvery, @Nullable Proofs proofs) {
   /** The same with variables for each. */
   List<MeasuredProcess> pair(Map<String, String> ofFirst, Map<String, String> ofSecond)
       throws IOException {
-    int port = freePort();
+    int port = Ports.free();
     Map<String, String> first = new HashMap<>(ofFirst);
     first.put("MISO_MIDDLEWARE_REPLICATION_DELAY_MS", "0");
     MeasuredProcess seed = daemon(port, first);
@@ -84,7 +83,7 @@ record Build(Path home, Duration scrapeEvery, @Nullable Proofs proofs) {
     if (scrapeEvery.isZero()) {
       return Daemon.start(command);
     }
-    int port = freePort();
+    int port = Ports.free();
     command.environment().put("MISO_MANAGEMENT_PORT", Integer.toString(port));
     MeasuredProcess daemon = Daemon.start(command);
     Thread scraper = new Thread(() -> scrape(port), "scraper");
@@ -106,15 +105,9 @@ record Build(Path home, Duration scrapeEvery, @Nullable Proofs proofs) {
     } catch (ConnectException gone) {
       // The round is over.
     } catch (IOException e) {
-      System.err.println("the daemon does not tell its metrics: " + e);
+      System.err.println("cannot scrape the metrics of the daemon: " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 
@@ -179,7 +172,7 @@ record Build(Path home, Duration scrapeEvery, @Nullable Proofs proofs) {
     String[] names =
         target.toFile().list((folder, name) -> name.matches("miso-node-app-[^-]*\\.jar"));
     if (names == null || names.length != 1) {
-      throw new IllegalStateException("there is not one jar of the daemon in " + target);
+      throw new IllegalStateException("expected exactly one miso-node-app jar in " + target);
     }
     return target.resolve(names[0]) + File.pathSeparator + target.resolve("lib") + "/*";
   }

@@ -79,7 +79,7 @@ public final class MeteredNode {
           throw new IllegalStateException("operations are not counted");
         }
       }
-      default -> throw new IllegalArgumentException("'" + command + "' is no command");
+      default -> throw new IllegalArgumentException("'" + command + "' is not a command");
     }
   }
 }

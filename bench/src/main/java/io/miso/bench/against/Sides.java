@@ -42,8 +42,7 @@ record Sides(Way before, Way after) implements AutoCloseable {
   /** One node of the later build, without metrics and with them. */
   static Sides metrics(Build before, Build after) throws IOException {
     if (after.scrapeEvery().isZero()) {
-      throw new IllegalArgumentException(
-          "--way metrics: --scrape has to say how often they are asked for");
+      throw new IllegalArgumentException("--way metrics needs --scrape SECONDS");
     }
     MeasuredProcess node = after.meteredNode();
     List<CounterClient> clients = Way.Calls.clients(node.port(), "");

@@ -78,10 +78,10 @@ public final class AllReduceBenchmark {
       throws IOException, InterruptedException {
     this.report = report;
     rounds = report.setting("rounds", arguments.number("--rounds", 1, 100));
-    s3Rounds = report.setting("rounds of MinIO", arguments.number("--s3-rounds", 0, rounds));
-    warmup = report.setting("rounds to warm up", arguments.number("--warmup", 1, 30));
-    practice = report.setting(
-        "writes of each machine before them", arguments.number("--writes", 0, 80_000));
+    s3Rounds = report.setting("MinIO rounds", arguments.number("--s3-rounds", 0, rounds));
+    warmup = report.setting("warm-up rounds", arguments.number("--warmup", 1, 30));
+    practice =
+        report.setting("warm-up writes per machine", arguments.number("--writes", 0, 80_000));
     callers = Executors.newFixedThreadPool(
         report.setting("callers", arguments.number("--callers", 1, 16)));
     Random random = new Random(1);
@@ -115,7 +115,9 @@ public final class AllReduceBenchmark {
       turns(MACHINES, List.of(Store.S3)).run(report, s3Rounds / 10, 0);
     }
     Table trips = report.table(
-        "added round trip, ms", "by ping under load, ms: function to Redis", "node to node");
+        "added round trip, ms",
+        "ping from function to Redis under load, ms",
+        "ping between nodes under load, ms");
     measure(0, 0.85, trips);
     stores.slow(SLOW_MS);
     for (Machine machine : machines) {
@@ -222,16 +224,16 @@ public final class AllReduceBenchmark {
     Table table = report.table(
         "nodes, " + addedMs + " ms added",
         "store",
-        "in total, ms",
-        "writing",
-        "reading",
-        "in total / `INCRBY`",
-        "processor time of functions, ms",
-        "of servers");
+        "total, ms",
+        "write phase, ms",
+        "read phase, ms",
+        "total / `INCRBY`",
+        "function CPU, ms",
+        "server CPU, ms");
     Plot plot = report.plot(
         addedMs + "ms",
         new Plot(
-            "AllReduce in total with " + addedMs + " ms added, ms (MinIO is off the scale)",
+            "AllReduce time with " + addedMs + " ms of latency added, ms (without MinIO)",
             "nodes"));
     try (MeasuredProcess ofStores = ping(stores);
         MeasuredProcess ofNode = ping(machines.get(1))) {
@@ -248,16 +250,17 @@ public final class AllReduceBenchmark {
               turns.of(store, Job::totalMs).median());
           if (nodes == MACHINES && isMiso(store)) {
             report.atMost(
-                store + " / Redis `INCRBY`, 5 nodes, " + addedMs + " ms added",
+                "AllReduce time, 5 nodes, %d ms added: %s / Redis".formatted(addedMs, store),
                 turns.ratio(store, Store.INCRBY, Job::totalMs),
                 mostOfRedis);
+            report.headline(turns.medians(store, Store.INCRBY, Job::totalMs) + " ms");
           }
         }
         if (s3Rounds > 0) {
           Turns<Store, Job> s3 =
               turns(nodes, List.of(Store.S3, Store.INCRBY)).run(report, 0, s3Rounds);
           row(table, addedMs, nodes, Store.S3.toString(), Store.S3, s3);
-          row(table, addedMs, nodes, Store.INCRBY + ", in turns with MinIO", Store.INCRBY, s3);
+          row(table, addedMs, nodes, Store.INCRBY + ", alternating with MinIO", Store.INCRBY, s3);
         }
       }
       String name = "round trips with " + addedMs + " ms added; to ";

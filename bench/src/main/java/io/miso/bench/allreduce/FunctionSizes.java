@@ -20,7 +20,7 @@ public final class FunctionSizes {
     Report.of(report -> {
       String findings = Files.readString(Path.of(args[1]));
       Table table = report.table("function", "lines of code", "cognitive complexity");
-      Plot plot = report.plot("sizes", new Plot("The size of a function", "store"));
+      Plot plot = report.plot("sizes", new Plot("Size of the AllReduce function", "store"));
       for (Class<?> function :
           List.of(MisoSums.class, RedisCounterSums.class, RedisHashSums.class, S3Sums.class)) {
         String file = function.getSimpleName() + ".java";

@@ -41,8 +41,8 @@ public final class SummingFunction {
     HASH("Redis, hash"),
     INCRBY("Redis, INCRBY"),
     S3("MinIO, one disk"),
-    ECHO("none, with an echo"),
-    NONE("none");
+    ECHO("no store, with an echo server"),
+    NONE("no store");
 
     private final String label;
 

@@ -30,10 +30,10 @@ public final class Arguments {
   public Arguments(Set<String> known, String... args) {
     for (int i = 0; i < args.length; i += 2) {
       if (!known.contains(args[i])) {
-        throw new Wrong("'" + args[i] + "' is not known");
+        throw new Wrong("unknown option '" + args[i] + "'");
       }
       if (i + 1 == args.length) {
-        throw new Wrong("'" + args[i] + "' wants a value");
+        throw new Wrong("'" + args[i] + "' needs a value");
       }
       options.add(new Option(args[i], args[i + 1]));
     }
@@ -75,6 +75,6 @@ public final class Arguments {
     } catch (NumberFormatException e) {
       // Said below.
     }
-    throw new Wrong(name + ": '" + text + "' is not a number of at least " + least);
+    throw new Wrong(name + ": '" + text + "' is not an integer of at least " + least);
   }
 }

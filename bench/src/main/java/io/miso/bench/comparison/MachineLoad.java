@@ -31,7 +31,10 @@ public final class MachineLoad {
       double busy = others.getAsDouble();
       System.out.printf(
           "other processes keep %.0f %% of this machine busy%s%n",
-          busy * 100, busy > QUIET ? ": take more rounds, or a quiet moment" : "");
+          busy * 100,
+          busy > QUIET
+              ? "; the results will be unreliable, so repeat the run when it is idle"
+              : "");
     }
     return others;
   }

@@ -83,7 +83,7 @@ public final class MeasuredProcess implements AutoCloseable {
       }
       before.append(line).append('\n');
     }
-    throw new IOException("'" + name + "' did not start; it said:\n" + before);
+    throw new IOException("'" + name + "' did not start. Its output:\n" + before);
   }
 
   /** Runs a command to its end, and answers what it printed. */
@@ -119,7 +119,7 @@ public final class MeasuredProcess implements AutoCloseable {
     input.flush();
     String answer = output.readLine();
     if (answer == null) {
-      throw new IOException("'" + name + "' ended while it was asked for '" + line + "'");
+      throw new IOException("'" + name + "' exited before it responded to '" + line + "'");
     }
     return answer;
   }
@@ -146,7 +146,7 @@ public final class MeasuredProcess implements AutoCloseable {
         .info()
         .totalCpuDuration()
         .orElseThrow(() -> new IllegalStateException(
-            "'" + name + "' is gone, or this system does not tell CPU times"));
+            "'" + name + "' has exited, or this system does not report CPU times"));
   }
 
   /** The most that it had of the machine's memory so far, in MiB, as {@code -Xmx} counts. Linux only. */

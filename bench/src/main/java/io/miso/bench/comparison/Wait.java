@@ -15,7 +15,7 @@ public final class Wait {
     long began = System.nanoTime();
     while (!condition.call()) {
       if (System.nanoTime() - began > PATIENCE.toNanos()) {
-        throw new IllegalStateException("waited in vain until " + what);
+        throw new IllegalStateException("timed out after 20 minutes of waiting until " + what);
       }
       Thread.sleep(pause.toMillis());
     }

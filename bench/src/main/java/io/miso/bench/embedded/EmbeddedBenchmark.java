@@ -27,7 +27,7 @@ public final class EmbeddedBenchmark {
   private static final Callers CALLERS = new Callers(2, 64);
   private static final int READS = 1_000_000;
   private static final String MISO = "MISO";
-  private static final String ACTOR = "an empty actor";
+  private static final String ACTOR = "empty actor";
   private static final String DDATA = "Akka Distributed Data";
 
   private record Turn(Latencies blocking, double perSecond, double cpuNanos) {
@@ -87,18 +87,18 @@ public final class EmbeddedBenchmark {
 
   private static void summary(Report report, Turns<String, Turn> turns) {
     Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
-    columns.put("two threads with 64 under way, additions/s", Turn::perSecond);
-    columns.put("processor time of one, ns", Turn::cpuNanos);
-    columns.put("blocking, p50, us", Turn::median);
-    columns.put("p99, us", turn -> turn.blocking().percentile99());
+    columns.put("2 threads with 64 in flight each, ops/s", Turn::perSecond);
+    columns.put("CPU per op, ns", Turn::cpuNanos);
+    columns.put("blocking call, p50, µs", Turn::median);
+    columns.put("p99, µs", turn -> turn.blocking().percentile99());
     turns.show(report, "additions", "", columns);
     report.atLeast(
-        "two threads with 64 under way, MISO / an empty actor",
-        turns.ratio(MISO, ACTOR, Turn::perSecond),
-        0.8);
+        "throughput: MISO / empty actor", turns.ratio(MISO, ACTOR, Turn::perSecond), 0.8);
     report.atMost(
-        "the same, Akka Distributed Data / MISO", turns.ratio(DDATA, MISO, Turn::perSecond), 0.3);
+        "throughput: Akka Distributed Data / MISO", turns.ratio(DDATA, MISO, Turn::perSecond), 0.3);
     report.atMost(
-        "blocking `add`, p50, MISO / an empty actor", turns.ratio(MISO, ACTOR, Turn::median), 1.5);
+        "latency of a blocking `add`, p50: MISO / empty actor",
+        turns.ratio(MISO, ACTOR, Turn::median),
+        1.5);
   }
 }

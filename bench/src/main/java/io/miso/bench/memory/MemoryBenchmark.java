@@ -59,7 +59,7 @@ public final class MemoryBenchmark {
     Report.of(report -> {
       int counters = report.setting(
           "counters", args.length == 0 ? COUNTERS : Arguments.number("COUNTERS", 1, args[0]));
-      Plot plot = report.plot("heap", new Plot("Heap for a small counter, bytes", ""));
+      Plot plot = report.plot("heap", new Plot("Heap per small counter, bytes", ""));
       double withActor;
       try (MisoNode node = LocalNodes.start(Map.of(
           "miso.limits.crdts-per-object",
@@ -75,28 +75,26 @@ public final class MemoryBenchmark {
         };
         Report.require("refusals", add(node.operations(), counters, 1), 0);
         report.atMost(
-            "heap for a counter just after all were changed, bytes",
-            each.apply("just changed"),
-            1_000);
+            "heap per counter just after the writes, bytes", each.apply("just changed"), 1_000);
         TimeUnit.SECONDS.sleep(ACTIVE_SECONDS);
         Series resting = each.apply("changed 15 s ago");
-        report.atMost("the same 15 s later", resting, 1_000);
+        report.atMost("heap per counter 15 s later, bytes", resting, 1_000);
         int busy = Math.min(counters, BUSY);
         long quiet = LocalNodes.heapBytes();
         Report.require("refusals", add(node.operations(), busy, 2), 0);
         TimeUnit.MILLISECONDS.sleep(SENT_MS);
         withActor = resting.median() + (double) (LocalNodes.heapBytes() - quiet) / busy;
       }
-      report.progress("two nodes with idle counters");
+      report.progress("two nodes with evicted counters");
       double idle = idleBytes(counters);
-      plot.add("heap", "idle", idle);
+      plot.add("heap", "evicted", idle);
       report.atMost(
-          "heap for one more idle counter on a node with a peer, bytes", Series.of(idle), 100);
-      plot.add("heap", "with its actor", withActor);
+          "heap per additional evicted counter on a node with a peer, bytes", Series.of(idle), 100);
+      plot.add("heap", "with an active actor", withActor);
       report
           .table(
-              "heap for a counter that keeps its actor, bytes",
-              "for a bare child actor with a timer")
+              "heap per counter with an active actor, bytes",
+              "heap per bare child actor with a timer, bytes")
           .row(withActor, bareActorBytes(counters));
     });
   }
@@ -142,7 +140,7 @@ public final class MemoryBenchmark {
                 () -> object.getPNCounter("counter-" + next.getAndIncrement()).addAsync(1), half)
             .run(UNDER_WAY);
         Wait.until(
-            "the peer has all",
+            "the peer has all counters",
             Duration.ofSeconds(1),
             () -> !object.sync(Duration.ofMinutes(1)).acknowledged().isEmpty());
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
@@ -156,7 +154,7 @@ public final class MemoryBenchmark {
     return LocalNodes.start(Map.of(
         "miso.limits.crdts-per-object",
         Integer.MAX_VALUE,
-        "miso.functions.idle-after",
+        "miso.functions.evict-after",
         "1 s",
         "miso.discovery.seeds",
         seeds,

@@ -68,11 +68,10 @@ public final class MillionBenchmark {
     this.counters =
         report.setting("counters", arguments.number("--counters", 2 * LOOKS, 1_000_000));
     this.heap = report.setting("heap, MiB", arguments.number("--heap", 32, 256));
-    this.before = report.setting("additions to each before", arguments.number("--before", 0, 1));
-    this.steps =
-        report.table("step", "seconds", "resident memory of a daemon until then, MB at most");
-    this.memory =
-        report.plot("memory", new Plot("Resident memory of a daemon at most, MB", "step"));
+    this.before = report.setting(
+        "additions per counter before the partition", arguments.number("--before", 0, 1));
+    this.steps = report.table("step", "seconds", "peak resident memory per daemon so far, MB");
+    this.memory = report.plot("memory", new Plot("Peak resident memory per daemon, MB", "step"));
   }
 
   /** Takes {@code restart} or {@code cut}, then options. */
@@ -100,13 +99,14 @@ public final class MillionBenchmark {
       resident = done("fill", daemon);
       if (withPeer) {
         report.atMost(
-            "resident memory of a daemon with a peer, MB",
+            "peak resident memory while a network partition heals, MB",
             Series.of(cutAndHeal(daemon, miso)),
             400);
+        report.headline(scale());
         JvmMemory.Resident atLast = jvm.resident();
         report
-            .table("resident memory of the first daemon, MB", "its heap", "the rest")
-            .row("after its start", atFirst.heap() / 1e6, atFirst.rest() / 1e6)
+            .table("resident memory of the first daemon, MB", "heap", "outside the heap")
+            .row("after the start", atFirst.heap() / 1e6, atFirst.rest() / 1e6)
             .row("after the check", atLast.heap() / 1e6, atLast.rest() / 1e6);
         TimeUnit.SECONDS.sleep(IDLE_SECONDS);
         heapGrowth(empty, jvm.heapByClass());
@@ -125,14 +125,18 @@ public final class MillionBenchmark {
           "p99");
       PrimitiveIterator.OfInt unread = random.ints(0, counters).distinct().iterator();
       look(miso, unread, "just after the start", reads);
-      Series later = look(miso, unread, "next", reads);
+      Series later = look(miso, unread, "later", reads);
+      report.atMost("read of an evicted counter, p99, ms", Series.of(later.quantile(0.99)), 5);
       report.atMost(
-          "first read of a counter, once the daemon is at work, p99, ms",
-          Series.of(later.quantile(0.99)),
-          5);
-      report.atMost(
-          "resident memory, MB", Series.of(Math.max(resident, done("first reads", daemon))), 400);
+          "peak resident memory with many counters, MB",
+          Series.of(Math.max(resident, done("first reads", daemon))),
+          400);
+      report.headline(scale());
     }
+  }
+
+  private String scale() {
+    return Table.text(counters) + " counters, " + heap + " MiB heap";
   }
 
   /** Both are bytes by class. */
@@ -141,9 +145,8 @@ public final class MillionBenchmark {
     idle.forEach((name, bytes) -> grown.put(name, (double) bytes / counters));
     empty.forEach((name, bytes) -> grown.merge(name, (double) -bytes / counters, Double::sum));
     double left = grown.values().stream().mapToDouble(Double::doubleValue).sum();
-    report.atMost(
-        "all that the heap has grown by, for each idle counter, bytes", Series.of(left), 100);
-    Table classes = report.table("class", "bytes for each idle counter");
+    report.atMost("total heap growth per evicted counter, bytes", Series.of(left), 100);
+    Table classes = report.table("class", "bytes per evicted counter");
     for (Map.Entry<String, Double> each : grown.entrySet().stream()
         .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
         .limit(CLASSES)
@@ -163,11 +166,10 @@ public final class MillionBenchmark {
       empty[i] = secondsToStart(Daemon.directory());
     }
     report.atMost(
-        "from the start of the launcher to a session with the ready daemon, s",
-        Series.of(full[0]),
-        5);
+        "restart with many counters, until a client is connected, s", Series.of(full[0]), 5);
+    report.headline(scale());
     report
-        .table("the restarts that follow, s", "a start with an empty directory")
+        .table("later restarts, s", "start with an empty directory, s")
         .row(
             report.samples("later restarts, s", Series.of(Arrays.copyOfRange(full, 1, RESTARTS))),
             report.samples("empty start, s", Series.of(empty)));
@@ -205,10 +207,10 @@ public final class MillionBenchmark {
     try (MeasuredProcess peer = start(second, Daemon.directory());
         Miso there = connect(second)) {
       sync(here);
-      done("second copy", daemon, peer);
+      done("replicate to the peer", daemon, peer);
       cut(second, here, there);
       addToAll(here, there);
-      done("add while cut", daemon, peer);
+      done("write during the partition", daemon, peer);
       second.cut(false);
       Wait.until("the nodes agree", Duration.ofSeconds(5), () -> agree(here, there));
       sync(here);
@@ -229,7 +231,7 @@ public final class MillionBenchmark {
     machine.cut(true);
     for (Miso miso : functions) {
       Wait.until(
-          "the cut is noticed",
+          "the partition is detected",
           Duration.ofSeconds(1),
           () -> !miso.statefulObject().sync(Duration.ofSeconds(1)).unreachable().isEmpty());
     }

@@ -133,15 +133,18 @@ public final class WatchedSetBenchmark {
     ToDoubleFunction<Turn> otherCall = turn -> turn.otherCalls().median();
     ToDoubleFunction<Turn> latest = turn -> turn.arrivals().most();
     Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
-    columns.put("an addition, p50, ms", addition);
-    columns.put("another call of the watcher, p50, ms", otherCall);
-    columns.put("latest arrival of a round, ms", latest);
+    columns.put("add, p50, ms", addition);
+    columns.put("watcher's other calls, p50, ms", otherCall);
+    columns.put("slowest notification per round, ms", latest);
     turns.show(report, "calls", "elements", columns);
-    report.atMost("`add`, p50, large set / small set", turns.ratio(large, SMALL, addition), 1.5);
     report.atMost(
-        "another call, p50, large set / small set", turns.ratio(large, SMALL, otherCall), 1.05);
+        "latency of `add`, p50: large set / small set", turns.ratio(large, SMALL, addition), 1.5);
     report.atMost(
-        "the latest of all changes of the large set, in intervals",
+        "latency of the watcher's other calls, p50: large set / small set",
+        turns.ratio(large, SMALL, otherCall),
+        1.05);
+    report.atMost(
+        "slowest notification for the large set, in replication intervals",
         Series.of(turns.of(large, latest).most() / INTERVAL_MS),
         2);
   }

@@ -58,7 +58,7 @@ public final class Micro {
 
   /** Those whose benchmarks were chosen. */
   private static void targets(Report report, Map<String, Series> all) {
-    Plot plot = new Plot("A change of an ORSet, ns", "");
+    Plot plot = new Plot("Time per ORSet update, ns", "");
     for (String change : List.of("add", "joinAdd", "joinRemove")) {
       Series small = all.get("SetBenchmark." + change + ", elements 100");
       Series large = all.get("SetBenchmark." + change + ", elements 100000");
@@ -72,7 +72,9 @@ public final class Micro {
     Series pass = all.get("LargeSetBenchmark.baselineOnePassOverBoth");
     if (join != null && pass != null) {
       report.atMost(
-          "join of two large sets that differ in 10 / one pass over both", join.over(pass), 3);
+          "join of two large sets that differ in 10 elements / one pass over both",
+          join.over(pass),
+          3);
     }
     Series add = all.get("CounterBenchmark.add");
     if (add != null) {

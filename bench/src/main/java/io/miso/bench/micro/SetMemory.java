@@ -19,9 +19,9 @@ public final class SetMemory {
   }
 
   private static void run(Report report) {
-    Table table = report.table("elements", "ORSet, bytes for each", "`HashSet`");
-    Plot plot =
-        report.plot("bytes", new Plot("Bytes for an element, its text included", "elements"));
+    Table table =
+        report.table("elements", "ORSet, bytes per element", "`HashSet`, bytes per element");
+    Plot plot = report.plot("bytes", new Plot("Bytes per element, including its text", "elements"));
     for (int elements : List.of(100, 10_000, 100_000)) {
       Set<String> strings = new HashSet<>();
       for (int i = 0; i < elements; i++) {
@@ -33,7 +33,7 @@ public final class SetMemory {
       plot.add("ORSet", Table.text(elements), measured)
           .add("HashSet", Table.text(elements), baseline);
       report.atMost(
-          "ORSet / `HashSet`, " + Table.text(elements) + " elements",
+          "memory: ORSet / `HashSet`, " + Table.text(elements) + " elements",
           Series.of(measured / baseline),
           3);
     }

@@ -17,7 +17,7 @@ final class Page {
     int to = page.indexOf(end, from);
     if (to < 0) {
       throw new IllegalArgumentException(
-          "benchmarks.md has '" + begin + "' and no '" + end + "' after it");
+          "benchmarks.md has '" + begin + "' but no '" + end + "' after it; restore the marker");
     }
     return page.substring(0, from) + marked + page.substring(to + end.length());
   }

@@ -42,7 +42,7 @@ public final class Profile {
             profile.count(recording.readEvent());
           }
         } catch (IOException e) {
-          System.err.println(file + " is not whole: " + e.getMessage());
+          System.err.println(file + " is incomplete: " + e.getMessage());
         }
         profile.print(file);
       }
@@ -71,7 +71,7 @@ public final class Profile {
   }
 
   private static String firstOfOurs(RecordedEvent event) {
-    return methods(event).filter(Profile::isOurs).findFirst().orElse("libraries alone");
+    return methods(event).filter(Profile::isOurs).findFirst().orElse("outside MISO");
   }
 
   private static boolean isOurs(String method) {
@@ -94,12 +94,12 @@ public final class Profile {
   private void print(Path file) {
     if (samples >= FEWEST_SAMPLES) {
       System.out.printf(
-          "%n%s (%s)%n%d samples, %d MB allocated, %d ms in collections%n",
+          "%n%s (%s)%n%d samples, %d MB allocated, %d ms of GC pauses%n",
           program, file, samples, bytes / 1_000_000, paused.toMillis());
-      print("time, by the method that ran", innermost, samples, LINES);
-      print("time, by the innermost method of MISO", ours, samples, LINES);
-      print("time, by methods of MISO with all that they call", within, samples, 2 * LINES);
-      print("allocations, by the innermost method of MISO", allocated, bytes, LINES);
+      print("CPU time by top frame", innermost, samples, LINES);
+      print("CPU time by innermost MISO method", ours, samples, LINES);
+      print("CPU time by MISO method, including callees", within, samples, 2 * LINES);
+      print("allocations by innermost MISO method", allocated, bytes, LINES);
     }
   }
 

@@ -1,10 +1,10 @@
 package io.miso.bench.report;
 
-import com.google.gson.GsonBuilder;
 import com.sun.management.OperatingSystemMXBean;
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.MachineLoad;
 import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Results.Target;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -27,8 +27,6 @@ public final class Report {
   public interface Experiment {
     void run(Report report) throws Exception;
   }
-
-  private record Target(String what, String reached, String target, boolean met) {}
 
   private final Map<String, String> variables;
   private final long began = System.nanoTime();
@@ -63,7 +61,8 @@ public final class Report {
   /** Ends the experiment where a sum is wrong. */
   public static void require(String what, long sum, long right) {
     if (sum != right) {
-      throw new IllegalStateException("WRONG: " + what + " has " + sum + ", not " + right);
+      throw new IllegalStateException(
+          "wrong result: %s is %d, expected %d".formatted(what, sum, right));
     }
   }
 
@@ -107,61 +106,54 @@ public final class Report {
     target(what, reached, "at most " + Table.text(most), reached.median() <= most);
   }
 
-  /** A target by a rule of its own. */
+  /** Adds a target that the experiment has evaluated itself. */
   public void target(String what, Series reached, String target, boolean met) {
-    targets.add(new Target(what, Table.text(samples(what, reached)), target, met));
+    targets.add(new Target(what, Table.text(samples(what, reached)), target, met, null));
   }
 
-  /** Answers whether all targets are met. */
-  boolean write() throws IOException {
-    String name = variable("NAME");
-    Path out = Path.of(variable("OUT"));
-    Path folder = Files.createDirectories(out.resolve("benchmarks"));
-    Map<String, Object> all = new LinkedHashMap<>();
-    all.put("command", variable("COMMAND"));
-    all.put("commit", variable("COMMIT"));
-    all.put("time", Instant.now().toString());
-    all.put("machine", machine());
-    all.put("jdk", Runtime.version().toString());
-    all.put("settings", settings);
-    all.put("targets", targets);
-    all.put("tables", tables);
-    all.put("samples", samples);
-    Files.writeString(
-        folder.resolve(name + ".json"),
-        new GsonBuilder().disableHtmlEscaping().create().toJson(all) + "\n");
+  /** Adds a missed target, as a headline, for a workload that the node refused. */
+  public void refused(String what, double least, String reason) {
+    targets.add(new Target(what, "refused", "at least " + Table.text(least), false, reason));
+  }
 
-    List<String> parts = new ArrayList<>();
-    parts.add("`%s` at %s; JDK %d; %s. [Samples](benchmarks/%s.json)."
-        .formatted(
-            variable("COMMAND"), variable("COMMIT"), Runtime.version().feature(), machine(), name));
+  /** Moves the last target to the summary, which shows these absolute figures beside it. */
+  public void headline(String figures) {
+    Target last = targets.remove(targets.size() - 1);
+    targets.add(new Target(last.what(), last.reached(), last.target(), last.met(), figures));
+  }
+
+  /** Prints and stores the results, and returns whether all targets are met. */
+  boolean write() throws IOException {
+    Results results = new Results(
+        variable("COMMAND"),
+        variable("COMMIT"),
+        Instant.now().toString(),
+        machine(),
+        Runtime.version().toString(),
+        settings,
+        targets,
+        tables,
+        samples);
+    System.out.println("\n" + results.provenance());
+    tables.forEach(table -> System.out.println("\n" + table.markdown()));
     if (!targets.isEmpty()) {
-      Table table = new Table("what", "reached", "target", "");
-      targets.forEach(each ->
-          table.row(each.what(), each.reached(), each.target(), each.met() ? "met" : "**missed**"));
-      parts.add(table.markdown());
+      System.out.println("\n" + Documents.targetTable(targets));
     }
-    tables.forEach(table -> parts.add(table.markdown()));
-    System.out.println("\n" + String.join("\n\n", parts));
-    for (Map.Entry<String, Plot> plot : plots.entrySet()) {
-      plot.getValue().draw(folder.resolve(plot.getKey()));
-      parts.add("![%s](benchmarks/%s.svg)".formatted(plot.getValue().title(), plot.getKey()));
+    Path page = new Documents(Path.of(variable("OUT"))).write(variable("NAME"), results, plots);
+    System.out.println("\nThe results are in " + page);
+    long missed = targets.stream().filter(target -> !target.met()).count();
+    if (missed > 0) {
+      System.out.printf(
+          "The run is valid, but %d of %d targets are missed (exit code %d).%n",
+          missed, targets.size(), TARGET_MISSED);
     }
-    Path page = out.resolve("benchmarks.md");
-    Files.writeString(
-        page,
-        Page.renewed(
-            Files.exists(page) ? Files.readString(page) : "# Benchmarks\n",
-            name,
-            String.join("\n\n", parts)));
-    System.out.println("\nwritten to " + page);
-    return targets.stream().allMatch(Target::met);
+    return missed == 0;
   }
 
   private String variable(String name) {
     return Objects.requireNonNull(
         variables.get("BENCH_" + name),
-        "BENCH_" + name + " is not set: run experiments by ./miso bench");
+        "BENCH_" + name + " is not set; start experiments with ./miso bench");
   }
 
   private static String machine() throws IOException {

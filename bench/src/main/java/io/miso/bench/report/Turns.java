@@ -34,7 +34,7 @@ public final class Turns<K, R> {
     for (int round = -warmup; round < rounds; round++) {
       report.progress(
           round < 0
-              ? "warming up, " + -round + " to go"
+              ? "warm-up round " + (warmup + round + 1) + " of " + warmup
               : "round " + (round + 1) + " of " + rounds);
       Collections.shuffle(order, random);
       for (Map.Entry<K, Callable<R>> contender : order) {
@@ -50,6 +50,12 @@ public final class Turns<K, R> {
   /** Of each round, the figure of one contender divided by that of another. */
   public Series ratio(K contender, K baseline, ToDoubleFunction<R> figure) {
     return of(contender, figure).over(of(baseline, figure));
+  }
+
+  /** Returns the medians of two contenders as text, for example "8,000 / 44,000". */
+  public String medians(K contender, K baseline, ToDoubleFunction<R> figure) {
+    return Table.text(of(contender, figure).median()) + " / "
+        + Table.text(of(baseline, figure).median());
   }
 
   /** Adds their {@link #table} and a plot of its first column. */

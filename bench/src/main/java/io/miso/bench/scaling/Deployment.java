@@ -99,7 +99,7 @@ final class Deployment {
     thenSynced.forEach(object -> object.sync(Duration.ofMinutes(1)));
     awaitSum();
     Wait.until(
-        "all is acknowledged",
+        "all batches are acknowledged",
         Duration.ofMillis(20),
         () -> peers().stream().allMatch(peer -> peer.getUnacknowledged() == 0));
     double secondsInAll = Wait.millisSince(began) / 1e3;

@@ -95,7 +95,7 @@ public final class GrowthBenchmark implements AutoCloseable {
   public static void main(String[] args) {
     Report.of(report -> {
       int mostNodes = report.setting(
-          "most nodes", new Arguments(Set.of("--nodes"), args).number("--nodes", 11, 100));
+          "maximum nodes", new Arguments(Set.of("--nodes"), args).number("--nodes", 11, 100));
       GrowthBenchmark small = new GrowthBenchmark(); // ends with the process
       for (Growing warming :
           List.of(Growing.CRDTS, Growing.ELEMENTS, Growing.CRDTS, Growing.ELEMENTS)) {
@@ -103,17 +103,17 @@ public final class GrowthBenchmark implements AutoCloseable {
         var unusedToo = Latencies.of(PRACTICE / 4, small.addition(warming));
       }
       Table table = report.table(
-          "what",
-          "how many",
-          "an addition, p50, us",
-          "/ on a small node",
+          "dimension",
+          "size",
+          "add, p50, µs",
+          "relative to an almost empty node",
           "heap, MB",
-          "another node starts and has all, ms",
+          "time for a new node to catch up, ms",
           "restart, ms");
-      Plot additions =
-          report.plot("additions", new Plot("An addition over a session / on a small node", ""));
+      Plot additions = report.plot(
+          "additions", new Plot("Latency of add, relative to an almost empty node", ""));
       Plot heaps = report.plot("heap", new Plot("Heap, MB", ""));
-      Plot joins = report.plot("join", new Plot("Another node starts and has all, ms", ""));
+      Plot joins = report.plot("join", new Plot("Time for a new node to catch up, ms", ""));
       for (Growing what : Growing.values()) {
         for (int times : List.of(1, 10, 100)) {
           int size = what == Growing.NODES && times == 100 ? mostNodes : times * what.usual;
@@ -123,12 +123,12 @@ public final class GrowthBenchmark implements AutoCloseable {
           table.row(
               what.label(),
               size,
-              report.samples(name + "; an addition, us", costs.additionMicros()),
-              report.samples(name + "; / on a small node", costs.addition()),
+              report.samples(name + "; add, µs", costs.additionMicros()),
+              report.samples(name + "; relative to an almost empty node", costs.addition()),
               costs.heapMegabytes(),
               costs.joinMs(),
               costs.restartMs());
-          String series = times == 1 ? "usual" : times == 10 ? "ten times" : "largest";
+          String series = times == 1 ? "smallest" : times == 10 ? "ten times" : "largest";
           additions.add(series, what.label(), costs.addition().median());
           heaps.add(series, what.label(), costs.heapMegabytes());
           joins.add(series, what.label(), costs.joinMs());
@@ -212,7 +212,7 @@ public final class GrowthBenchmark implements AutoCloseable {
 
   private void share() throws Exception {
     Wait.until(
-        "all nodes have all",
+        "all nodes have acknowledged the object",
         Duration.ofMillis(5),
         () -> object.sync(Duration.ofMinutes(1)).acknowledged().size() == cluster.size() - 1);
   }

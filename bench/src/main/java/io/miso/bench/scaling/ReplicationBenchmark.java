@@ -51,10 +51,10 @@ public final class ReplicationBenchmark {
   private ReplicationBenchmark(Report report, Arguments arguments) {
     this.report = report;
     this.rounds = report.setting("rounds", arguments.number("--rounds", 1, 7));
-    this.briefRounds = report.setting("rounds of turns of a second", 6 * rounds);
+    this.briefRounds = report.setting("rounds with 1 s turns", 6 * rounds);
     this.requests =
-        report.setting("requests of a turn", arguments.number("--requests", 1_000, 100_000));
-    this.seconds = report.setting("seconds of a turn at most", arguments.number("--seconds", 1, 3));
+        report.setting("requests per turn", arguments.number("--requests", 1_000, 100_000));
+    this.seconds = report.setting("maximum seconds per turn", arguments.number("--seconds", 1, 3));
   }
 
   public static void main(String[] args) {
@@ -73,14 +73,16 @@ public final class ReplicationBenchmark {
     onOneNode();
     growTo(30);
     spread(5);
+    Turns<Integer, Load> bySize = spread(200);
     report.atLeast(
-        "20 nodes / 5, spread load, 200 ms", spread(200).ratio(20, 5, Load::perSecond), 0.9);
+        "throughput, load on all nodes, 200 ms interval: 20 nodes / 5 nodes",
+        bySize.ratio(20, 5, Load::perSecond),
+        0.9);
+    report.headline(bySize.medians(20, 5, Load::perSecond) + " requests/s");
     costsOfTwenty();
     convergence();
     report
-        .table(
-            "heap of a node after a collection, MiB",
-            "resident memory of the process with all 30, MiB at most")
+        .table("heap per node after GC, MiB", "peak resident memory with 30 nodes, MiB")
         .row(heapOfANode(), MeasuredProcess.mostResidentMegabytes(ProcessHandle.current()));
   }
 
@@ -111,12 +113,12 @@ public final class ReplicationBenchmark {
     report.samples("over time; seconds", Series.of(times));
     Map<String, Series> all = new LinkedHashMap<>();
     columns().forEach((name, figure) -> all.put(name, Series.of(loads, figure)));
-    all.put("heap of all nodes / 5, MiB", Series.of(heaps));
+    all.put("heap per node, MiB", Series.of(heaps));
     all.forEach((name, series) -> {
       double[] figures = report.samples("over time; " + name, series).figures();
       Plot plot = report.plot(
           "time-" + name.split("\\W", 2)[0],
-          new Plot("Spread load on 5 nodes at 5 ms, from a cold start: " + name, "seconds"));
+          new Plot("Load on 5 nodes, 5 ms interval, from a cold start: " + name, "seconds"));
       IntStream.range(0, figures.length).forEach(i -> plot.add(name, times[i], figures[i]));
     });
   }
@@ -124,9 +126,9 @@ public final class ReplicationBenchmark {
   private void onFiveAlone() throws Exception {
     Turns<Integer, Load> turns =
         new Turns<Integer, Load>().add(5, () -> on(5).load(5, 5, requests)).run(report, 0, rounds);
-    turns.table(report, "alone", "spread load at 5 ms: nodes of the whole cluster", columns());
+    turns.table(report, "alone", "load on all nodes, 5 ms interval: cluster size", columns());
     report.atMost(
-        "replicated bytes of a request at 5 ms, 5 nodes / the study's",
+        "replicated bytes per request, 5 nodes, 5 ms interval: here / in the study",
         turns.of(5, load -> load.bytes() / STUDY_BYTES),
         0.1);
   }
@@ -143,10 +145,15 @@ public final class ReplicationBenchmark {
     }
     brief
         .run(report, 0, briefRounds)
-        .table(report, "brief", "the same in turns of a second: interval, ms", briefColumns());
+        .table(report, "brief", "load on one of 20 nodes, 1 s turns: interval, ms", briefColumns());
     report.atLeast(
-        "0 ms / 5,000 ms, load on one of 20 nodes", brief.ratio(0, 5_000, Load::perSecond), 0.7);
-    report.atLeast("50 ms / 5,000 ms", brief.ratio(50, 5_000, Load::perSecond), 0.95);
+        "throughput, load on one of 20 nodes: 0 ms / 5,000 ms interval",
+        brief.ratio(0, 5_000, Load::perSecond),
+        0.7);
+    report.atLeast(
+        "throughput, load on one of 20 nodes: 50 ms / 5,000 ms interval",
+        brief.ratio(50, 5_000, Load::perSecond),
+        0.95);
   }
 
   private Turns<Integer, Load> spread(int interval) throws Exception {
@@ -154,7 +161,11 @@ public final class ReplicationBenchmark {
     SIZES.forEach(size -> turns.add(size, () -> on(size).load(size, interval, requests)));
     turns
         .run(report, 0, rounds)
-        .show(report, "spread-" + interval, "spread load at " + interval + " ms: nodes", columns());
+        .show(
+            report,
+            "spread-" + interval,
+            "load on all nodes, " + interval + " ms interval: nodes",
+            columns());
     return turns;
   }
 
@@ -172,11 +183,13 @@ public final class ReplicationBenchmark {
     }
     Series all = report.samples("convergence, ms", Series.of(millis));
     report.atMost(
-        "convergence after the last write, 5 nodes, 200 ms, p99, ms",
+        "time until 5 nodes converge, 200 ms interval, p99, ms",
         Series.of(all.quantile(0.99)),
         230);
+    report.headline("");
     report
-        .table("convergence, ms", "of 100, with a collection of garbage", "the longest without, ms")
+        .table(
+            "convergence, ms", "samples with a GC pause, of 100", "maximum without a GC pause, ms")
         .row(
             all,
             CONVERGENCES - undisturbed.size(),
@@ -202,9 +215,9 @@ public final class ReplicationBenchmark {
         .add("20; 20; 5,000 ms", () -> on(20).briefLoad(twenty, 5_000))
         .add("20; 20; 200 ms", () -> on(20).briefLoad(twenty, 200))
         .run(report, 1, briefRounds);
-    String along = "nodes; connections of the client; interval";
-    turns.show(report, "apart", "spread load in turns of a second: " + along, briefColumns());
-    Table ratios = report.table(along, "requests/s / those of the first row");
+    String along = "nodes; client connections; interval";
+    turns.show(report, "apart", "load on all nodes, 1 s turns: " + along, briefColumns());
+    Table ratios = report.table(along, "throughput relative to the first row");
     for (String each : turns.contenders()) {
       ratios.row(each, turns.ratio(each, turns.contenders().get(0), Load::perSecond));
     }
@@ -215,14 +228,14 @@ public final class ReplicationBenchmark {
     columns.put("requests/s", Load::perSecond);
     columns.put("lag, ms", Load::lagMs);
     columns.put("batches/s", Load::batchesPerSecond);
-    columns.put("bytes for a request", Load::bytes);
+    columns.put("bytes per request", Load::bytes);
     return columns;
   }
 
   private static Map<String, ToDoubleFunction<Load>> briefColumns() {
     Map<String, ToDoubleFunction<Load>> columns = new LinkedHashMap<>();
     columns.put("requests/s", Load::perSecond);
-    columns.put("processor time for a request, us", Load::processorMicros);
+    columns.put("CPU per request, µs", Load::processorMicros);
     columns.put("batches/s", Load::batchesPerSecond);
     return columns;
   }

@@ -53,12 +53,12 @@ public final class ScalingBenchmark {
     Report.of(report -> {
       Table table = report.table(
           "nodes",
-          "to form and show the first value, s",
-          "to converge after a write on each, ms",
-          "at rest, bytes/s of a node",
-          "per pair and direction",
-          "processor of a node at rest, %");
-      Plot plot = report.plot("rest", new Plot("Bytes/s of a node at rest", "nodes"));
+          "time to form and converge, s",
+          "convergence after a write on each node, ms",
+          "idle traffic per node, bytes/s",
+          "per peer and direction, bytes/s",
+          "idle CPU per node, %");
+      Plot plot = report.plot("rest", new Plot("Idle traffic per node, bytes/s", "nodes"));
       for (int size : report.setting("sizes", Arguments.sizes(2, List.of(5, 10, 20), args))) {
         report.progress(size + " nodes");
         measure(size, table, plot);

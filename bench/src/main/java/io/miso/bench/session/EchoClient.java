@@ -52,7 +52,7 @@ public final class EchoClient implements AutoCloseable {
 
       @Override
       public void onError(Throwable failure) {
-        throw new IllegalStateException("the echo broke off", failure);
+        throw new IllegalStateException("the echo stream failed", failure);
       }
 
       @Override
@@ -100,7 +100,7 @@ public final class EchoClient implements AutoCloseable {
       } catch (TimeoutException | ExecutionException e) {
         if (left == following) {
           throw new IllegalStateException(
-              "the bare stream gave no answer for " + PATIENCE_S + " s", e);
+              "the echo stream did not respond for " + PATIENCE_S + " s", e);
         }
       }
     }

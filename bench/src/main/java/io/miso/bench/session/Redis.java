@@ -1,10 +1,9 @@
 package io.miso.bench.session;
 
 import io.miso.bench.comparison.MeasuredProcess;
+import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.session.Contender.Load;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,25 +12,17 @@ import java.util.regex.Pattern;
 
 /** A Redis or Valkey server that keeps nothing on disk, and the load generator that comes with Redis. */
 final class Redis {
-  private static final Pattern READY = Pattern.compile("Ready to accept connections");
   private static final Pattern RATE = Pattern.compile("\"INCR\",\"([0-9.]+)\"");
 
   /** Fifty connections with sixteen requests under way on each. */
   private static final List<String> LOAD = List.of("-t", "incr", "-c", "50", "-P", "16", "--csv");
 
-  private final MeasuredProcess server;
+  private final RedisServer server;
   private final String port;
 
-  private Redis(MeasuredProcess server, String port) {
-    this.server = server;
-    this.port = port;
-  }
-
-  static Redis start(String program) throws IOException {
-    String port = Integer.toString(freePort());
-    ProcessBuilder command = new ProcessBuilder(
-        program, "--bind", "127.0.0.1", "--port", port, "--save", "", "--appendonly", "no");
-    return new Redis(MeasuredProcess.start(program, command, READY).telling(line -> {}), port);
+  Redis(String program) throws IOException {
+    this.server = RedisServer.start(program, List.of("--appendonly", "no"));
+    this.port = Integer.toString(server.port());
   }
 
   /** Increments a counter so often. */
@@ -47,7 +38,7 @@ final class Redis {
   static double rate(String output) {
     Matcher rate = RATE.matcher(output);
     if (!rate.find()) {
-      throw new IllegalArgumentException("redis-benchmark said something unexpected:\n" + output);
+      throw new IllegalArgumentException("redis-benchmark printed unexpected output:\n" + output);
     }
     return Double.parseDouble(rate.group(1));
   }
@@ -58,12 +49,5 @@ final class Redis {
     return Long.parseLong(
         MeasuredProcess.output(List.of("redis-cli", "-p", port, "get", "counter:__rand_int__"))
             .strip());
-  }
-
-  /** Redis takes no port of its own choice. */
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

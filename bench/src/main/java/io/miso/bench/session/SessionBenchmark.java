@@ -3,6 +3,7 @@ package io.miso.bench.session;
 import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Options;
+import io.miso.bench.comparison.RedisServer;
 import io.miso.bench.report.Report;
 import io.miso.bench.report.Table;
 import io.miso.bench.report.Turns;
@@ -26,7 +27,7 @@ public final class SessionBenchmark {
   private static final Options DEFAULTS = new Options(11, 8, 10_000, 2_000_000);
 
   private static final String MISO = "MISO";
-  private static final String ECHO = "an echo on a bare stream";
+  private static final String ECHO = "gRPC echo server";
   private static final String REDIS = "Redis";
 
   /** As many as {@link Redis} has. */
@@ -45,10 +46,8 @@ public final class SessionBenchmark {
       for (Map.Entry<String, String> other :
           Map.of(REDIS, "redis-server", "Valkey", args[1]).entrySet()) {
         if (!other.getValue().isEmpty()) {
-          report.setting(
-              other.getKey(),
-              MeasuredProcess.output(List.of(other.getValue(), "--version")).strip());
-          others.put(other.getKey(), Redis.start(other.getValue()));
+          report.setting(other.getKey(), RedisServer.version(other.getValue()));
+          others.put(other.getKey(), new Redis(other.getValue()));
         }
       }
       List<String> server = MeasuredProcess.java(
@@ -77,11 +76,15 @@ public final class SessionBenchmark {
         .run(report, options.warmupRounds(), options.rounds());
     ToDoubleFunction<Calls> median = calls -> calls.latencies().median();
     Map<String, ToDoubleFunction<Calls>> columns = new LinkedHashMap<>();
-    columns.put("a blocking call, p50, us", median);
-    columns.put("p99, us", calls -> calls.latencies().percentile99());
-    columns.put("processor time of client and server, us", Calls::cpuMicros);
+    columns.put("blocking call, p50, µs", median);
+    columns.put("p99, µs", calls -> calls.latencies().percentile99());
+    columns.put("client and server CPU per call, µs", Calls::cpuMicros);
     turns.show(report, "blocking", "", columns);
-    report.atMost("blocking `add`, p50 / an echo", turns.ratio(MISO, ECHO, median), 1.3);
+    report.atMost(
+        "latency of a blocking `add`, p50: daemon / gRPC echo server",
+        turns.ratio(MISO, ECHO, median),
+        1.3);
+    report.headline(turns.medians(MISO, ECHO, median) + " µs");
   }
 
   private static void underWay(
@@ -93,10 +96,10 @@ public final class SessionBenchmark {
     others.forEach((name, redis) -> turns.add(name, () -> redis.load(options.operations())));
     turns.run(report, options.warmupRounds(), options.rounds());
     Map<String, ToDoubleFunction<Load>> columns = new LinkedHashMap<>();
-    columns.put("800 under way, additions/s", Load::perSecond);
-    columns.put("processor time of the server for one, us", Load::serverCpuMicros);
+    columns.put("800 in flight, ops/s", Load::perSecond);
+    columns.put("server CPU per op, µs", Load::serverCpuMicros);
     turns.show(report, "load", "", columns);
-    Table ceiling = report.table("", "/ Redis", "processor time of the client for one, us");
+    Table ceiling = report.table("", "throughput / Redis", "client CPU per op, µs");
     for (String stream : List.of(MISO, ECHO)) {
       ceiling.row(
           stream,
@@ -104,8 +107,9 @@ public final class SessionBenchmark {
           report.samples("load; " + stream + "; client", turns.of(stream, Load::clientCpuMicros)));
     }
     report.atLeast(
-        "session, 800 under way / Redis `INCR` with as many",
+        "one counter, pipelined: daemon / Redis, no storage",
         turns.ratio(MISO, REDIS, Load::perSecond),
         3);
+    report.headline(turns.medians(MISO, REDIS, Load::perSecond) + " ops/s");
   }
 }

@@ -75,7 +75,7 @@ public final class SessionClient {
 
   private static int argument(String line, String command) {
     if (!line.startsWith(command)) {
-      throw new IllegalArgumentException("'" + line + "' is no command");
+      throw new IllegalArgumentException("'" + line + "' is not a command");
     }
     return Integer.parseInt(line.substring(command.length()));
   }

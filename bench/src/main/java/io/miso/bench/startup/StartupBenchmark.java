@@ -47,7 +47,9 @@ public final class StartupBenchmark {
       new StartupBenchmark(args[1], Daemon.start(Path.of(args[0])).port(), Daemon.directory())
           .run(report, rounds);
       report.atMost(
-          "the SDK with its dependencies, MB", Series.of(megabytes(args[1])), MOST_MEGABYTES);
+          "size of the SDK with its dependencies, MB",
+          Series.of(megabytes(args[1])),
+          MOST_MEGABYTES);
     });
   }
 
@@ -60,7 +62,7 @@ public final class StartupBenchmark {
   }
 
   private void run(Report report, int rounds) throws Exception {
-    String archive = ", archive of classes";
+    String archive = ", with a CDS archive";
     Turns<String, Launch.Start> turns = new Turns<>();
     for (String name : List.of("SDK", "grpc-java")) {
       Launch plain = launch(name.equals("SDK") ? MisoFunction.class : BareFunction.class);
@@ -68,12 +70,12 @@ public final class StartupBenchmark {
       turns.add(name, () -> start(plain)).add(name + archive, () -> start(archived));
     }
     Map<String, ToDoubleFunction<Launch.Start>> columns = new LinkedHashMap<>();
-    columns.put("start to the first answer, ms", Launch.Start::millis);
-    columns.put("processor time, ms", Launch.Start::cpuMillis);
+    columns.put("time to the first response, ms", Launch.Start::millis);
+    columns.put("CPU time, ms", Launch.Start::cpuMillis);
     turns.run(report, 0, rounds).show(report, "starts", "client", columns);
     for (String kind : List.of("", archive)) {
       report.atMost(
-          "SDK / bare grpc-java" + kind,
+          "startup time: SDK / bare grpc-java" + kind,
           turns.ratio("SDK" + kind, "grpc-java" + kind, Launch.Start::millis),
           MOST_OF_BARE);
     }

@@ -35,7 +35,7 @@ public final class DurableBenchmark {
   private static final int RECORD_BYTES = 150;
 
   private static final String MISO = "MISO, embedded";
-  private static final String BARE = "the bare store";
+  private static final String BARE = "bare store";
 
   /**
    * What a turn came to.
@@ -71,13 +71,13 @@ public final class DurableBenchmark {
             .add(BARE, () -> commit(disk))
             .run(report, 6, rounds);
         Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
-        columns.put("changes on disk a second", Turn::perSecond);
-        columns.put("in a commit", Turn::inACommit);
-        columns.put("from one commit to the next, ms", Turn::commitMs);
-        columns.put("processor time meanwhile, ms", Turn::processorMs);
+        columns.put("durable writes/s", Turn::perSecond);
+        columns.put("writes per commit", Turn::inACommit);
+        columns.put("time per commit, ms", Turn::commitMs);
+        columns.put("CPU per commit, ms", Turn::processorMs);
         turns.show(report, "changes", "", columns);
         report.atLeast(
-            "mode `sync`, 64 callers / group commits of the bare store",
+            "throughput in mode `sync`, 64 callers: MISO / bare store",
             turns.ratio(MISO, BARE, Turn::perSecond),
             0.8);
       }
@@ -98,7 +98,7 @@ public final class DurableBenchmark {
     Turn turn = Turn.of(
         Wait.millisSince(began), LocalNodes.processorNanos() - processor, commits(node) - before);
     Report.require(
-        "what is left of the counter by the additions of a turn",
+        "the counter modulo the additions per turn",
         miso.statefulObject().getPNCounter("counter-0").getValue() % COMMITS,
         0);
     return turn;

@@ -68,16 +68,16 @@ public final class StorageBenchmark {
       Table table = report.table(
           "counters",
           "",
-          "states, MB",
+          "live data, MB",
           "file, MB",
-          "at most",
-          "when quiet",
+          "peak file size, MB",
+          "after compaction, MB",
           "commits",
-          "written for one, KB",
-          "p50, ms",
-          "p99",
-          "longest");
-      Plot plot = report.plot("commits", new Plot("A commit, p50, ms", "counters"));
+          "written per commit, KB",
+          "commit, p50, ms",
+          "p99, ms",
+          "maximum, ms");
+      Plot plot = report.plot("commits", new Plot("Commit time, p50, ms", "counters"));
       for (int size : report.setting("sizes", Arguments.sizes(2 * CHANGED_AT_ONCE, SIZES, args))) {
         report.progress(size + " counters");
         new StorageBenchmark(Daemon.directory(), size)

@@ -33,7 +33,7 @@ public final class H2load {
     private static String find(Pattern pattern, String output) {
       Matcher matcher = pattern.matcher(output);
       if (!matcher.find()) {
-        throw new IllegalArgumentException("h2load said something unexpected:\n" + output);
+        throw new IllegalArgumentException("h2load printed unexpected output:\n" + output);
       }
       return matcher.group(1);
     }

@@ -18,7 +18,7 @@ enum Mode {
     return switch (this) {
       case NETTY -> "bare grpc-java";
       case BARE -> "bare Akka gRPC";
-      case ACTOR -> "with an empty actor";
+      case ACTOR -> "Akka gRPC with an empty actor";
       case NODE -> "MISO";
     };
   }

@@ -58,14 +58,14 @@ public final class UnaryBenchmark {
     }
     Map<String, ToDoubleFunction<Measurement>> columns = new LinkedHashMap<>();
     columns.put("requests/s", Measurement::requestsPerSecond);
-    columns.put("processor time of one, us", Measurement::cpuMicros);
+    columns.put("CPU per request, µs", Measurement::cpuMicros);
     turns.show(report, "requests", "server", columns);
     report.atLeast(
-        "unary `Add` / the same server with an empty actor",
+        "throughput: MISO / Akka gRPC with an empty actor",
         turns.ratio(Mode.NODE, Mode.ACTOR, Measurement::requestsPerSecond),
         0.97);
     report.atLeast(
-        "unary `Add` / a bare answer",
+        "throughput: MISO / bare Akka gRPC",
         turns.ratio(Mode.NODE, Mode.BARE, Measurement::requestsPerSecond),
         0.95);
   }

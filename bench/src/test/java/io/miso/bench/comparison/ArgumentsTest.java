@@ -29,7 +29,7 @@ class ArgumentsTest {
         .withMessageContaining("--round");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Arguments(KNOWN, "--rounds"))
-        .withMessageContaining("wants a value");
+        .withMessageContaining("needs a value");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new Arguments(KNOWN, "--rounds", "0").number("--rounds", 1, 11))
         .withMessageContaining("at least 1");

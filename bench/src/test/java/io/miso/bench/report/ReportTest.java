@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.miso.bench.comparison.Series;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,15 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReportTest {
   @Test
   void run_leavesItsSamples_andSaysWhatItMissed(@TempDir Path out) throws Exception {
-    Report report = new Report(Map.of(
-        "BENCH_NAME",
-        "x",
-        "BENCH_OUT",
-        out.toString(),
-        "BENCH_COMMIT",
-        "abc",
-        "BENCH_COMMAND",
-        "run x"));
+    Report report = report("x", out);
     AtomicInteger calls = new AtomicInteger();
     Turns<String, Integer> turns = new Turns<String, Integer>()
         .add("ours", calls::incrementAndGet)
@@ -36,11 +29,38 @@ final class ReportTest {
 
     assertThat(out.resolve("benchmarks.md"))
         .content()
-        .contains("`run x` at abc", "| a \\| b | 0.75 (0.5 to 1) | at least 0.8 | **missed** |");
+        .contains(
+            "`run x` at commit abc", "| a \\| b | 0.75 (0.5 to 1) | at least 0.8 | **missed** |");
     JsonObject json = JsonParser.parseString(Files.readString(out.resolve("benchmarks/x.json")))
         .getAsJsonObject();
     assertThat(json.keySet()).contains("machine", "jdk", "commit", "settings");
     assertThat(json.get("samples")).hasToString("{\"a | b\":[0.5,0.75,1.0]}");
+  }
+
+  @Test
+  void summary_keepsTheHeadlinesOfOtherExperiments_andShowsEachFigureOnce(@TempDir Path out)
+      throws Exception {
+    Report session = report("session", out);
+    session.atLeast("pipelined", Series.of(3.1), 3);
+    session.headline("31 / 10 ops/s");
+    session.atMost("minor", Series.of(7), 8);
+    session.table("detail").row("a cell");
+    assertThat(session.write()).isTrue();
+    Report everyday = report("everyday", out);
+    everyday.refused("objects", 0.3, "too many objects");
+
+    assertThat(everyday.write()).isFalse();
+
+    assertThat(out.resolve("benchmarks.md"))
+        .content()
+        .containsSubsequence(
+            "| objects | too many objects | refused | at least 0.3 | **missed** |",
+            "| pipelined | 31 / 10 ops/s | 3.1 | at least 3 | met |",
+            "<!-- end: summary -->",
+            "| minor | 7 | at most 8 | met |")
+        .containsOnlyOnce("pipelined")
+        .doesNotContain("a cell");
+    assertThat(out.resolve("benchmarks/session.md")).content().contains("| a cell |");
   }
 
   @Test
@@ -60,5 +80,13 @@ final class ReportTest {
   void figures_haveThreeDigits_andCountsAll() {
     assertThat(Stream.of(1453966.0, 0.012345, 99.99, 0.0, 1453966).map(Table::text))
         .containsExactly("1,450,000", "0.0123", "100", "0", "1,453,966");
+  }
+
+  private static Report report(String name, Path out) {
+    return new Report(Map.ofEntries(
+        Map.entry("BENCH_NAME", name),
+        Map.entry("BENCH_OUT", out.toString()),
+        Map.entry("BENCH_COMMIT", "abc"),
+        Map.entry("BENCH_COMMAND", "run " + name)));
   }
 }

@@ -1,0 +1,51 @@
+package io.miso.bench.comparison;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** A Redis or Valkey server on the loopback interface, with a temporary directory and without snapshots. */
+public final class RedisServer implements AutoCloseable {
+  private static final Pattern READY = Pattern.compile("Ready to accept connections");
+
+  private final MeasuredProcess process;
+  private final int port;
+
+  private RedisServer(MeasuredProcess process, int port) {
+    this.process = process;
+    this.port = port;
+  }
+
+  /** Starts the program with additional options, and blocks until it accepts connections. */
+  public static RedisServer start(String program, List<String> options) throws IOException {
+    // To Redis, port 0 means "do not listen".
+    int port = Ports.free();
+    List<String> command = new ArrayList<>(List.of(program, "--bind", "127.0.0.1", "--save", ""));
+    command.addAll(List.of("--port", Integer.toString(port)));
+    command.addAll(List.of("--dir", Daemon.directory().toString()));
+    command.addAll(options);
+    return new RedisServer(
+        MeasuredProcess.start(program, new ProcessBuilder(command), READY).telling(line -> {}),
+        port);
+  }
+
+  public static String version(String program) throws IOException, InterruptedException {
+    return MeasuredProcess.output(List.of(program, "--version")).strip();
+  }
+
+  public int port() {
+    return port;
+  }
+
+  /** Returns the CPU time that the server has used so far. */
+  public Duration cpu() {
+    return process.cpu();
+  }
+
+  @Override
+  public void close() {
+    process.close();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.miso.bench.everyday;
+
+import org.jspecify.annotations.NullMarked;
