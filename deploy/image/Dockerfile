@@ -1,10 +1,10 @@
-# The image, where Docker is at hand:
+# Builds the image with Docker:
 #   docker build -t miso-node -f deploy/image/Dockerfile .
-# deploy/image/build makes the same without it. It reads the settings at the end of this file, one in a line.
+# deploy/image/build creates the same image without Docker. It reads the settings at the end of this file, so keep one per line.
 
-# With Maven, a JDK 25 and glibc.
+# Must provide Maven, a JDK 25 and glibc.
 ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-25
-# By itself there is nothing below MISO but the C library and chown of BUILD_IMAGE. One of yours needs both, and SYSTEM=none.
+# By default, the C library and chown are copied from BUILD_IMAGE. Your own base image must provide both; set SYSTEM=none with it.
 ARG BASE_IMAGE=scratch
 
 FROM ${BUILD_IMAGE} AS build
