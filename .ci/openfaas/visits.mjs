@@ -51,20 +51,26 @@ passed('at full speed');
 assert.equal(instances(), 1);
 began = Date.now();
 
-// These are under way at SIGTERM and until nobody else is let in.
+// These requests are in flight from before SIGTERM until after the watchdog has closed its port.
+const closed = (async () => {
+  while ((await status('/_/health')) !== 0) await pause(50);
+  await pause(500); // longer than the function takes to notice it
+})();
 const slow = many(5, () => visit({
   body: async (asked) => {
     asked.write('a');
-    await pause(6500);
+    await closed;
   },
 }));
-await pause(500);
+await visit();
 platform.kill('SIGTERM');
-while (Date.now() - began < 4000) {
+const terminated = Date.now();
+while ((await status('/_/health')) === 200) await pause(20);
+assert.equal(await status('/_/health'), 503);
+do {
   await visit();
   await pause(20);
-}
-assert.equal(await status('/_/health'), 503);
+} while (Date.now() - terminated < parseInt(process.env.healthcheck_interval) * 500);
 await slow;
 assert.deepEqual(await ended, [0, null]);
 passed('after SIGTERM');

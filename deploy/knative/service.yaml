@@ -1,4 +1,4 @@
-# A function from any of the templates, as ../openfaas/stack.yml builds it; its language makes no difference. Its state has the name of this Service.
+# Runs a function from any of the templates; see ../openfaas/README.md. The name of this Service is the function's name in MISO.
 apiVersion: serving.knative.dev/v1
 kind: Service
 metadata:
@@ -8,7 +8,7 @@ spec:
     spec:
       containers:
         - image: registry.example.com/visits:latest
-          # Without it, requests come as soon as the watchdog listens, which is before the function does.
+          # Without this probe, requests arrive as soon as the watchdog listens, before the function is ready.
           readinessProbe:
             httpGet:
               path: /_/health

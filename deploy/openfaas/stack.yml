@@ -1,4 +1,4 @@
-# The function that the template begins with, built and deployed from the root of a checkout:
+# The Java template's example function. Build and deploy it from the root of a checkout:
 #   faas-cli up -f deploy/openfaas/stack.yml
 version: 1.0
 provider:
@@ -12,7 +12,7 @@ functions:
     environment:
       MISO_FUNCTION_NAME: visits
       MISO_HOST_IP: miso-node.miso.svc.cluster.local
-      # Where nodes want proof: faas-cli secret create visits-token --from-file=visits.token
+      # If the nodes require tokens: faas-cli secret create visits-token --from-file=visits.token
       # MISO_TOKEN_FILE: /var/openfaas/secrets/visits-token
     # secrets:
     #   - visits-token

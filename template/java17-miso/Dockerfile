@@ -9,11 +9,13 @@ WORKDIR /build
 ENV MAVEN_OPTS="-Dmaven.repo.local=/build/repository"
 COPY repository repository
 COPY function/pom.xml function/pom.xml
-# Before the sources are there, so that the next build has all that is downloaded.
+# Download the dependencies before copying the sources, so that this layer stays cached when the sources change.
 RUN mvn -B -ntp -q -f function package dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=../app/lib
 COPY . .
 RUN mvn -B -ntp -q -f function package && cp -r function/target/classes app/function
-RUN javac -d app/entrypoint -cp 'app/lib/*' entrypoint/*.java
+RUN javac -encoding UTF-8 -d app/entrypoint -cp 'app/lib/*' entrypoint/*.java
+# COPY and Maven keep file modes, which may exclude other users. Make the files readable for any user.
+RUN chmod -R a+rX app
 
 FROM ${RUNTIME_IMAGE}
 COPY --from=watchdog /fwatchdog /usr/bin/fwatchdog
@@ -21,12 +23,12 @@ COPY --from=build /build/app /home/app
 WORKDIR /home/app
 USER 12000
 
-ENV fprocess="java -XX:MaxRAMPercentage=70 -XX:+ExitOnOutOfMemoryError -cp function:entrypoint:lib/* io.miso.openfaas.Main"
+ENV fprocess="java -Dfile.encoding=UTF-8 -XX:MaxRAMPercentage=70 -XX:+ExitOnOutOfMemoryError -cp function:entrypoint:lib/* io.miso.openfaas.Main"
 ENV mode="http"
 ENV upstream_url="http://127.0.0.1:8082"
-# The function says when it takes requests.
+# The function creates the lock file itself, once it accepts requests.
 ENV suppress_lock="true"
-# After SIGTERM: the interval, the longest request and three seconds are less than the 30 s that Kubernetes gives.
+# Shutdown takes up to healthcheck_interval + write_timeout + 3 s. Keep the sum below the pod's grace period (30 s by default).
 ENV healthcheck_interval="5s"
 ENV exec_timeout="20s"
 ENV read_timeout="20s"

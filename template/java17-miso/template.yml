@@ -1,4 +1,4 @@
 language: java17-miso
 welcome_message: |
-  The handler's constructor gets the function's Stateful Object: its counters, sets, registers, flags and maps are shared
-  by all instances of the function, on all machines.
+  The handler's constructor receives the function's Stateful Object. All instances of the function, on all
+  machines, share its counters, sets, registers, flags and maps.

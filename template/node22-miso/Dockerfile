@@ -8,18 +8,20 @@ COPY --from=watchdog /fwatchdog /usr/bin/fwatchdog
 WORKDIR /home/app
 COPY packages packages
 COPY function/package*.json function/
-# Before the sources are there, so that the next build has all that is downloaded.
+# Download the dependencies before copying the sources, so that this layer stays cached when the sources change.
 RUN npm install --prefix function --omit=dev --no-audit --no-fund
 COPY . .
+# COPY keeps file modes, and faas-cli creates the function's directory with mode 0700. Make the files readable for any user.
+RUN find . -name node_modules -prune -o ! -type l -exec chmod a+rX {} +
 USER 12000
 
 ENV NODE_ENV="production"
 ENV fprocess="node entrypoint/main.js"
 ENV mode="http"
 ENV upstream_url="http://127.0.0.1:8082"
-# The function says when it takes requests.
+# The function creates the lock file itself, once it accepts requests.
 ENV suppress_lock="true"
-# After SIGTERM: the interval, the longest request and three seconds are less than the 30 s that Kubernetes gives.
+# Shutdown takes up to healthcheck_interval + write_timeout + 3 s. Keep the sum below the pod's grace period (30 s by default).
 ENV healthcheck_interval="5s"
 ENV exec_timeout="20s"
 ENV read_timeout="20s"

@@ -9,10 +9,11 @@ WORKDIR /build
 COPY packages packages
 COPY requirements.txt requirements.txt
 COPY function/requirements.txt function/requirements.txt
-# Before the sources are there, so that the next build has all that is downloaded.
+# Download the dependencies before copying the sources, so that this layer stays cached when the sources change.
 RUN python3 -m pip install --no-cache-dir --target app/lib packages/*.whl -r requirements.txt -r function/requirements.txt
 COPY . .
-RUN cp -r index.py function app/ && python3 -m compileall -q app/index.py app/function
+# COPY keeps file modes, and faas-cli creates the function's directory with mode 0700. Make the files readable for any user.
+RUN cp -r index.py function app/ && python3 -m compileall -q app/index.py app/function && chmod -R a+rX app
 
 FROM ${RUNTIME_IMAGE}
 COPY --from=watchdog /fwatchdog /usr/bin/fwatchdog
@@ -25,9 +26,9 @@ ENV PYTHONPATH="lib"
 ENV PYTHONUNBUFFERED="1"
 ENV mode="http"
 ENV upstream_url="http://127.0.0.1:8082"
-# The function says when it takes requests.
+# The function creates the lock file itself, once it accepts requests.
 ENV suppress_lock="true"
-# After SIGTERM: the interval, the longest request and three seconds are less than the 30 s that Kubernetes gives.
+# Shutdown takes up to healthcheck_interval + write_timeout + 3 s. Keep the sum below the pod's grace period (30 s by default).
 ENV healthcheck_interval="5s"
 ENV exec_timeout="20s"
 ENV read_timeout="20s"

@@ -5,23 +5,23 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The name that all instances of the function have in common, and so their state. */
+/** Determines the function's name. Instances with the same name share their state. */
 final class FunctionName {
 
   private static final List<String> VARIABLES =
       List.of("MISO_FUNCTION_NAME", "OPENFAAS_NAME", "K_SERVICE");
 
-  /** Of a Deployment: its name, a hash of this version, and five letters by chance. */
+  /** A pod of a Deployment: the Deployment's name, a template hash, and five random characters. */
   private static final Pattern POD = Pattern.compile("(.+)-[a-z0-9]+-[a-z0-9]{5}");
 
-  /** Names of pods end here, whatever is missing. */
+  /** Kubernetes truncates pod names to this length, so a name this long may be incomplete. */
   private static final int LONGEST_POD = 63;
 
   private static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{12}");
 
   private FunctionName() {}
 
-  /** A variable's value, else what the host name tells: that of a pod in Kubernetes, the function's own in faasd. */
+  /** Returns the name from a variable, or else from the host name: the pod's name on Kubernetes, the function's name on faasd. */
   static String of(Map<String, String> environment, String host) {
     for (String variable : VARIABLES) {
       String name = environment.getOrDefault(variable, "");
@@ -39,7 +39,7 @@ final class FunctionName {
         return pod.group(1);
       }
     }
-    throw new IllegalArgumentException("set MISO_FUNCTION_NAME, as the host name '" + host
-        + "' does not tell the function's name");
+    throw new IllegalArgumentException("cannot derive the function's name from the host name '"
+        + host + "'; set MISO_FUNCTION_NAME");
   }
 }

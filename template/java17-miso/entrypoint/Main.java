@@ -17,15 +17,16 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/** What the watchdog runs: answers requests with the function's handler, from before the first one until after the last one. */
+/** The process that the watchdog starts: an HTTP server that passes requests to the function's handler. */
 public final class Main {
 
   private static final String HANDLER = "com.openfaas.function.Handler";
   private static final int WAITING_CONNECTIONS = 1_000;
   private static final int THREADS = 200;
+  private static final int DEFAULT_MAX_BODY_BYTES = 32 << 20;
 
-  /** Shorter than the template's {@code exec_timeout}, so that callers are told what is missing. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  /** How long a request waits for the daemon. Shorter than {@code exec_timeout}, so that the caller gets a 503 with the reason. */
+  private static final Duration DAEMON_TIMEOUT = Duration.ofSeconds(15);
 
   private Main() {}
 
@@ -33,45 +34,57 @@ public final class Main {
     try {
       start(System.getenv());
     } catch (Throwable e) {
-      System.err.println("The function does not start:");
+      System.err.println("The function failed to start:");
       (e instanceof InvocationTargetException ? e.getCause() : e).printStackTrace();
-      // Threads of the SDK would keep the process, and nobody would answer.
+      // The SDK's threads would otherwise keep a process alive that serves no requests.
       System.exit(1);
     }
   }
 
   private static void start(Map<String, String> environment)
       throws IOException, ReflectiveOperationException {
-    // Or small answers wait for the acknowledgement of their headers.
+    // Disable Nagle's algorithm, which delays small responses.
     System.setProperty("sun.net.httpserver.nodelay", "true");
     URI upstream = URI.create(environment.getOrDefault("upstream_url", "http://127.0.0.1:8082"));
     HttpServer server = HttpServer.create(
         new InetSocketAddress(upstream.getHost(), upstream.getPort()), WAITING_CONNECTIONS);
-    // Requests wait from here on, so the platform may send them. With suppress_lock, the watchdog
-    // leaves it to the function to say so.
+    // The socket now queues connections, so report the function as healthy. With suppress_lock, the
+    // watchdog leaves the lock file to the function.
     Files.write(Path.of(environment.getOrDefault("TMPDIR", "/tmp"), ".lock"), new byte[0]);
 
     Miso miso = Miso.builder()
         .function(FunctionName.of(
             environment, Files.readString(Path.of("/proc/sys/kernel/hostname")).strip()))
-        .whileAway(WhileAway.buffer(10_000, PATIENCE))
+        .whileAway(WhileAway.buffer(10_000, DAEMON_TIMEOUT))
         .build();
-    Requests requests = new Requests(handler(miso));
-    Farewell farewell =
-        new Farewell(miso, requests, Integer.parseInt(environment.getOrDefault("port", "8080")));
+    Requests requests = new Requests(handler(miso), maxBodyBytes(environment));
+    Shutdown shutdown =
+        new Shutdown(miso, requests, Integer.parseInt(environment.getOrDefault("port", "8080")));
     server.createContext("/", requests);
-    server.createContext(farewell.path(), farewell);
+    server.createContext(shutdown.path(), shutdown);
     server.setExecutor(Executors.newFixedThreadPool(THREADS));
-    Runtime.getRuntime().addShutdownHook(new Thread(farewell));
+    Runtime.getRuntime().addShutdownHook(new Thread(shutdown));
     server.start();
   }
 
-  /** The constructor may take the function's {@link StatefulObject}, {@link Miso} for others, both, or nothing. */
+  private static int maxBodyBytes(Map<String, String> environment) {
+    String text = environment.getOrDefault("MAX_BODY_BYTES", "").strip();
+    if (text.isEmpty()) {
+      return DEFAULT_MAX_BODY_BYTES;
+    }
+    if (!text.matches("[0-9]{1,9}")) {
+      throw new IllegalArgumentException(
+          "MAX_BODY_BYTES must be a number from 0 to 999999999, not '" + text + "'");
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** Creates the handler. Its constructor may take the function's {@link StatefulObject}, a {@link Miso}, both, or nothing. */
   private static IHandler handler(Miso miso) throws ReflectiveOperationException {
     Constructor<?>[] constructors = Class.forName(HANDLER).getConstructors();
     if (constructors.length != 1) {
       throw new IllegalArgumentException(
-          HANDLER + " has " + constructors.length + " public constructors, not one");
+          HANDLER + " must have exactly one public constructor, but has " + constructors.length);
     }
     Object[] arguments = Stream.of(constructors[0].getParameterTypes())
         .map(type -> argument(type, miso))
@@ -79,7 +92,7 @@ public final class Main {
     if (constructors[0].newInstance(arguments) instanceof IHandler handler) {
       return handler;
     }
-    throw new IllegalArgumentException(HANDLER + " is no " + IHandler.class.getName());
+    throw new IllegalArgumentException(HANDLER + " must implement " + IHandler.class.getName());
   }
 
   private static Object argument(Class<?> type, Miso miso) {
@@ -89,7 +102,7 @@ public final class Main {
     if (type == Miso.class) {
       return miso;
     }
-    throw new IllegalArgumentException(HANDLER + " takes a " + type.getName()
-        + ", but can be given a StatefulObject or Miso alone");
+    throw new IllegalArgumentException("the constructor of " + HANDLER + " takes a "
+        + type.getName() + ", but only StatefulObject and Miso are supported");
   }
 }

@@ -17,7 +17,7 @@
       <artifactId>model</artifactId>
       <version>0.1.1</version>
       <exclusions>
-        <!-- An old Guava that it does not use, and that the SDK's libraries cannot work with. -->
+        <!-- Excludes an old Guava that the model does not use and that conflicts with the SDK's dependencies. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>

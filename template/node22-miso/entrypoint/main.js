@@ -1,45 +1,56 @@
 "use strict";
 
-// What the watchdog runs: answers requests with the function's handler, from before the first one until after the last one.
+// The process that the watchdog starts: an HTTP server that passes requests to the function's handler.
 const { writeFileSync } = require("node:fs");
 const { createServer } = require("node:http");
 const { createRequire } = require("node:module");
 const { hostname } = require("node:os");
 const { join } = require("node:path");
 const { pathToFileURL } = require("node:url");
-const { Farewell } = require("./farewell");
+const { Shutdown } = require("./shutdown");
 const { functionName } = require("./name");
 const { answering } = require("./requests");
 
-/** Shorter than the template's `exec_timeout`, so that callers are told what is missing. */
-const PATIENCE_MS = 15_000;
+/** How long a request waits for the daemon. Shorter than `exec_timeout`, so that the caller gets a 503 with the reason. */
+const DAEMON_TIMEOUT_MS = 15_000;
+
+const DEFAULT_MAX_BODY_BYTES = 32 << 20;
 
 const fromFunction = createRequire(join(__dirname, "../function/package.json"));
 
+/** @param {Record<string, string | undefined>} environment */
+function maxBodyBytes(environment) {
+  const text = environment.MAX_BODY_BYTES?.trim() || String(DEFAULT_MAX_BODY_BYTES);
+  if (!/^[0-9]{1,9}$/.test(text)) {
+    throw new Error(`MAX_BODY_BYTES must be a number from 0 to 999999999, not '${text}'`);
+  }
+  return Number(text);
+}
+
 async function main() {
   const { env } = process;
-  // The function's own copy: it may look at the classes of errors.
+  // Use the function's own copy of the SDK, so that instanceof works on its errors.
   const { Miso } = fromFunction("@miso/sdk");
-  const miso = Miso.open({ function: functionName(env, hostname()), whileAway: { waitMs: PATIENCE_MS } });
+  const miso = Miso.open({ function: functionName(env, hostname()), whileAway: { waitMs: DAEMON_TIMEOUT_MS } });
   const { default: handler } = await import(pathToFileURL(fromFunction.resolve("./")).href);
-  const farewell = new Farewell(miso, Number(env.port ?? 8080));
-  const answer = answering(handler, miso);
+  const shutdown = new Shutdown(miso, Number(env.port ?? 8080));
+  const answer = answering(handler, miso, maxBodyBytes(env));
   const server = createServer((request, response) => {
-    if (request.url === farewell.path) {
-      farewell.last = response;
+    if (request.url === shutdown.path) {
+      shutdown.last = response;
     } else {
-      void farewell.watch(answer(request, response));
+      void shutdown.watch(answer(request, response));
     }
   });
-  process.once("SIGTERM", () => void farewell.leave());
+  process.once("SIGTERM", () => void shutdown.leave());
   const upstream = new URL(env.upstream_url ?? "http://127.0.0.1:8082");
   server.listen(Number(upstream.port), upstream.hostname, () => {
-    // The platform may send requests. With suppress_lock, the watchdog leaves it to the function to say so.
+    // Report the function as healthy. With suppress_lock, the watchdog leaves the lock file to the function.
     writeFileSync(join(env.TMPDIR ?? "/tmp", ".lock"), "");
   });
 }
 
 main().catch((error) => {
-  console.error("The function does not start:", error);
+  console.error("The function failed to start:", error);
   process.exit(1);
 });

@@ -2,17 +2,17 @@
 
 const VARIABLES = ["MISO_FUNCTION_NAME", "OPENFAAS_NAME", "K_SERVICE"];
 
-/** Of a Deployment: its name, a hash of this version, and five letters by chance. */
+/** A pod of a Deployment: the Deployment's name, a template hash, and five random characters. */
 const POD = /^(.+)-[a-z0-9]+-[a-z0-9]{5}$/;
 
-/** Names of pods end here, whatever is missing. */
+/** Kubernetes truncates pod names to this length, so a name this long may be incomplete. */
 const LONGEST_POD = 63;
 
 const CONTAINER = /^[0-9a-f]{12}$/;
 
 /**
- * The name that all instances of the function have in common, and so their state: a variable's value, else what the host name tells. That is the name of a pod
- * in Kubernetes, and the function's own in faasd.
+ * Returns the function's name from a variable, or else from the host name: the pod's name on Kubernetes, the function's name on faasd. Instances with the same
+ * name share their state.
  *
  * @param {Record<string, string | undefined>} environment
  * @param {string} host
@@ -21,10 +21,10 @@ const CONTAINER = /^[0-9a-f]{12}$/;
 exports.functionName = (environment, host) => {
   const named = VARIABLES.map((variable) => environment[variable]?.trim()).find(Boolean);
   const pod = host.length < LONGEST_POD ? POD.exec(host)?.[1] : undefined;
-  const told = environment.KUBERNETES_SERVICE_HOST ? pod : CONTAINER.test(host) ? undefined : host;
-  const name = named ?? told;
+  const derived = environment.KUBERNETES_SERVICE_HOST ? pod : CONTAINER.test(host) ? undefined : host;
+  const name = named ?? derived;
   if (!name) {
-    throw new Error(`set MISO_FUNCTION_NAME, as the host name '${host}' does not tell the function's name`);
+    throw new Error(`cannot derive the function's name from the host name '${host}'; set MISO_FUNCTION_NAME`);
   }
   return name;
 };

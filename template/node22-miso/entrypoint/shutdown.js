@@ -9,43 +9,46 @@ const STEP_MS = 100;
 const UNREGISTERING_MS = 3_000;
 
 /**
- * Leaves as the watchdog wants it. That passes SIGTERM on at once, lets requests in for `healthcheck_interval` more, and when the last one is answered it ends, and
- * the container with it. So the function goes on until nobody is let in, and has a request of its own answered last, after it has unregistered.
+ * Shuts the function down in step with the watchdog.
+ *
+ * The watchdog forwards SIGTERM immediately, accepts requests for another `healthcheck_interval`, and exits after the last response, which stops the container.
+ * The function therefore keeps serving until the watchdog closes its port. It also holds one request to itself open, which keeps the container alive until the
+ * function has unregistered from the daemon.
  */
-exports.Farewell = class Farewell {
-  /** Of the request of its own. */
+exports.Shutdown = class Shutdown {
+  /** The path of the function's own request. */
   path = `/${randomUUID()}`;
 
   /**
    * @param {import("@miso/sdk").Miso} miso
-   * @param {number} watchdog its port
+   * @param {number} watchdog the watchdog's port
    */
   constructor(miso, watchdog) {
     this.miso = miso;
     this.watchdog = watchdog;
-    this.underWay = 0;
+    this.inFlight = 0;
     /** @type {import("node:http").ServerResponse | undefined} */
     this.last = undefined;
   }
 
   /** @param {Promise<void>} answered */
   async watch(answered) {
-    this.underWay++;
-    await answered.finally(() => this.underWay--);
+    this.inFlight++;
+    await answered.finally(() => this.inFlight--);
   }
 
   async leave() {
     const own = new Promise((resolve) => {
       get({ host: "127.0.0.1", port: this.watchdog, path: this.path }, (response) => response.resume().on("end", resolve)).on("error", (error) => {
-        console.error(`No watchdog waits for this function: ${error.message}`);
+        console.error(`Cannot reach the watchdog, so the container may stop before the shutdown completes: ${error.message}`);
         resolve();
       });
     });
     while (await this.isWatchdogOpen()) {
       await pause(STEP_MS);
     }
-    await pause(STEP_MS); // what it let in last is here by then
-    while (this.underWay > 0) {
+    await pause(STEP_MS); // give the last accepted request time to arrive
+    while (this.inFlight > 0) {
       await pause(STEP_MS);
     }
     await this.unregister();
@@ -66,12 +69,12 @@ exports.Farewell = class Farewell {
   }
 
   async unregister() {
-    const late = pause(UNREGISTERING_MS, undefined, { ref: false }).then(() => Promise.reject(new Error("no answer")));
-    late.catch(() => {}); // once it is answered
+    const late = pause(UNREGISTERING_MS, undefined, { ref: false }).then(() => Promise.reject(new Error("timed out")));
+    late.catch(() => {}); // the timeout is irrelevant once the daemon has responded
     try {
       await Promise.race([this.miso.statefulObject().unregister(), late]);
     } catch (error) {
-      console.error(`The function counts as running on the daemon for a while: ${error.message}`);
+      console.error(`Cannot unregister from the MISO daemon; the registration will expire instead: ${error.message}`);
     }
   }
 };

@@ -15,11 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Leaves as the watchdog wants it. That passes SIGTERM on at once, lets requests in for {@code healthcheck_interval} more, and when the
- * last one is answered it ends, and the container with it. So the function goes on until nobody is let in, and has a request of its own
- * answered last, after it has unregistered.
+ * Shuts the function down in step with the watchdog.
+ *
+ * <p>The watchdog forwards SIGTERM immediately, accepts requests for another {@code healthcheck_interval}, and exits after the last
+ * response, which stops the container. The function therefore keeps serving until the watchdog closes its port. It also holds one request
+ * to itself open, which keeps the container alive until the function has unregistered from the daemon.
  */
-final class Farewell implements HttpHandler, Runnable {
+final class Shutdown implements HttpHandler, Runnable {
 
   private static final int STEP_MILLIS = 100;
   private static final int UNREGISTERING_SECONDS = 3;
@@ -30,7 +32,7 @@ final class Farewell implements HttpHandler, Runnable {
   private final String path = "/" + UUID.randomUUID();
   private final CountDownLatch unregistered = new CountDownLatch(1);
 
-  Farewell(Miso miso, Requests requests, int watchdog) {
+  Shutdown(Miso miso, Requests requests, int watchdog) {
     this.miso = miso;
     this.requests = requests;
     this.watchdog = watchdog;
@@ -40,7 +42,7 @@ final class Farewell implements HttpHandler, Runnable {
     return path;
   }
 
-  /** Answers the request of its own. */
+  /** Holds the function's own request open until the function has unregistered. */
   @Override
   public void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
@@ -58,20 +60,20 @@ final class Farewell implements HttpHandler, Runnable {
     } catch (InterruptedException | RuntimeException e) {
       e.printStackTrace();
     } finally {
-      // After SIGTERM a JVM ends with 143 otherwise, which the watchdog takes for a crash.
+      // The JVM would otherwise exit with 143, which the watchdog treats as a crash.
       Runtime.getRuntime().halt(0);
     }
   }
 
   private void leave() throws InterruptedException {
-    Thread own = new Thread(this::ask);
+    Thread own = new Thread(this::holdWatchdog);
     own.start();
-    while (watchdogLetsIn()) {
+    while (isWatchdogOpen()) {
       Thread.sleep(STEP_MILLIS);
     }
-    // What it let in last is here by then.
+    // Give the last accepted request time to arrive.
     Thread.sleep(STEP_MILLIS);
-    while (requests.areUnderWay()) {
+    while (requests.areInFlight()) {
       Thread.sleep(STEP_MILLIS);
     }
     unregister();
@@ -80,18 +82,20 @@ final class Farewell implements HttpHandler, Runnable {
     own.join();
   }
 
-  private void ask() {
+  private void holdWatchdog() {
     try {
       new URL("http", InetAddress.getLoopbackAddress().getHostAddress(), watchdog, path)
           .openConnection(Proxy.NO_PROXY)
           .getInputStream()
           .close();
     } catch (IOException e) {
-      System.err.println("No watchdog waits for this function: " + e.getMessage());
+      System.err.println(
+          "Cannot reach the watchdog, so the container may stop before the shutdown completes: "
+              + e.getMessage());
     }
   }
 
-  private boolean watchdogLetsIn() {
+  private boolean isWatchdogOpen() {
     try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), watchdog)) {
       return probe.isConnected();
     } catch (IOException e) {
@@ -107,7 +111,7 @@ final class Farewell implements HttpHandler, Runnable {
           .get(UNREGISTERING_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       System.err.println(
-          "The daemon did not answer, so the function counts as running there for a while: " + e);
+          "Cannot unregister from the MISO daemon; the registration will expire instead: " + e);
     }
   }
 }
