@@ -56,6 +56,11 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>src/main/launcher/sandbox.sh</source>
+      <outputDirectory>libexec</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>

@@ -1,13 +1,17 @@
 # shellcheck shell=bash
-# Sourced by the launchers: finds a Java, sets locale and flags, and becomes the Java process. Runs on bash 3.2 (macOS).
+# Sourced by the launchers: finds Java, sets the locale and the JVM options, and executes the JVM. Must run on bash 3.2 (macOS).
+
+warn() {
+  printf 'miso: %s\n' "$1" >&2
+}
 
 fail() {
-  printf 'miso: %s\n' "$1" >&2
+  warn "$1"
   exit 1
 }
 
-# Names are UTF-8 everywhere. Without a locale (systemd, cron, containers), or with one that is not installed, a JVM loses every
-# letter beyond ASCII in variables, arguments and file names. A locale of another encoding is left alone: it was chosen.
+# Selects a UTF-8 locale if none is set (systemd, cron, containers) or if the one that is set is not installed. The JVM would otherwise
+# lose non-ASCII characters in variables, arguments and file names. Keeps a working locale with another encoding.
 choose_locale() {
   local umlaut=$'\xc3\xa4' name
   [ ${#umlaut} -ne 1 ] || return 0
@@ -25,7 +29,7 @@ choose_locale() {
   done
 }
 
-# The feature release of a Java home ("17", "25"), 0 where there is none or, for building, no compiler.
+# Prints the feature release of a Java home ("17", "25"). Prints 0 if it has no Java, or no compiler although a build needs one.
 release_of() {
   local version=
   if [ -x "$1/bin/java" ] && { [ "$purpose" = run ] || [ -x "$1/bin/javac" ]; }; then
@@ -39,7 +43,7 @@ release_of() {
   echo "${version:-0}"
 }
 
-# The home of the java command on the path; macOS's /usr/bin/java is a stub that leads nowhere.
+# Prints the home of the java command on the PATH. On macOS, /usr/bin/java is a stub outside any Java home.
 home_of_path() {
   local java link
   java=$(command -v java) || return 0
@@ -53,20 +57,20 @@ home_of_path() {
   dirname "$(dirname "$java")"
 }
 
-# Sets java_home and java_release: JAVA_HOME where it will do, else the newest that can be found. Fails where there is none.
-# Releases up to 25 are preferred: the build is not known to work with later ones.
+# Sets java_home and java_release to JAVA_HOME if it is suitable, otherwise to the newest Java found. Fails if there is none.
+# Prefers releases up to 25, because the build is untested with later ones.
 find_java() { # run | build
   local home release best=0 user=${HOME:-/nonexistent}
   purpose=$1 java_home= java_release=0
   wanted='Java 17 or newer'
-  [ "$purpose" = run ] || wanted='JDK 17 or newer (to build, it has to have a compiler)'
+  [ "$purpose" = run ] || wanted='a JDK 17 or newer (building needs a compiler)'
   if [ -n "${JAVA_HOME:-}" ]; then
     release=$(release_of "$JAVA_HOME")
     if [ "$release" -ge 17 ]; then
       java_home=$JAVA_HOME java_release=$release
       return 0
     fi
-    printf 'miso: JAVA_HOME (%s) is no %s, looking for another\n' "$JAVA_HOME" "$wanted" >&2
+    warn "ignoring JAVA_HOME ($JAVA_HOME), because it does not contain $wanted; searching for another Java"
   fi
   for home in "$(home_of_path)" /usr/lib/jvm/* /usr/java/* /opt/*jdk* /opt/*jre* /opt/java/* /opt/jdk/* /opt/jvm/* \
     "$user"/.sdkman/candidates/java/* "$user"/.jdks/* "$user"/.asdf/installs/java/* \
@@ -86,30 +90,30 @@ find_java() { # run | build
   [ -n "$java_home" ]
 }
 
-# What the JVM needs, by its release and by what it is to run.
+# Sets flags to the JVM options for this Java release and the given command.
 choose_flags() {
   flags=(-XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true)
   # With the default of cores - 1 = 1 the common pool starts a thread for every asynchronous step.
   if [ "$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)" -le 2 ]; then
     flags+=(-Djava.util.concurrent.ForkJoinPool.common.parallelism=2)
   fi
-  # Netty and protobuf use both; JDKs from 24 on warn about it and earlier ones do not know the options.
+  # Netty and protobuf use Unsafe and native access. JDK 24 and later warn about that; earlier JDKs reject these options.
   if [ "$java_release" -ge 24 ]; then
     flags+=(--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED)
   fi
   case ${1:-} in
-    # Out of heap a node ends at once, with code 3: what it still says to peers could be anything, and a supervisor starts it again.
-    # The optimizing compiler begins ten times as late as usual: during the start it takes a third of the processor, for code that runs once.
-    # States last, so four fifths of the heap are for what lasts, and garbage that a collection leaves there would count as state.
-    # A start loads so many classes that the heap would be collected twice for their sake.
-    # glibc keeps what each of its arenas once held, and makes eight for a core.
+    # ExitOnOutOfMemoryError: exit with code 3 instead of sending unreliable data to peers. A supervisor restarts the node.
+    # Tier4*: ten times the usual thresholds. During startup, C2 would spend a third of the CPU time on code that runs once.
+    # NewRatio, MarkSweepDeadRatio: state is long-lived, so the old generation gets 80% of the heap. Garbage left there would count as state.
+    # MetaspaceSize: class loading would otherwise trigger two full collections during startup.
+    # MALLOC_ARENA_MAX: glibc creates eight arenas per core, and each keeps the memory that it once used.
     node)
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
       flags+=(-XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
         -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:MetaspaceSize=128m)
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;
-    # Short runs: quick to start, and no file in the temporary directory even when killed.
+    # Short commands: start quickly, and leave no file in the temporary directory if killed.
     *) flags+=(-XX:-UsePerfData -XX:TieredStopAtLevel=1) ;;
   esac
   [ "${1:-}" != conformance ] || flags+=("-Dmiso.scenarios=$scenarios")
@@ -119,38 +123,40 @@ choose_flags() {
   return 0
 }
 
-# Sets joined, of what is in class_path, the Java to run, and the name of its archive of classes in the folder classes_in.
+# Finds Java, sets joined to the class path, and sets classes to the path of the class archive in the directory classes_in.
 choose_java() {
   local entry
   joined=
   for entry in "${class_path[@]}"; do
     case $entry in
-      *:*) fail "Java cannot run from a folder with a colon in its name: ${entry%/*}" ;;
+      *:*) fail "cannot run from ${entry%/*}, because Java does not allow a colon in a class path. Move MISO to a path without a colon." ;;
     esac
     joined=$joined${joined:+:}$entry
   done
-  find_java run || fail "no $wanted was found; install one (25 is best) or point JAVA_HOME at it"
+  find_java run || fail "cannot find $wanted. Install it (25 is recommended), or set JAVA_HOME."
   classes=$classes_in/classes-$java_release.jsa
 }
 
-# Keeps the classes of a node as this Java has them in memory. Nodes that run go on with the archive before.
+# Creates the class archive (dynamic CDS) for this Java. Running nodes keep using the previous archive.
+# Unlike an AOT cache, the archive contains no machine code, so it also works in a disk image that boots on another CPU.
 warm_up() {
   local made said
   choose_java
   choose_flags node
   made=$classes.$$
-  [ -w "$classes_in" ] || fail "the archive of classes cannot be written to $classes_in"
-  # Options of the user could have it join a real cluster.
+  [ -w "$classes_in" ] || fail "cannot create the class archive, because $classes_in is not writable. Run 'miso warm-up' as the owner of that directory."
+  # Ignore the user's JVM options: they could make this node join a real cluster.
   if said=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$java_home/bin/java" "${flags[@]}" -Xmx256m "-XX:ArchiveClassesAtExit=$made" -cp "$joined" io.miso.app.daemon.WarmUp 2>&1 </dev/null) && [ -s "$made" ]; then
     chmod 644 "$made"
     mv -f "$made" "$classes"
   else
     rm -f "$made"
-    fail "Java $java_release made no archive of classes, so nodes start more slowly: $(printf '%s\n' "$said" | sed -n '$p')"
+    fail "Java $java_release could not create the class archive, so nodes will start more slowly: $(printf '%s\n' "$said" | sed -n '$p')"
   fi
 }
 
-# A JVM passes over an archive of other jars or of another Java. It does not start with ours beside one that the user names, be it in a file of options.
+# Adds the class archive unless the user's options may name another one, because the JVM refuses to start with two.
+# The JVM itself ignores an archive that was made for other jars or another Java.
 use_classes() {
   [ -r "$classes" ] || return 0
   case "${MISO_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
@@ -160,7 +166,7 @@ use_classes() {
   [ "$java_release" -lt 25 ] || flags+=('-Xlog:aot*=off')
 }
 
-# become_java ARGUMENT...: the program, in place of this shell.
+# become_java ARGUMENT...: replaces this shell with the JVM.
 become_java() {
   if [ "$*" = warm-up ]; then
     warm_up

@@ -121,14 +121,16 @@ final class LauncherTest {
   void javaThatMakesNoArchiveOfClasses_failsNoBuild() throws Exception {
     Files.delete(stamp());
     standIn("mvn", build(2));
-    assertThat(run("build").output()).contains("made no archive of classes", "miso: built in");
+    assertThat(run("build").output())
+        .contains("could not create the class archive", "miso: built in");
     assertThat(run("warm-up").code()).isEqualTo(1);
   }
 
   @Test
   void tooOldJavaHome_isPassedOver() throws Exception {
     environment.put("JAVA_HOME", jdk("11.0.2").toString());
-    assertThat(run("help").output()).contains("is no Java 17 or newer, looking for another");
+    assertThat(run("help").output())
+        .contains("ignoring JAVA_HOME", "does not contain Java 17 or newer");
   }
 
   @Test
@@ -163,7 +165,7 @@ final class LauncherTest {
   @Test
   void runtimeWithoutCompiler_runsWhatIsBuilt() throws Exception {
     Files.delete(Path.of(environment.get("JAVA_HOME"), "bin", "javac"));
-    assertThat(run("node").output()).doesNotContain("looking for another").contains("Main\nnode");
+    assertThat(run("node").output()).doesNotContain("ignoring JAVA_HOME").contains("Main\nnode");
   }
 
   @Test
@@ -172,7 +174,7 @@ final class LauncherTest {
     Files.delete(stamp());
     standIn("mvn", "exit 1");
     assertThat(run("node").output())
-        .contains("JAVA_HOME", "is no JDK 17 or newer (to build, it has to have a compiler)");
+        .contains("JAVA_HOME", "does not contain a JDK 17 or newer (building needs a compiler)");
   }
 
   @Test
@@ -189,10 +191,10 @@ final class LauncherTest {
     changeSources();
     standIn("mvn", build(2));
     assertThat(run("node").output())
-        .contains("sources are newer than what is built", "./miso build")
+        .contains("the sources changed after the last build", "./miso build")
         .contains("miso-node-app-1.jar");
     assertThat(run("help").output()).contains("miso: built in", "miso-node-app-2.jar");
-    assertThat(run("node").output()).doesNotContain("sources are newer");
+    assertThat(run("node").output()).doesNotContain("sources changed");
   }
 
   @Test
@@ -250,8 +252,7 @@ final class LauncherTest {
     environment.put("PATH", onlyBasicCommands().toString());
     Result result = run("status");
     assertThat(result.code()).isZero();
-    assertThat(result.output())
-        .contains("running what is built although sources are newer: Maven was not found");
+    assertThat(result.output()).contains("so the last build is used: Maven was not found");
     assertThat(run("build").code()).isEqualTo(1);
   }
 
