@@ -1,7 +1,7 @@
-# Two nodes on this machine, to develop functions with. The image comes first: image/README.md
-#   podman-compose -f deploy/compose.yaml up -d          or docker compose
-#   podman-compose -f deploy/compose.yaml down           --volumes takes what they keep
-# Functions on this machine use the first node without being told. With MISO_HOST_PORT=5002 they use the second, as if they ran elsewhere.
+# Two connected nodes on this machine, for developing functions. Build the image first; see image/README.md.
+#   podman-compose -f deploy/compose.yaml up -d          docker compose works too
+#   podman-compose -f deploy/compose.yaml down           add --volumes to delete their data
+# Functions on this machine use the first node by default. With MISO_HOST_PORT=5002 they use the second, as if they ran on another machine.
 name: miso
 services:
   one:
@@ -10,7 +10,7 @@ services:
       MISO_NODE_NAME: one
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: config
       MISO_SEEDS: two:5001
-    # Whoever reaches a node can change every state: none but this machine does.
+    # The nodes have no authentication, so their ports are published only on the loopback address.
     ports: ["127.0.0.1:5001:5001", "127.0.0.1:8558:8558"]
     volumes: ["one:/var/lib/miso"]
     stop_grace_period: 30s
