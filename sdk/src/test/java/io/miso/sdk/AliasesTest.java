@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** The standard names work with implementations that were written for the names of release 0.2. */
 final class AliasesTest {
   private static final Duration TTL = Duration.ofMinutes(1);
-  private static final MisoException ERROR = new MisoException.WrongType("not a string");
 
+  private final MisoException error = new MisoException.WrongType("not a string");
   private final List<Object> received = new ArrayList<>();
 
   @Test
@@ -42,16 +42,16 @@ final class AliasesTest {
       }
     };
 
-    watcher.untold(ERROR);
+    watcher.untold(error);
 
-    assertThat(received).containsExactly(ERROR);
+    assertThat(received).containsExactly(error);
   }
 
   @Test
   void watcherThatOverridesNeitherName_throws() {
     Watcher<String> watcher = received::add;
 
-    assertThatThrownBy(() -> watcher.untold(ERROR)).isSameAs(ERROR);
+    assertThatThrownBy(() -> watcher.untold(error)).isSameAs(error);
   }
 
   private <T> T implementingOnlyLasting(Class<T> type) {
