@@ -9,25 +9,38 @@ import os
 import subprocess
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from limits import SESSIONS, WATCHES
 
 import miso
 from miso import aio
+from pytest_miso import Daemon
 
 pytestmark = pytest.mark.usefixtures("miso_function")
 
+SESSIONS = 6
+WATCHES = 8
+
+
+@pytest.fixture(scope="module")
+def miso_daemon() -> Iterator[Daemon]:
+    """Has low limits, so that a test notices a session or a watch that was left open."""
+    limits = f"-Dmiso.sessions.max={SESSIONS} -Dmiso.sessions.watches={WATCHES}"
+    with Daemon(MISO_JAVA_OPTS=f"{limits} -XX:TieredStopAtLevel=1") as daemon:
+        yield daemon
+
 
 def assert_no_session_is_left(total: int) -> None:
-    """Opens as many sessions as the daemon allows the function."""
+    """Opens as many sessions as the daemon allows, and checks that it allows no more."""
     with ExitStack() as sessions:
         for _ in range(SESSIONS):
             node = sessions.enter_context(miso.connect())
             assert node.stateful_object().pn_counter("n").value() == total
+        with miso.Miso() as surplus, pytest.raises(miso.Unavailable, match="session limit"):
+            surplus.stateful_object().pn_counter("n").value()
 
 
 def in_child(job: Callable[[], object]) -> None:

@@ -7,7 +7,7 @@ from random import Random
 from typing import Any
 
 import pytest
-from limits import seeds
+from scale import seeds
 
 import miso
 from miso import _places as places

@@ -14,7 +14,7 @@ from types import FrameType
 from typing import Any
 
 import pytest
-from limits import SCALE
+from scale import SCALE
 
 import miso
 from miso import _places as places

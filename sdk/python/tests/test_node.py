@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 from forwarder import Forwarder
-from limits import SCALE
+from scale import SCALE
 
 import miso
 from miso import aio
@@ -499,6 +499,7 @@ def test_tokens(authority: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         "MISO_SECURITY_DIR": str(authority / "one"),
         "MISO_PEER_HOST": "127.0.0.1",
         "MISO_PEER_PORT": "0",
+        "MISO_JAVA_OPTS": "-XX:TieredStopAtLevel=1",  # starts faster
     }
     with Daemon(**secure) as daemon:
         at: dict[str, object] = {"host": daemon.host, "port": daemon.port}

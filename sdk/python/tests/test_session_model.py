@@ -7,8 +7,8 @@ from collections import Counter, deque
 from dataclasses import dataclass, field
 
 import pytest
-from limits import seeds
 from model import NodeModel, StreamModel
+from scale import seeds
 
 from miso import MisoError, Unavailable, Unconfirmed, WhileAway
 from miso._core.calls import Call, Crdt, Question

@@ -1,7 +1,5 @@
 """Accepted values can be read back, and results are ordinary lists and dicts."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import enum
@@ -14,7 +12,7 @@ from random import Random
 from typing import Any
 
 import pytest
-from limits import seeds
+from scale import seeds
 
 import miso
 from miso.elements import decode, encode, identity
