@@ -238,6 +238,8 @@ public final class LocalOperations implements NodeOperations {
         .ensureRestored(object, "")
         .thenApply(restored -> life.objects().table().ofObject(object).stream()
             .filter(CrdtHandle::listed)
+            .filter(handle -> !handle.published().expires()
+                || handle.published().asOf(life.node().clock().millis()).isLive())
             .map(CrdtHandle::key)
             .sorted(Comparator.comparing(CrdtKey::name).thenComparing(CrdtKey::type))
             .toList());

@@ -56,8 +56,8 @@ class ForgottenNodesClusterSimTest {
 
       assertThat(log.await("this node (" + before + ") was removed from the cluster"))
           .startsWith("WARN");
-      assertThat(log.await("of what this node held as " + before))
-          .contains("1 CRDTs that others have are joined, 0 that nobody else has are exported");
+      assertThat(log.await("recovered the data of previous identity " + before))
+          .contains("merged 1 CRDTs that peers also have, exported 0 that no peer has");
       assertThat(away.id()).isNotEqualTo(before);
       assertThat(directory).isEmptyDirectory();
       for (SimulatedNode node : cluster.nodes()) {
@@ -87,9 +87,9 @@ class ForgottenNodesClusterSimTest {
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(60));
 
-      assertThat(log.await("of what this node held as"))
-          .contains("1 CRDTs that others have are joined, 2 that nobody else has are exported to "
-              + directory);
+      assertThat(log.await("recovered the data"))
+          .contains(
+              "merged 1 CRDTs that peers also have, exported 2 that no peer has to " + directory);
       for (SimulatedNode node : cluster.nodes()) {
         assertThat(cluster.await(node.operations().list(OBJECT))).containsExactly(SHARED);
         assertThat(node.copies("f")).isOne();
@@ -150,12 +150,12 @@ class ForgottenNodesClusterSimTest {
       cluster.network().heal();
       cluster.advance(Duration.ofSeconds(30));
       assertThat(log.await("cannot be exported to " + blocked)).startsWith("ERROR 1 CRDTs");
-      assertThat(log.about("of what this node held")).isEmpty();
+      assertThat(log.about("recovered the data")).isEmpty();
 
       Files.delete(blocked);
       cluster.advance(Duration.ofSeconds(60));
 
-      assertThat(log.await("of what this node held")).contains("1 that nobody else has");
+      assertThat(log.await("recovered the data")).contains("exported 1 that no peer has");
       assertThat(Files.readAllLines(onlyExport(blocked.resolve("below")))).hasSize(1);
       assertThat(third.functions().rows()).hasSize(3);
     }
@@ -189,9 +189,9 @@ class ForgottenNodesClusterSimTest {
       partsForgetEachOther(cluster, 3);
 
       assertThat(log.about("was removed from the cluster")).hasSize(2);
-      assertThat(log.about("of what this node held"))
+      assertThat(log.about("recovered the data"))
           .hasSize(2)
-          .allMatch(line -> line.contains("1 CRDTs that others have are joined, 0 that"));
+          .allMatch(line -> line.contains("merged 1 CRDTs that peers also have, exported 0 that"));
     }
   }
 

@@ -87,7 +87,7 @@ final class TransferIT {
       run(0, other.daemon(0), "import", first);
       run(0, other.daemon(0), "export", "--output", second);
       assertThat(Path.of(second)).hasSameBinaryContentAs(Path.of(first));
-      assertThat(Files.readAllLines(Path.of(first))).hasSize(CRDTS + 1);
+      assertThat(Files.readAllLines(Path.of(first))).hasSize(CRDTS + 2);
     }
   }
 

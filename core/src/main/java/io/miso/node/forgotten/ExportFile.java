@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * States for people and for programs: JSON lines, one CRDT each, with what it shows and with its state as the {@code CrdtState} of {@code
+ * States for people and for programs: JSON lines, one CRDT each, with its value, its expiry times and its state as the {@code CrdtState} of {@code
  * state.proto}. Readable for its owner alone; it has its name once all of it is on disk.
  */
 public final class ExportFile {
@@ -101,6 +101,7 @@ public final class ExportFile {
     json.writeStringField("type", key.type().label());
     json.writeFieldName("value");
     ReadableValue.write(state, json);
+    ReadableValue.writeExpiry(state.endMs(), json);
     json.writeBinaryField("state", StateCodec.encode(state).toByteArray());
     json.writeEndObject();
   }

@@ -10,6 +10,7 @@ import io.miso.node.operation.ObjectKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,16 +35,22 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
   private final Path file;
   private final Runner<Consumer<ReturnCore>> runner;
   private final Return returning;
+  private final NodeClock clock;
+
+  /** How many CRDTs the file has: expired ones are left out. */
+  private int exported;
 
   private ReturnCore(
       NodeId heldAs,
       Map<CrdtKey, Crdt<?>> held,
       Path file,
+      NodeClock clock,
       Present present,
       Runner<Consumer<ReturnCore>> runner) {
     this.heldAs = heldAs;
     this.present = present;
     this.file = file;
+    this.clock = clock;
     this.runner = runner;
     this.returning = new Return(held, this);
     runner.tellEvery(LOOK, LOOK_INTERVAL, ReturnCore::look);
@@ -59,7 +66,7 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
   public static Function<Runner<Consumer<ReturnCore>>, Core<Consumer<ReturnCore>>> of(
       NodeId heldAs, Map<CrdtKey, Crdt<?>> held, Path directory, NodeClock clock, Present present) {
     Path file = ExportFile.in(directory, heldAs, clock.millis());
-    return runner -> new ReturnCore(heldAs, held, file, present, runner);
+    return runner -> new ReturnCore(heldAs, held, file, clock, present, runner);
   }
 
   @Override
@@ -101,13 +108,20 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
 
   @Override
   public void export(Map<CrdtKey, Crdt<?>> states) {
+    Map<CrdtKey, Crdt<?>> unexpired = new LinkedHashMap<>();
+    long nowMs = clock.millis();
+    states.forEach((key, state) -> unexpired.put(key, state.at(nowMs)));
+    unexpired.values().removeIf(state -> !state.isLive());
+    exported = unexpired.size();
     try {
-      ExportFile.write(file, states);
+      if (exported > 0) {
+        ExportFile.write(file, unexpired);
+      }
     } catch (IOException e) {
       LOG.error(
-          "{} CRDTs that this node held as {} and nobody else has cannot be exported to {} ({}): they stay where they are, and without a disk they are lost"
-              + " if the node stops; tried again every {} s",
-          states.size(),
+          "{} CRDTs of previous identity {} cannot be exported to {}: {}. No peer has them, and a node without storage loses them"
+              + " if it stops. Retrying every {} s; check MISO_EXPORT_DIR.",
+          exported,
           heldAs,
           file,
           e.toString(),
@@ -127,13 +141,13 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
   public void over(Return.Outcome outcome) {
     runner.stop();
     LOG.warn(
-        "of what this node held as {}, {} CRDTs that others have are joined, {} that nobody else has are exported{}{}",
+        "recovered the data of previous identity {}: merged {} CRDTs that peers also have, exported {} that no peer has{}{}",
         heldAs,
         outcome.joined(),
-        outcome.exported(),
-        outcome.exported() == 0 ? "" : " to " + file,
+        exported,
+        exported == 0 ? "" : " to " + file,
         outcome.unreached() == 0
             ? ""
-            : " (" + outcome.unreached() + " nodes that may have some of them could not be asked)");
+            : " (" + outcome.unreached() + " peers that may have some of them were unreachable)");
   }
 }

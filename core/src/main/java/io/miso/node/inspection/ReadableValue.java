@@ -7,6 +7,7 @@ import io.miso.crdt.ByteValue;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DWFlag;
 import io.miso.crdt.EWFlag;
+import io.miso.crdt.Expiries;
 import io.miso.crdt.Field;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
@@ -21,6 +22,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.RWSet;
 import io.miso.crdt.Value;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,13 @@ public final class ReadableValue {
     new ReadableValue(json).state(state);
   }
 
+  /** Writes the member {@code expiresAt}, unless the time is {@link Expiries#NEVER}. */
+  public static void writeExpiry(long endMs, JsonGenerator json) throws IOException {
+    if (endMs != Expiries.NEVER) {
+      json.writeStringField("expiresAt", Instant.ofEpochMilli(endMs).toString());
+    }
+  }
+
   private void state(Crdt<?> state) throws IOException {
     switch (state.type()) {
       case GCOUNTER -> json.writeNumber(((GCounter) state).exactValue());
@@ -56,6 +65,7 @@ public final class ReadableValue {
       case MAX_REGISTER -> value(((MaxRegister) state).value());
       case MIN_REGISTER -> value(((MinRegister) state).value());
       case OR_MAP -> entries((ORMap) state);
+      default -> throw new IllegalArgumentException("unknown type: " + state.type());
     }
   }
 
@@ -68,6 +78,7 @@ public final class ReadableValue {
       json.writeStringField("type", field.type().label());
       json.writeFieldName("value");
       state(map.get(field));
+      writeExpiry(map.endMs(field), json);
       json.writeEndObject();
     }
     json.writeEndArray();
@@ -111,8 +122,10 @@ public final class ReadableValue {
         value(member.getValue());
       }
       json.writeEndObject();
-    } else {
+    } else if (value.equals(Value.nullValue())) {
       json.writeNull();
+    } else {
+      throw new IllegalArgumentException("unknown value: " + value.getClass());
     }
   }
 

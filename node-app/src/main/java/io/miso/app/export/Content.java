@@ -2,6 +2,8 @@ package io.miso.app.export;
 
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.CrdtKind;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +36,31 @@ public sealed interface Content {
    * @param object its id
    */
   record ExportedCrdt(
-      long line, String function, String object, String name, CrdtKind kind, Content content) {
+      long line,
+      String function,
+      String object,
+      String name,
+      CrdtKind kind,
+      Content content,
+      Expiry expiry) {
+    /** Returns this CRDT without the fields that have expired at a time; empty if all of it has expired. */
+    public Optional<ExportedCrdt> unexpiredAt(Instant now) {
+      if (expiry.crdt().filter(time -> !time.isAfter(now)).isPresent()) {
+        return Optional.empty();
+      }
+      if (expiry.fields().isEmpty() || !(content instanceof Entries entries)) {
+        return Optional.of(this);
+      }
+      Map<Field, Content> fields = new LinkedHashMap<>(entries.all());
+      fields
+          .keySet()
+          .removeIf(field -> expiry.of(field).filter(time -> !time.isAfter(now)).isPresent());
+      return fields.isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              new ExportedCrdt(line, function, object, name, kind, new Entries(fields), expiry));
+    }
+
     public boolean isOfObject(ExportedCrdt other) {
       return function.equals(other.function) && object.equals(other.object);
     }

@@ -45,6 +45,9 @@ public final class ExportReader implements AutoCloseable {
   private boolean hasFirstLine;
   private boolean isEmpty = true;
 
+  /** Whether the reader is between a start line and its end line. Exports of release 0.2.0 have neither. */
+  private boolean awaitsEndLine;
+
   /**
    * Begins to read.
    *
@@ -68,33 +71,57 @@ public final class ExportReader implements AutoCloseable {
         JsonToken token = json.nextToken();
         if (token == null) {
           if (isEmpty) {
-            throw new Malformed(1, "there is nothing, not even the line that names the format");
+            throw new Malformed(
+                1, "the file is empty; even an export without data has a format line");
+          }
+          if (awaitsEndLine) {
+            throw truncated(line);
           }
           return null;
         }
         line = json.currentTokenLocation().getLineNr();
         if (token != JsonToken.START_OBJECT) {
-          throw new Malformed(line, "an object in braces is expected, such as {\"function\":...}");
+          throw new Malformed(line, "expected a JSON object such as {\"function\":...}");
         }
         Map<String, @Nullable Object> members = members(line, LineReading.STATE);
         input.nextLine();
         isEmpty = false;
         if (!members.containsKey("format")) {
-          return new LineReading(line, hasFirstLine).crdt(members);
+          return new LineReading(line, hasFirstLine, awaitsEndLine).crdt(members);
         }
         requireFormat(line, members);
+        readMarker(line, members.get(ExportWriter.MARKER));
         hasFirstLine = true;
       }
     } catch (JsonProcessingException e) {
-      throw new Malformed(line, "is no JSON in UTF-8 or UTF-16: " + e.getOriginalMessage());
+      throw new Malformed(
+          line,
+          input.isAtEnd()
+              ? "the file is truncated, or this line lacks a closing bracket or quote"
+              : "not valid JSON in UTF-8 or UTF-16: " + e.getOriginalMessage());
     } catch (Malformed e) {
       throw e;
     } catch (IOException e) {
       if (input.isExceeded()) {
-        throw new Malformed(line, "is " + e.getMessage() + "; --longest-line allows more");
+        throw new Malformed(line, e.getMessage() + "; raise the limit with --max-line-size");
       }
       throw e;
     }
+  }
+
+  private void readMarker(long line, @Nullable Object marker) throws Malformed {
+    boolean isEnd = ExportWriter.END.equals(marker);
+    if (awaitsEndLine && !isEnd) { // another export was appended to a truncated one
+      throw truncated(line);
+    }
+    awaitsEndLine = ExportWriter.START.equals(marker);
+  }
+
+  private static Malformed truncated(long line) {
+    return new Malformed(
+        line,
+        "the export is truncated: its end line is missing. Use a complete copy, or, to import this part, add the line"
+            + " {\"format\":\"miso-export\",\"version\":1,\"marker\":\"end\"} here");
   }
 
   private static void requireFormat(long line, Map<String, @Nullable Object> members)
@@ -105,8 +132,8 @@ public final class ExportReader implements AutoCloseable {
     if (!Long.valueOf(ExportWriter.VERSION).equals(members.get("version"))) {
       throw new Malformed(
           line,
-          "the version of the format must be the number " + ExportWriter.VERSION
-              + " for this release; another one is read by the release that wrote it, or a later one");
+          "unsupported format version: it must be the number " + ExportWriter.VERSION
+              + ". Import the file with the release that wrote it, or a later one");
     }
   }
 
@@ -149,8 +176,8 @@ public final class ExportReader implements AutoCloseable {
 
   private static Number number(long line, String text) throws Malformed {
     return exact(text)
-        .orElseThrow(
-            () -> new Malformed(line, "the number " + text + " has more digits than can be kept"));
+        .orElseThrow(() ->
+            new Malformed(line, "the number " + text + " cannot be stored without losing digits"));
   }
 
   /** As nodes hold numbers, in whatever way they are written: 5, 5.0 and 0.5E1 are one. A {@code Long} where it is whole and fits 64 bits, else a {@code Double}; nothing where digits would be lost. */

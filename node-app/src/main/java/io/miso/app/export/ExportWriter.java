@@ -12,18 +12,24 @@ import io.miso.app.terminal.Printable;
 import io.miso.sdk.Element;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes JSON lines as a node does into {@code MISO_EXPORT_DIR}, after a first line that names the format. Other than there, each value has one
- * form that nothing else has: numbers that JSON lacks are {@code {"number":"NaN"}}, and an object that looks like one of these forms is {@code
- * {"object":{...}}}.
+ * Writes an export: a start line, one JSON line per CRDT, and an end line whose absence reveals truncation. Both marker lines name format version 1,
+ * so that release 0.2.0 reads an export without expiry times. Every value has an unambiguous form: numbers that JSON lacks are {@code
+ * {"number":"NaN"}}, and an object that looks like such a form is {@code {"object":{...}}}.
  */
 public final class ExportWriter implements AutoCloseable {
   static final String FORMAT = "miso-export";
   static final long VERSION = 1;
+  static final String MARKER = "marker";
+  static final String START = "start";
+  static final String END = "end";
+  static final String EXPIRES_AT = "expiresAt";
   static final String BYTES = "base64";
   static final String NUMBER = "number";
   static final String OBJECT = "object";
@@ -39,9 +45,20 @@ public final class ExportWriter implements AutoCloseable {
     json = JSON.createGenerator(out);
     json.setCharacterEscapes(new OneLine());
     json.setPrettyPrinter(new MinimalPrettyPrinter("\n"));
+    marker(START);
+  }
+
+  /** Writes the end line and closes the stream. An export that is only closed reads as truncated. */
+  public void finish() throws IOException {
+    marker(END);
+    close();
+  }
+
+  private void marker(String marker) throws IOException {
     json.writeStartObject();
     json.writeStringField("format", FORMAT);
     json.writeNumberField("version", VERSION);
+    json.writeStringField(MARKER, marker);
     json.writeEndObject();
   }
 
@@ -53,11 +70,18 @@ public final class ExportWriter implements AutoCloseable {
     json.writeStringField("name", crdt.name());
     json.writeStringField("type", crdt.kind().label());
     json.writeFieldName("value");
-    content(crdt.content());
+    content(crdt.content(), crdt.expiry());
+    expiresAt(crdt.expiry().crdt());
     json.writeEndObject();
   }
 
-  private void content(Content content) throws IOException {
+  private void expiresAt(Optional<Instant> time) throws IOException {
+    if (time.isPresent()) {
+      json.writeStringField(EXPIRES_AT, time.get().toString());
+    }
+  }
+
+  private void content(Content content, Expiry expiry) throws IOException {
     if (content instanceof Content.Count count) {
       json.writeNumber(count.value());
     } else if (content instanceof Content.Flag flag) {
@@ -71,11 +95,13 @@ public final class ExportWriter implements AutoCloseable {
     } else if (content instanceof Content.One one) {
       value(one.element().orElse(null));
     } else if (content instanceof Content.Entries entries) {
-      entries(entries);
+      entries(entries, expiry);
+    } else {
+      throw new IllegalArgumentException("unknown content: " + content.getClass());
     }
   }
 
-  private void entries(Content.Entries entries) throws IOException {
+  private void entries(Content.Entries entries, Expiry expiry) throws IOException {
     json.writeStartArray();
     for (Map.Entry<Content.Field, Content> entry : entries.all().entrySet()) {
       json.writeStartObject();
@@ -83,7 +109,8 @@ public final class ExportWriter implements AutoCloseable {
       element(entry.getKey().key());
       json.writeStringField("type", entry.getKey().kind().label());
       json.writeFieldName("value");
-      content(entry.getValue());
+      content(entry.getValue(), Expiry.NONE);
+      expiresAt(expiry.of(entry.getKey()));
       json.writeEndObject();
     }
     json.writeEndArray();
@@ -101,6 +128,7 @@ public final class ExportWriter implements AutoCloseable {
         json.writeBinaryField(BYTES, element.asBytes().toArray());
         json.writeEndObject();
       }
+      default -> throw new IllegalArgumentException("unknown kind of element: " + element.kind());
     }
   }
 
@@ -124,8 +152,10 @@ public final class ExportWriter implements AutoCloseable {
       json.writeEndArray();
     } else if (value instanceof Map<?, ?> members) {
       object(members);
-    } else {
+    } else if (value == null) {
       json.writeNull();
+    } else {
+      throw new IllegalArgumentException("unknown value: " + value.getClass());
     }
   }
 

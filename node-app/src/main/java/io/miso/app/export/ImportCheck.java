@@ -44,14 +44,15 @@ public final class ImportCheck {
         throw new Malformed(
             crdt.line(),
             "object '" + crdt.object() + "' of '" + crdt.function()
-                + "' began further up: with --exact all lines of an object stand together");
+                + "' also has lines earlier in the file. With --exact, the lines of an object must be adjacent");
       }
     }
     Long before = names.putIfAbsent(crdt.name(), crdt.line());
     if (before != null) {
       throw new Malformed(
           crdt.line(),
-          "'" + crdt.name() + "' of the same object is on line " + before + " already; keep one");
+          "duplicate name '" + crdt.name() + "': the same object has it on line " + before
+              + ". Remove one of the two lines");
     }
     last = crdt;
     count++;

@@ -1,13 +1,14 @@
 package io.miso.app.export;
 
 import io.miso.app.export.LineReading.Malformed;
+import io.miso.app.terminal.FileError;
 import io.miso.app.terminal.UserFailure;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 
 /** What is imported, which is read twice: all of it is checked before anything is changed. */
@@ -26,7 +27,7 @@ public record ImportSource(Path file, String name, boolean isCopy) implements Au
         return copy(standardInput, name);
       }
       if (Files.isDirectory(chosen)) {
-        throw new UserFailure(name + " is a directory; name the file");
+        throw new UserFailure(name + " is a directory; name a file");
       }
       if (Files.isRegularFile(chosen)) {
         return new ImportSource(chosen, name, false);
@@ -41,8 +42,10 @@ public record ImportSource(Path file, String name, boolean isCopy) implements Au
 
   private static ImportSource copy(InputStream once, String name) throws IOException {
     Path copy = Files.createTempFile("miso-import-", ".jsonl"); // for its owner alone
-    try {
-      Files.copy(once, copy, StandardCopyOption.REPLACE_EXISTING);
+    copy.toFile().deleteOnExit(); // Ctrl-C and SIGTERM
+    // Files.copy would create the file again, readable by everyone.
+    try (OutputStream out = Files.newOutputStream(copy)) {
+      once.transferTo(out);
       return new ImportSource(copy, name, true);
     } catch (IOException e) {
       Files.deleteIfExists(copy);
@@ -65,7 +68,7 @@ public record ImportSource(Path file, String name, boolean isCopy) implements Au
     return new UserFailure(
         cause instanceof NoSuchFileException
             ? name + " does not exist"
-            : name + " cannot be read: " + cause,
+            : "cannot read " + name + ": " + FileError.reason(cause),
         cause);
   }
 
@@ -75,7 +78,10 @@ public record ImportSource(Path file, String name, boolean isCopy) implements Au
       try {
         Files.deleteIfExists(file);
       } catch (IOException e) {
-        throw new UserFailure("the copy of " + name + " stays in " + file + ": " + e, e);
+        throw new UserFailure(
+            "cannot delete " + file + ", the temporary copy of " + name + ": "
+                + FileError.reason(e),
+            e);
       }
     }
   }

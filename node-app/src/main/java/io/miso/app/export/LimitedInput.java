@@ -8,6 +8,7 @@ import java.io.InputStream;
 final class LimitedInput extends FilterInputStream {
   private final long longest;
   private long read;
+  private boolean isAtEnd;
 
   LimitedInput(InputStream in, long longest) {
     super(in);
@@ -19,6 +20,11 @@ final class LimitedInput extends FilterInputStream {
     read = 0;
   }
 
+  /** Returns whether the reader has asked for more than the input holds. */
+  boolean isAtEnd() {
+    return isAtEnd;
+  }
+
   boolean isExceeded() {
     return read > longest;
   }
@@ -26,7 +32,7 @@ final class LimitedInput extends FilterInputStream {
   @Override
   public int read() throws IOException {
     int one = super.read();
-    count(one < 0 ? 0 : 1);
+    count(one < 0 ? -1 : 1);
     return one;
   }
 
@@ -38,6 +44,7 @@ final class LimitedInput extends FilterInputStream {
   }
 
   private void count(int bytes) throws IOException {
+    isAtEnd |= bytes < 0;
     read += Math.max(0, bytes);
     if (isExceeded()) {
       throw new IOException("longer than " + longest + " bytes");

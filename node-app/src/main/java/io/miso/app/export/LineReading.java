@@ -3,6 +3,7 @@ package io.miso.app.export;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.LineReading.Malformed;
 import io.miso.app.value.ElementWord;
+import io.miso.app.value.TimeText;
 import io.miso.app.value.ValueLines;
 import io.miso.node.operation.ObjectKey;
 import io.miso.sdk.Element;
@@ -10,9 +11,12 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
 import io.miso.sdk.binding.CrdtKind;
 import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,20 +39,30 @@ final class LineReading {
 
   static final String STATE = "state";
 
+  /** The path of a CRDT's own value, as opposed to a value inside a map. */
+  private static final String TOP = "value";
+
+  private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
+
   private static final Set<String> MEMBERS =
-      Set.of("function", "object", "name", "type", "value", STATE);
-  private static final Set<String> ENTRY_MEMBERS = Set.of("key", "type", "value");
+      Set.of("function", "object", "name", "type", "value", ExportWriter.EXPIRES_AT, STATE);
+  private static final Set<String> ENTRY_MEMBERS =
+      Set.of("key", "type", "value", ExportWriter.EXPIRES_AT);
   private static final List<String> NOT_IN_JSON = List.of("NaN", "Infinity", "-Infinity");
 
   private final long line;
   private final boolean isExact;
+  private final boolean recordsExpiry;
+  private final Map<Content.Field, Instant> fieldTimes = new HashMap<>();
 
   /**
    * Of a line.
    *
    * @param isExact whether a first line named the format; a node's own files have none, and one form for some values that differ
+   * @param recordsExpiry whether the file's writer records every expiry time
    */
-  LineReading(long line, boolean isExact) {
+  LineReading(long line, boolean isExact, boolean recordsExpiry) {
+    this.recordsExpiry = recordsExpiry;
     this.line = line;
     this.isExact = isExact;
   }
@@ -57,6 +71,11 @@ final class LineReading {
     requireKnown(members.keySet(), MEMBERS);
     String function = name(members, "function");
     CrdtKind kind = kind(members);
+    Content content = content(kind, present(members, "value"), TOP);
+    Optional<Instant> expiresAt = expiresAt(members);
+    if (expiresAt.isPresent() && kind == CrdtKind.BOUNDED_COUNTER) {
+      throw new Malformed(line, "a BoundedCounter cannot expire; remove expiresAt");
+    }
     return new ExportedCrdt(
         line,
         function,
@@ -65,20 +84,35 @@ final class LineReading {
             : ObjectKey.defaultOf(function).objectId(),
         name(members, "name"),
         kind,
-        content(kind, present(members, "value"), "value"));
+        content,
+        new Expiry(expiresAt, fieldTimes, recordsExpiry));
+  }
+
+  private Optional<Instant> expiresAt(Map<String, @Nullable Object> members) throws Malformed {
+    @Nullable Object value = members.get(ExportWriter.EXPIRES_AT);
+    if (value == null) {
+      return Optional.empty();
+    }
+    return Optional.of(TimeText.timestamp(value.toString())
+        .filter(time -> !time.isAfter(LATEST))
+        .map(time -> time.truncatedTo(ChronoUnit.MILLIS))
+        .orElseThrow(() -> new Malformed(
+            line,
+            "expiresAt must be a timestamp with a time zone, such as \"2030-12-31T23:00:00Z\", not '"
+                + value + "'")));
   }
 
   private void requireKnown(Set<String> found, Set<String> known) throws Malformed {
     for (String name : found) {
       if (!known.contains(name)) {
-        throw new Malformed(line, "there is no member '" + name + "' in this format");
+        throw new Malformed(line, "unknown member '" + name + "'");
       }
     }
   }
 
   private String name(Map<String, @Nullable Object> members, String member) throws Malformed {
     if (!(present(members, member) instanceof String text)) {
-      throw new Malformed(line, member + " must be text");
+      throw new Malformed(line, member + " must be a string");
     }
     try {
       return Names.require(member, text);
@@ -92,7 +126,7 @@ final class LineReading {
     return ValueLines.kind(name)
         .orElseThrow(() -> new Malformed(
             line,
-            "type '" + name + "' is none of "
+            "unknown type '" + name + "'; use one of "
                 + Arrays.stream(CrdtKind.values())
                     .map(CrdtKind::label)
                     .collect(Collectors.joining(", "))));
@@ -111,7 +145,7 @@ final class LineReading {
       case GCOUNTER, BOUNDED_COUNTER -> {
         Content.Count count = count(value, where);
         if (count.value() < 0) {
-          throw new Malformed(line, where + " of a " + kind.label() + " is never below 0");
+          throw new Malformed(line, where + " of a " + kind.label() + " must not be negative");
         }
         yield count;
       }
@@ -144,7 +178,7 @@ final class LineReading {
 
   private List<?> list(@Nullable Object value, String where) throws Malformed {
     if (!(value instanceof List<?> items)) {
-      throw new Malformed(line, where + " must be an array in brackets");
+      throw new Malformed(line, where + " must be an array");
     }
     return items;
   }
@@ -165,8 +199,16 @@ final class LineReading {
       Content.Field field = new Content.Field(element(present(entry, "key"), place + ".key"), kind);
       Content content = content(kind, present(entry, "value"), place + ".value");
       if (entries.put(field, content) != null) {
-        throw new Malformed(line, place + " has the key and type of an entry before it");
+        throw new Malformed(line, place + " has the same key and type as an earlier entry");
       }
+      Optional<Instant> expiresAt = expiresAt(entry);
+      if (expiresAt.isPresent() && !where.equals(TOP)) {
+        throw new Malformed(
+            line,
+            place
+                + ": a field of a nested map cannot have its own expiry; set it on the top-level key");
+      }
+      expiresAt.ifPresent(time -> fieldTimes.put(field, time));
     }
     return new Content.Entries(entries);
   }
@@ -189,9 +231,9 @@ final class LineReading {
       throw new Malformed(
           line,
           where + ": \"" + text
-              + "\" may be text or the number, which files of a node do not tell apart:"
-              + " write {\"number\":\"" + text + "\"} for the number,"
-              + " and put {\"format\":\"miso-export\",\"version\":1} on a line before all others");
+              + "\" may be text or a number, because the file has no format line."
+              + " Add {\"format\":\"miso-export\",\"version\":1} as the first line,"
+              + " and write {\"number\":\"" + text + "\"} if you mean the number");
     }
     if (value instanceof List<?> items) {
       List<@Nullable Object> copies = new ArrayList<>(items.size());
@@ -214,7 +256,7 @@ final class LineReading {
       }
       if (isExact && only.getKey().equals(ExportWriter.OBJECT)) {
         if (!(only.getValue() instanceof Map<?, ?> inner)) {
-          throw new Malformed(line, where + ": {\"object\":...} holds an object in braces");
+          throw new Malformed(line, where + ": {\"object\":...} must hold an object");
         }
         return exactMembers(members(inner), where);
       }
@@ -237,9 +279,10 @@ final class LineReading {
         return Element.of(Base64.getDecoder().decode(text));
       }
     } catch (IllegalArgumentException e) {
-      throw new Malformed(line, where + ": {\"base64\":...} has no Base64: " + e.getMessage());
+      throw new Malformed(
+          line, where + ": {\"base64\":...} is not valid Base64: " + e.getMessage());
     }
-    throw new Malformed(line, where + ": {\"base64\":...} must hold text");
+    throw new Malformed(line, where + ": {\"base64\":...} must hold a string");
   }
 
   private Double number(@Nullable Object value, String where) throws Malformed {
@@ -247,7 +290,7 @@ final class LineReading {
       return Double.valueOf(text);
     }
     throw new Malformed(
-        line, where + ": {\"number\":...} holds \"NaN\", \"Infinity\" or \"-Infinity\"");
+        line, where + ": {\"number\":...} must hold \"NaN\", \"Infinity\" or \"-Infinity\"");
   }
 
   /** Names of members are text wherever they come from. */

@@ -7,6 +7,7 @@ import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.StatefulObject;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -26,10 +27,22 @@ final class Changes {
    * Operations on one CRDT that only make sense together.
    *
    * @param bytes about how much of a request they take
+   * @param expiry operations that set expiry times, innermost first. They end every batch that contains the change, so that an interrupted import
+   *     leaves no data without its TTL. Changes may share them; a batch performs each one once.
    */
-  record Change(long bytes, List<Operation> operations) {
+  record Change(long bytes, List<Operation> operations, List<Operation> expiry) {
     static Change of(long bytes, Operation... operations) {
-      return new Change(bytes, List.of(operations));
+      return new Change(bytes, List.of(operations), List.of());
+    }
+
+    Change expiring(Operation setExpiry) {
+      List<Operation> all = new ArrayList<>(expiry);
+      all.add(setExpiry);
+      return new Change(bytes, operations, all);
+    }
+
+    int size() {
+      return operations.size() + expiry.size();
     }
   }
 
@@ -61,12 +74,11 @@ final class Changes {
     if (refusedNames.contains(crdt.name())) {
       return;
     }
-    if (operations + change.operations().size() > MOST_OPERATIONS
-        || bytes + change.bytes() > MOST_BYTES) {
+    if (operations + change.size() > MOST_OPERATIONS || bytes + change.bytes() > MOST_BYTES) {
       apply();
     }
     waiting.add(new Waiting(crdt, change));
-    operations += change.operations().size();
+    operations += change.size();
     bytes += change.bytes();
   }
 
@@ -104,10 +116,17 @@ final class Changes {
 
   private void apply(List<Waiting> all) {
     Batch batch = object.batch();
+    Set<Operation> expiry = new LinkedHashSet<>();
     for (Waiting each : all) {
+      // Move shared operations to the end: a map's expiry follows those of its fields.
+      each.change().expiry().forEach(expiry::remove);
+      expiry.addAll(each.change().expiry());
       for (Operation operation : each.change().operations()) {
         operation.perform(batch);
       }
+    }
+    for (Operation operation : expiry) {
+      operation.perform(batch);
     }
     batch.apply();
   }

@@ -2,6 +2,7 @@ package io.miso.app.transfer;
 
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
+import io.miso.app.export.Expiry;
 import io.miso.app.transfer.Changes.Change;
 import io.miso.app.transfer.Changes.Operation;
 import io.miso.app.value.TypedPlace;
@@ -10,8 +11,10 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.binding.CrdtKind;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -79,12 +82,51 @@ final class Difference {
    * Finds the changes of a CRDT in an object.
    *
    * @param present null where it has no content
+   * @param presentExpiry the expiry times on the node
    */
-  void of(ExportedCrdt crdt, @Nullable Content present) {
-    find(
-        new At<String>(crdts -> crdts, crdt.name(), crdt.kind(), Weight.of(crdt.name())),
-        present,
-        crdt.content());
+  void of(ExportedCrdt crdt, @Nullable Content present, Expiry presentExpiry) {
+    At<String> at = new At<>(crdts -> crdts, crdt.name(), crdt.kind(), Weight.of(crdt.name()));
+    Expiry wanted = crdt.expiry();
+    withExpiry(
+        at, present != null, presentExpiry.crdt(), wanted.crdt(), wanted.isRecorded(), inner -> {
+          if (crdt.kind() == CrdtKind.OR_MAP) {
+            inner.entries(at, present, crdt.content(), presentExpiry, wanted);
+          } else {
+            inner.find(at, present, crdt.content());
+          }
+        });
+  }
+
+  /**
+   * Finds the changes of a value and adds its expiry time to each. If only the expiry time differs, that is the only change.
+   *
+   * @param exists whether the node has the value
+   * @param isRecorded whether no time in the file means that the value never expires
+   */
+  private void withExpiry(
+      At<?> at,
+      boolean exists,
+      Optional<Instant> onNode,
+      Optional<Instant> inFile,
+      boolean isRecorded,
+      Consumer<Difference> findContent) {
+    Optional<Instant> present = exists ? onNode : Optional.empty();
+    boolean isRenewed =
+        present.isPresent() && inFile.filter(present.get()::isAfter).isPresent();
+    boolean keepsPresent = inFile.isEmpty() ? !isRecorded : isRenewed && !isExact;
+    Optional<Instant> target = keepsPresent ? present : inFile;
+    if (target.isEmpty() && present.isEmpty()) {
+      findContent.accept(this);
+      return;
+    }
+    Operation setExpiry = at.operation(place -> target.isPresent()
+        ? place.expiring().expireAtAsync(target.get())
+        : place.expiring().persistAsync());
+    Consumer<Change> expiring = change -> changes.accept(change.expiring(setExpiry));
+    if (exists && !target.equals(present)) {
+      expiring.accept(Change.of(at.weight()));
+    }
+    findContent.accept(new Difference(isExact, expiring, notes));
   }
 
   private <K> void find(At<K> at, @Nullable Content present, Content wanted) {
@@ -115,7 +157,8 @@ final class Difference {
           ((Content.One) wanted).element().ifPresent(element -> assign(at, element));
         }
       }
-      case OR_MAP -> entries(at, present, wanted);
+      case OR_MAP -> entries(at, present, wanted, Expiry.NONE, Expiry.NONE);
+      default -> throw new IllegalArgumentException("unknown type: " + at.kind());
     }
   }
 
@@ -125,7 +168,8 @@ final class Difference {
     long difference = to - from;
     boolean isBeyond64Bits = ((to ^ from) & (to ^ difference)) < 0;
     if (at.kind() == CrdtKind.GCOUNTER && to < from) {
-      notes.accept("stays at " + from + ", as a GCounter cannot go down to " + to);
+      notes.accept("stays at " + from + ": a GCounter cannot decrease to " + to
+          + ". Use --exact to replace it");
     } else if (from == to) {
       if (present == null && at.kind() != CrdtKind.GCOUNTER) { // it is there, at 0
         changes.accept(Change.of(2 * at.weight(), at.add(1), at.add(-1)));
@@ -148,8 +192,8 @@ final class Difference {
       return;
     }
     if (values.size() > 1) {
-      notes.accept("shows one of the " + values.size()
-          + " concurrent values of the file, as one assignment replaces another");
+      notes.accept("gets only one of its " + values.size()
+          + " concurrent values, because each assignment replaces the previous one");
     }
     if (there.size() != 1 || !values.containsAll(there)) {
       assign(at, values.iterator().next());
@@ -160,20 +204,28 @@ final class Difference {
     changes.accept(at.with(value, place -> place.assignAsync(value)));
   }
 
-  private <K> void entries(At<K> at, @Nullable Content present, Content wanted) {
+  private <K> void entries(
+      At<K> at, @Nullable Content present, Content wanted, Expiry onNode, Expiry inFile) {
     Map<Content.Field, Content> there =
         present == null ? Map.of() : ((Content.Entries) present).all();
     Map<Content.Field, Content> all = ((Content.Entries) wanted).all();
     Set<Element> removed = isExact ? removed(there, all) : Set.of();
     removed.forEach(key -> changes.accept(at.with(key, place -> place.removeAsync(key))));
-    all.forEach((field, content) -> find(
-        new At<Element>(
-            crdts -> at.around().apply(crdts).getORMap(at.key(), ElementType.ELEMENT),
-            field.key(),
-            field.kind(),
-            at.weight() + Weight.of(field.key())),
-        removed.contains(field.key()) ? null : there.get(field),
-        content));
+    all.forEach((field, content) -> {
+      At<Element> fieldAt = new At<>(
+          crdts -> at.around().apply(crdts).getORMap(at.key(), ElementType.ELEMENT),
+          field.key(),
+          field.kind(),
+          at.weight() + Weight.of(field.key()));
+      @Nullable Content old = removed.contains(field.key()) ? null : there.get(field);
+      withExpiry(
+          fieldAt,
+          old != null,
+          onNode.of(field),
+          inFile.of(field),
+          inFile.isRecorded(),
+          inner -> inner.find(fieldAt, old, content));
+    });
   }
 
   /**

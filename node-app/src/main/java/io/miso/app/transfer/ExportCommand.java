@@ -4,17 +4,15 @@ import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.NodeOption;
 import io.miso.app.export.ExportTarget;
 import io.miso.app.export.ExportWriter;
+import io.miso.app.terminal.FileError;
+import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
 import io.miso.surroundings.Address;
 import io.miso.surroundings.Variables;
-import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,12 +22,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code miso export}: what functions have on a node, as JSON lines. */
+/** {@code miso export}: writes the data of functions as JSON lines. */
 @Command(
     name = "export",
     description = {
-      "Write what functions have on a node as JSON lines: all objects, one CRDT a line.",
-      "'import' gives it to another node. Asking registers the functions with the node for ten minutes."
+      "Export the data of functions from a node as JSON lines: one CRDT per line, with its expiry times.",
+      "Use 'import' to restore it. Registers the functions with the node for ten minutes."
     })
 public final class ExportCommand implements Callable<Integer> {
   @Mixin
@@ -39,35 +37,65 @@ public final class ExportCommand implements Callable<Integer> {
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description =
-          "File to write, for you alone; it has its name once it is complete (standard output).")
+          "File to write. An existing file is replaced only if the export succeeds. Default: standard output (-).")
   private @Nullable Path output;
 
   @Parameters(
       paramLabel = "FUNCTION",
-      description = "Names of functions (all of which the node has something).")
+      description = "Functions to export. Default: all functions with data on the node.")
   private List<String> functions = List.of();
 
   @Override
   public Integer call() {
     functions.forEach(ExportCommand::requireName);
     Address address = node.address();
+    @Nullable Path file = output == null || output.toString().equals("-") ? null : output;
+    String name = file == null ? "standard output" : file.toString();
+    ProgressLine progress = ProgressLine.ofProcess();
     try (NodeConnection connection = new NodeConnection(address)) {
-      // Before a file is made: the node may not be there.
+      // Contact the node first: opening a named pipe blocks until it has a reader.
       NodeInventory inventory = NodeInventory.of(connection);
       try (ExportTarget target =
-          output == null ? ExportTarget.of(standardOutput()) : ExportTarget.of(output)) {
-        boolean isComplete = write(target, address, connection, inventory);
-        target.complete();
-        return isComplete ? 0 : 1;
+              file == null ? ExportTarget.standardOutput() : ExportTarget.of(file);
+          ExportWriter writer = new ExportWriter(target.stream())) {
+        Exporter exporter = new Exporter(address, connection, inventory, writer, progress);
+        boolean isComplete = exporter.exportAll(functions);
+        writer.finish();
+        if (!isComplete) {
+          return keepPreviousFile(target, name, exporter.written);
+        }
+        if (exporter.written == 0 && target.wouldShrinkFile()) {
+          throw new UserFailure("the node at " + address + " has no data, so " + name
+              + " was not replaced. To write an empty export, delete that file first");
+        }
+        target.commit();
+        if (target.isFile()) {
+          progress.note("exported " + Plural.of(exporter.written, "CRDT") + " to " + name);
+        }
+        return 0;
       }
     } catch (MisoException.Unavailable e) {
       throw NodeConnection.noAnswer(address, e);
     } catch (MisoException e) {
       throw UserFailure.from(e);
     } catch (IOException e) {
-      String target = output == null ? "standard output" : output.toString();
-      throw new UserFailure(target + " cannot be written: " + e, e);
+      throw new UserFailure("cannot write " + name + ": " + FileError.reason(e), e);
+    } finally {
+      progress.end();
     }
+  }
+
+  /** Saves the part that could be exported under another name: one unreadable CRDT must not prevent every backup. */
+  private static int keepPreviousFile(ExportTarget target, String name, long written)
+      throws IOException {
+    if (!target.isFile()) {
+      return 1;
+    }
+    String saved = written == 0
+        ? ""
+        : ". The rest (" + Plural.of(written, "CRDT") + ") is in "
+            + target.commitAsIncomplete().orElseThrow();
+    throw new UserFailure("the export is incomplete, so " + name + " was not written" + saved);
   }
 
   private static void requireName(String function) {
@@ -79,34 +107,5 @@ public final class ExportCommand implements Callable<Integer> {
     } catch (MisoException.InvalidRequest e) {
       throw UserFailure.from(e);
     }
-  }
-
-  /** Whether all that was asked for is there. */
-  private boolean write(
-      ExportTarget target, Address address, NodeConnection connection, NodeInventory inventory)
-      throws IOException {
-    ProgressLine progress = ProgressLine.ofProcess();
-    boolean isComplete = true;
-    try (ExportWriter writer = new ExportWriter(target.stream())) {
-      Exporter exporter = new Exporter(address, connection, inventory, writer, progress);
-      for (String function : functions.isEmpty() ? inventory.names() : functions) {
-        if (!exporter.export(function) && !functions.isEmpty()) {
-          progress.note("function '" + function + "' has nothing on " + address
-              + "; check its name, or ask a node that runs it");
-          isComplete = false;
-        }
-      }
-      if (output != null) {
-        progress.note(exporter.written + " CRDTs are in " + output);
-      }
-      return isComplete && exporter.untold == 0;
-    } finally {
-      progress.end();
-    }
-  }
-
-  /** That of Java says nothing of a full disk or a closed pipe. */
-  private static OutputStream standardOutput() {
-    return new BufferedOutputStream(new FileOutputStream(FileDescriptor.out));
   }
 }

@@ -4,6 +4,7 @@ import io.miso.app.connection.NodeConnection;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportWriter;
 import io.miso.app.process.Stopwatch;
+import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.grpc.node.v1.ObjectEntry;
 import io.miso.sdk.CrdtEntry;
@@ -58,9 +59,26 @@ final class Exporter {
   }
 
   /**
+   * Exports the named functions, or all functions with data if none is named.
+   *
+   * @return whether every named function had data, and no CRDT was omitted
+   */
+  boolean exportAll(List<String> functions) throws IOException {
+    boolean isComplete = true;
+    for (String function : functions.isEmpty() ? inventory.names() : functions) {
+      if (!export(function) && !functions.isEmpty()) {
+        progress.note("function '" + function + "' has no data on " + address
+            + ". Check the name, or export from a node that runs the function");
+        isComplete = false;
+      }
+    }
+    return isComplete && untold == 0;
+  }
+
+  /**
    * Writes all objects of a function.
    *
-   * @return whether there is any
+   * @return whether the function has any CRDT
    */
   boolean export(String function) throws IOException {
     inventory
@@ -72,13 +90,14 @@ final class Exporter {
       List<ObjectEntry> objects = node.objects(function);
       long all = objects.stream().mapToLong(ObjectEntry::getCrdts).sum();
       long before = written;
+      long omittedBefore = untold;
       for (ObjectEntry object : objects) {
         export(miso.statefulObject(object.getObjectId()));
         progress.count(
             "exporting " + function + ":", Math.min(all, written - before), Math.max(1, all));
       }
       progress.end();
-      return !objects.isEmpty();
+      return written > before || untold > omittedBefore;
     }
   }
 
@@ -86,16 +105,17 @@ final class Exporter {
     List<CrdtEntry> unknown = new ArrayList<>();
     SortedMap<String, CrdtKind> kinds = ObjectSnapshot.kinds(object, unknown);
     for (CrdtEntry entry : unknown) {
-      leaveOut(object, entry.name(), "its type " + entry.type() + " is not known here");
+      leaveOut(object, entry.name(), "this release does not know the type " + entry.type());
     }
-    if (kinds.size() > ObjectSnapshot.MOST) {
+    if (kinds.size() > ObjectSnapshot.MAX_CRDTS) {
       progress.note("object '" + object.id() + "' of '" + object.function() + "' has "
-          + kinds.size() + " CRDTs: each " + ObjectSnapshot.MOST + " of them are of one moment");
+          + kinds.size() + " CRDTs, too many for one snapshot: each group of "
+          + ObjectSnapshot.MAX_CRDTS + " is read at a different time");
     }
     Map<String, CrdtKind> part = new LinkedHashMap<>();
     for (Map.Entry<String, CrdtKind> each : kinds.entrySet()) {
       part.put(each.getKey(), each.getValue());
-      if (part.size() == ObjectSnapshot.MOST) {
+      if (part.size() == ObjectSnapshot.MAX_CRDTS) {
         write(object, part);
         part.clear();
       }
@@ -107,24 +127,26 @@ final class Exporter {
     long before = alone;
     ObjectSnapshot.read(object, kinds, (name, kind, reading) -> {
       if (reading instanceof ObjectSnapshot.Reading.Shown shown) {
-        writer.write(
-            new ExportedCrdt(0, object.function(), object.id(), name, kind, shown.content()));
+        writer.write(new ExportedCrdt(
+            0, object.function(), object.id(), name, kind, shown.content(), shown.expiry()));
         written++;
         alone += shown.isAlone() ? 1 : 0;
       } else if (reading instanceof ObjectSnapshot.Reading.Untold reason) {
         leaveOut(object, name, reason.reason());
+      } else {
+        throw new IllegalStateException("unknown reading: " + reading);
       }
     });
     if (alone > before) {
       progress.note("object '" + object.id() + "' of '" + object.function()
-          + "' does not fit one answer: its " + (alone - before)
-          + " largest CRDTs are of a later moment");
+          + "' is too large for one snapshot: " + Plural.of(alone - before, "large CRDT")
+          + " had to be read later than the others");
     }
   }
 
   private void leaveOut(StatefulObject object, String name, String reason) {
     untold++;
     progress.note("'" + name + "' in object '" + object.id() + "' of '" + object.function()
-        + "' is not in the file: " + reason);
+        + "' was not exported: " + reason);
   }
 }

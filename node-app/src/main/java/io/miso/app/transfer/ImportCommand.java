@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Give a node what a file of 'export' has, or one that a node wrote into MISO_EXPORT_DIR.",
-      "The file is checked before anything is changed. Run again, or after it was interrupted, it counts nothing twice."
+      "Import a file written by 'export', or by a node into MISO_EXPORT_DIR. Restores expiry times and skips expired data.",
+      "The whole file is validated first. An import is idempotent: if it is interrupted, run it again on the same node."
     })
 public final class ImportCommand implements Callable<Integer> {
   private static final long BYTES_OF_A_MEGABYTE = 1 << 20;
@@ -37,32 +37,38 @@ public final class ImportCommand implements Callable<Integer> {
   @Mixin
   private NodeOption node = new NodeOption();
 
-  @Option(names = "--dry-run", description = "Only tell what would be changed.")
+  @Option(names = "--dry-run", description = "List the changes without applying them.")
   private boolean isDryRun;
 
   @Option(
       names = "--exact",
       description =
-          "Also remove what the file lacks of its objects: elements, keys, whole CRDTs. Objects that are not in the file stay.")
+          "Make each object match the file: also remove elements, keys and CRDTs that the file does not contain. Other objects are not changed.")
   private boolean isExact;
 
   @Option(
-      names = "--longest-line",
+      names = "--max-line-size",
       paramLabel = "MB",
-      defaultValue = "256",
-      description = "Refuse a file with a longer line (${DEFAULT-VALUE}).")
-  private long longestLine;
+      description = "Reject a file that has a longer line. Default: ${DEFAULT-VALUE}.")
+  private long longestLine = 256;
 
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "File to read; - is standard input, as is none.")
+      description = "File to read. Default: standard input (-).")
   private @Nullable Path file;
+
+  /** The released name of {@code --max-line-size}. */
+  @Option(names = "--longest-line", hidden = true)
+  void longestLine(long megabytes) {
+    longestLine = megabytes;
+  }
 
   @Override
   public Integer call() {
     if (longestLine < 1 || longestLine > Integer.MAX_VALUE) {
-      throw new ParameterException(spec.commandLine(), "--longest-line must be at least 1");
+      throw new ParameterException(
+          spec.commandLine(), "--max-line-size must be from 1 to " + Integer.MAX_VALUE);
     }
     Address address = node.address();
     Path chosen = file == null || file.toString().equals("-") ? null : file;
@@ -104,9 +110,8 @@ public final class ImportCommand implements Callable<Integer> {
   private static UserFailure failure(Address address, MisoException e) {
     return e instanceof MisoException.Unavailable || e instanceof MisoException.Unconfirmed
         ? new UserFailure(
-            "the import into " + address
-                + " did not come to its end; run it again on the same node, nothing counts twice: "
-                + e.getMessage(),
+            "the import into " + address + " was interrupted: " + e.getMessage()
+                + ". Run it again on the same node; nothing will be counted twice",
             e)
         : UserFailure.from(e);
   }

@@ -6,24 +6,32 @@ import java.util.Locale;
 final class ImportTally {
   long changed;
   long same;
+  long expired;
   long deleted;
   long refused;
 
   long done() {
-    return changed + same + refused;
+    return changed + same + expired + refused;
   }
 
-  /** For a person; of a dry run it says what is to be done. */
+  /** Returns the summary. For a dry run it describes the planned changes. */
   String line(boolean isDryRun) {
     return String.format(
         Locale.ROOT,
-        "%,d in the file: %,d %s, %,d already the same%s%s",
+        "%,d in the file: %,d %s, %,d already the same%s%s%s",
         done(),
         changed,
         isDryRun ? "to change" : "changed",
         same,
-        some(deleted, isDryRun ? "to delete that it lacks" : "deleted that it lacks"),
-        some(refused, "refused"));
+        some(expired, "expired"),
+        some(refused, "refused"),
+        deleted == 0
+            ? ""
+            : String.format(
+                Locale.ROOT,
+                "; %,d more on the node %s",
+                deleted,
+                isDryRun ? "to delete" : "deleted"));
   }
 
   private static String some(long number, String what) {

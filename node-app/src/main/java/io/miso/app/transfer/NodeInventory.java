@@ -33,13 +33,13 @@ record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers) {
     @Nullable FunctionStatus own = functions.get(function);
     if (own == null) {
       return hasPeers
-          ? Optional.of(
-              "some of it may still be on its way there: export it from a node that runs it")
+          ? Optional.of("its data may still be arriving. Export it from a node that runs it")
           : Optional.empty();
     }
     List<String> others = own.getInterestedPeersList();
     return own.getInterested() || own.getKeeps() || others.isEmpty()
         ? Optional.empty()
-        : Optional.of("it may lack some of it: export it from " + String.join(" or ", others));
+        : Optional.of(
+            "this node may lack some of its data. Export it from " + String.join(" or ", others));
   }
 }

@@ -2,6 +2,11 @@ package io.miso.app.transfer;
 
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
+import io.miso.app.export.Expiry;
+import io.miso.app.process.Stopwatch;
+import io.miso.app.terminal.UserFailure;
+import io.miso.app.transfer.ObjectSnapshot.Reading.Shown;
+import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
@@ -13,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,10 +64,24 @@ final class ObjectImport {
     this.tally = tally;
     this.notes = notes;
     this.planned = planned;
-    this.kinds = ObjectSnapshot.kinds(object, new ArrayList<>());
+    List<CrdtEntry> unknown = new ArrayList<>();
+    this.kinds = ObjectSnapshot.kinds(object, unknown);
+    if (choice.isExact() && !unknown.isEmpty()) {
+      throw new UserFailure("cannot compare " + place(unknown.get(0).name())
+          + " with the file: this release does not know the type "
+          + unknown.get(0).type()
+          + ". Use the command line of the node's release");
+    }
   }
 
-  void add(ExportedCrdt crdt) throws IOException {
+  /** Imports one line. Expired data is treated as if the file did not contain it. */
+  void add(ExportedCrdt line) throws IOException {
+    Optional<ExportedCrdt> unexpired = line.unexpiredAt(Stopwatch.now());
+    if (unexpired.isEmpty()) {
+      tally.expired++;
+      return;
+    }
+    ExportedCrdt crdt = unexpired.get();
     waiting.add(crdt);
     bytes += Weight.of(crdt.content());
     if (choice.isExact()) {
@@ -89,7 +109,7 @@ final class ObjectImport {
   }
 
   private void apply() throws IOException {
-    Map<String, Content> present = present();
+    Map<String, Shown> present = present();
     Changes changes = new Changes(object, this::refuse);
     List<ExportedCrdt> changed = new ArrayList<>();
     for (ExportedCrdt crdt : waiting) {
@@ -97,7 +117,8 @@ final class ObjectImport {
         continue;
       }
       int[] found = {0};
-      Content now = present.get(crdt.name());
+      @Nullable Shown shown = present.get(crdt.name());
+      @Nullable Content now = shown == null ? null : shown.content();
       if (choice.isExact()
           && now != null
           && Difference.needsDeletion(crdt.kind(), now, crdt.content())) {
@@ -114,7 +135,7 @@ final class ObjectImport {
                 }
               },
               note -> notes.accept("line " + crdt.line() + ": '" + crdt.name() + "' " + note))
-          .of(crdt, now);
+          .of(crdt, now, shown == null ? Expiry.NONE : shown.expiry());
       if (found[0] == 0) {
         tally.same++;
       } else {
@@ -135,7 +156,7 @@ final class ObjectImport {
   }
 
   /** What is there of the CRDTs that wait, without those that are deleted or refused for their type. */
-  private Map<String, Content> present() throws IOException {
+  private Map<String, Shown> present() throws IOException {
     Map<String, CrdtKind> reading = new LinkedHashMap<>();
     Map<String, ExportedCrdt> crdts = new HashMap<>();
     for (ExportedCrdt crdt : waiting) {
@@ -149,15 +170,19 @@ final class ObjectImport {
         refuse(
             crdt,
             "is a " + kind.label() + " on the node and a " + crdt.kind().label()
-                + " in the file; --exact replaces it");
+                + " in the file. Use --exact to replace it");
       }
     }
-    Map<String, Content> present = new HashMap<>();
+    Map<String, Shown> present = new HashMap<>();
     ObjectSnapshot.read(object, reading, (name, kind, shown) -> {
-      if (shown instanceof ObjectSnapshot.Reading.Shown content) {
-        present.put(name, content.content());
+      if (shown instanceof Shown content) {
+        present.put(name, content);
       } else if (shown instanceof ObjectSnapshot.Reading.Untold untold) {
-        refuse(Objects.requireNonNull(crdts.get(name)), "cannot be compared: " + untold.reason());
+        refuse(
+            Objects.requireNonNull(crdts.get(name)),
+            "cannot be compared with the node's value: " + untold.reason());
+      } else {
+        throw new IllegalStateException("unknown reading: " + shown);
       }
     });
     return present;

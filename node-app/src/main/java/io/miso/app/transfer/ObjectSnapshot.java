@@ -1,6 +1,7 @@
 package io.miso.app.transfer;
 
 import io.miso.app.export.Content;
+import io.miso.app.export.Expiry;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueLines;
 import io.miso.sdk.Batch;
@@ -12,20 +13,31 @@ import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Reads CRDTs of an object together, so that what others change in one batch is read as a whole. */
 final class ObjectSnapshot {
   /** As many operations a node takes in one batch. */
-  static final int MOST = 4096;
+  static final int MAX_CRDTS = 4096;
+
+  private static final Set<Content> BLANK = Set.of(
+      new Content.Count(0),
+      new Content.Flag(false),
+      new Content.Elements(Set.of()),
+      new Content.One(Optional.empty()),
+      new Content.Entries(Map.of()));
 
   private ObjectSnapshot() {}
 
@@ -37,7 +49,7 @@ final class ObjectSnapshot {
      *
      * @param isAlone whether it was too large to be read with the others, and so is of another moment
      */
-    record Shown(Content content, boolean isAlone) implements Reading {}
+    record Shown(Content content, Expiry expiry, boolean isAlone) implements Reading {}
 
     /** It has no value that can be told. */
     record Untold(String reason) implements Reading {}
@@ -63,33 +75,103 @@ final class ObjectSnapshot {
   }
 
   /**
-   * Reads CRDTs of one moment, where their values fit one answer. Those that do not are read one by one, as they are taken.
+   * Reads CRDTs with their expiry times. CRDTs that no longer exist are skipped.
    *
-   * @param kinds {@link #MOST} at most
+   * <p>A node returns no expiry time for data that has just expired, so a single lookup could make such data look permanent. Expiry times are
+   * therefore read both before and after the values.
+   *
+   * @param kinds at most {@link #MAX_CRDTS}
    */
   static void read(StatefulObject object, Map<String, CrdtKind> kinds, Receiver receiver)
       throws IOException {
-    if (kinds.isEmpty()) {
-      return;
+    ExpiryLookup lookup = new ExpiryLookup(object);
+    Map<String, Map<Content.Field, Instant>> earlierFieldTimes = fieldTimes(lookup, kinds);
+    Map<String, Instant> times = lookup.ofCrdts(kinds);
+    Map<String, CompletionStage<Content>> contents = readTogether(object, kinds);
+    times.putAll(lookup.ofCrdts(kinds));
+    @Nullable Set<String> existing = null;
+    for (Map.Entry<String, CompletionStage<Content>> each : contents.entrySet()) {
+      String name = each.getKey();
+      CrdtKind kind = Objects.requireNonNull(kinds.get(name));
+      Reading reading = reading(object, name, kind, each.getValue());
+      if (reading instanceof Reading.Shown shown) {
+        if (isBlank(shown.content())) {
+          if (existing == null) {
+            existing = kinds(object, new ArrayList<>()).keySet();
+          }
+          if (!existing.contains(name)) {
+            continue;
+          }
+        }
+        reading = withExpiry(
+            lookup,
+            name,
+            shown,
+            Optional.ofNullable(times.get(name)),
+            earlierFieldTimes.getOrDefault(name, Map.of()));
+      }
+      receiver.take(name, kind, reading);
     }
-    Batch batch = object.batch();
-    List<Map.Entry<String, CrdtKind>> crdts = List.copyOf(kinds.entrySet());
-    List<CompletionStage<Content>> contents = new ArrayList<>();
-    for (Map.Entry<String, CrdtKind> crdt : crdts) {
-      contents.add(asked(batch, crdt.getKey(), crdt.getValue()));
+  }
+
+  private static Map<String, Map<Content.Field, Instant>> fieldTimes(
+      ExpiryLookup lookup, Map<String, CrdtKind> kinds) {
+    Map<String, CrdtKind> maps = new HashMap<>(kinds);
+    maps.values().removeIf(kind -> kind != CrdtKind.OR_MAP);
+    Map<String, Map<Content.Field, Instant>> times = new HashMap<>();
+    readTogether(lookup.object(), maps).forEach((name, content) -> {
+      if (reading(lookup.object(), name, CrdtKind.OR_MAP, content) instanceof Reading.Shown shown
+          && shown.content() instanceof Content.Entries entries) {
+        times.put(name, lookup.ofFields(name, entries.all().keySet()));
+      }
+    });
+    return times;
+  }
+
+  private static Reading withExpiry(
+      ExpiryLookup lookup,
+      String name,
+      Reading.Shown shown,
+      Optional<Instant> time,
+      Map<Content.Field, Instant> earlierFieldTimes) {
+    if (!(shown.content() instanceof Content.Entries entries)) {
+      return new Reading.Shown(shown.content(), new Expiry(time, Map.of(), true), shown.isAlone());
     }
-    batch.apply();
-    for (int i = 0; i < crdts.size(); i++) {
-      String name = crdts.get(i).getKey();
-      CrdtKind kind = crdts.get(i).getValue();
-      receiver.take(name, kind, reading(object, name, kind, contents.get(i)));
+    Map<Content.Field, Content> fields = new LinkedHashMap<>(entries.all());
+    Map<Content.Field, Instant> times = new HashMap<>(earlierFieldTimes);
+    times.putAll(lookup.ofFields(name, fields.keySet()));
+    if (!times.isEmpty()) {
+      // A field with a short TTL may have been written and have expired between the two lookups.
+      List<Content.Field> untimed =
+          fields.keySet().stream().filter(field -> !times.containsKey(field)).toList();
+      fields.keySet().removeAll(lookup.missing(name, untimed));
     }
+    times.keySet().retainAll(fields.keySet());
+    return new Reading.Shown(
+        new Content.Entries(fields), new Expiry(time, times, true), shown.isAlone());
+  }
+
+  /** Returns whether an expired or deleted CRDT would read the same. */
+  private static boolean isBlank(Content content) {
+    return BLANK.contains(content);
+  }
+
+  /** Reads the values in one batch. A value that does not fit the response fails with {@code LimitExceeded}. */
+  private static Map<String, CompletionStage<Content>> readTogether(
+      StatefulObject object, Map<String, CrdtKind> kinds) {
+    Map<String, CompletionStage<Content>> contents = new LinkedHashMap<>();
+    if (!kinds.isEmpty()) {
+      Batch batch = object.batch();
+      kinds.forEach((name, kind) -> contents.put(name, asked(batch, name, kind)));
+      batch.apply();
+    }
+    return contents;
   }
 
   private static Reading reading(
       StatefulObject object, String name, CrdtKind kind, CompletionStage<Content> told) {
     try {
-      return new Reading.Shown(TypedPlace.awaited(told), false);
+      return new Reading.Shown(TypedPlace.awaited(told), Expiry.UNKNOWN, false);
     } catch (MisoException.LimitExceeded tooLargeForTheBatch) {
       return alone(object, name, kind);
     } catch (MisoException.OutOfRange | MisoException.WrongType e) {
@@ -99,7 +181,7 @@ final class ObjectSnapshot {
 
   private static Reading alone(ObjectCrdts object, String name, CrdtKind kind) {
     try {
-      return new Reading.Shown(TypedPlace.awaited(asked(object, name, kind)), true);
+      return new Reading.Shown(TypedPlace.awaited(asked(object, name, kind)), Expiry.UNKNOWN, true);
     } catch (MisoException.OutOfRange | MisoException.WrongType | MisoException.LimitExceeded e) {
       return new Reading.Untold(String.valueOf(e.getMessage()));
     }
@@ -130,7 +212,7 @@ final class ObjectSnapshot {
       for (String type : types) {
         CrdtKind kind = ValueLines.kind(type)
             .orElseThrow(() -> new MisoException.WrongType(
-                "a map has a value of a type that this version does not know: " + type));
+                "the map holds a value of a type that this release does not know: " + type));
         entries.put(new Content.Field(key, kind), content(ValueLines.in(map, key, kind)));
       }
     });

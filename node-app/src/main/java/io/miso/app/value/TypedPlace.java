@@ -58,7 +58,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
       case GCOUNTER -> around.getGCounter(key);
       case PNCOUNTER -> around.getPNCounter(key);
       case BOUNDED_COUNTER ->
-        throw new UserFailure(label + " is a BoundedCounter, which does not expire");
+        throw new UserFailure(label + " is a BoundedCounter, which cannot expire");
       case EW_FLAG, DW_FLAG -> flag();
       case GSET, OR_SET, RW_SET -> set();
       case MV_REGISTER -> around.getMVRegister(key, ANY);
@@ -74,14 +74,16 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
       case GSET, OR_SET, RW_SET -> Kinds.of(set().getValue());
       case MV_REGISTER -> Kinds.of(around.getMVRegister(key, ANY).getValue());
       case OR_MAP -> Kinds.of(around.getORMap(key, ANY).keys());
-      default -> Kinds.of(register().getValue().stream().toList());
+      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER ->
+        Kinds.of(register().getValue().stream().toList());
+      default -> throw isNot("a set, a register or a map");
     };
   }
 
   /** Adds to a counter; below 0 subtracts. */
   public long add(long amount) {
     if (kind == CrdtKind.GCOUNTER && amount < 0) {
-      throw new UserFailure(label + " is a GCounter, which only grows");
+      throw new UserFailure(label + " is a GCounter, which cannot decrease");
     }
     return awaited(addAsync(amount));
   }
@@ -92,10 +94,11 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
       case GCOUNTER -> around.getGCounter(key).addAsync(amount);
       case BOUNDED_COUNTER ->
         amount > 0 ? bounded().addAsync(amount) : bounded().subtractAsync(-amount);
-      default ->
+      case PNCOUNTER ->
         amount > 0
             ? around.getPNCounter(key).addAsync(amount)
             : around.getPNCounter(key).subtractAsync(-amount);
+      default -> throw isNot("a counter");
     };
   }
 
@@ -119,7 +122,8 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     return switch (kind) {
       case OR_MAP -> around.getORMap(key, ANY).removeAsync(element);
       case RW_SET -> around.getRWSet(key, ANY).removeAsync(element);
-      default -> around.getORSet(key, ANY).removeAsync(element);
+      case OR_SET -> around.getORSet(key, ANY).removeAsync(element);
+      default -> throw isNot("an ORSet, an RWSet or a map");
     };
   }
 
@@ -153,18 +157,23 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     if (around instanceof ObjectCrdts object && key instanceof String name) {
       return object.getBoundedCounter(name);
     }
-    throw new Misuse("a map holds no BoundedCounter");
+    throw new Misuse("a map cannot hold a BoundedCounter");
   }
 
   public CrdtFlag flag() {
-    return kind == CrdtKind.DW_FLAG ? around.getDWFlag(key) : around.getEWFlag(key);
+    return switch (kind) {
+      case DW_FLAG -> around.getDWFlag(key);
+      case EW_FLAG -> around.getEWFlag(key);
+      default -> throw isNot("a flag");
+    };
   }
 
   public CrdtSet<Element> set() {
     return switch (kind) {
       case GSET -> around.getGSet(key, ANY);
       case RW_SET -> around.getRWSet(key, ANY);
-      default -> around.getORSet(key, ANY);
+      case OR_SET -> around.getORSet(key, ANY);
+      default -> throw isNot("a set");
     };
   }
 
@@ -172,7 +181,13 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     return switch (kind) {
       case MAX_REGISTER -> around.getMaxRegister(key, ANY);
       case MIN_REGISTER -> around.getMinRegister(key, ANY);
-      default -> around.getLWWRegister(key, ANY);
+      case LWW_REGISTER -> around.getLWWRegister(key, ANY);
+      default -> throw isNot("a single-value register");
     };
+  }
+
+  private IllegalStateException isNot(String expected) {
+    return new IllegalStateException(
+        label + " has type " + kind.label() + "; expected " + expected);
   }
 }

@@ -1,6 +1,7 @@
 package io.miso.app.export;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.LineReading.Malformed;
@@ -9,8 +10,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,6 +38,7 @@ final class ExportReaderPropertyTest {
       for (ExportedCrdt crdt : crdts) {
         writer.write(crdt);
       }
+      writer.finish();
     }
     return out.toByteArray();
   }
@@ -57,7 +61,7 @@ final class ExportReaderPropertyTest {
     List<ExportedCrdt> crdts = crdts(seed);
     byte[] file = written(crdts);
     assertThat(read(file)).isEqualTo(crdts);
-    assertThat(new String(file, StandardCharsets.UTF_8).split("\\R", -1)).hasSize(CRDTS + 2);
+    assertThat(new String(file, StandardCharsets.UTF_8).split("\\R", -1)).hasSize(CRDTS + 3);
   }
 
   @ParameterizedTest
@@ -71,6 +75,29 @@ final class ExportReaderPropertyTest {
     assertThat(read(text.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8)))
         .isEqualTo(crdts);
     assertThat(read(text.stripTrailing().getBytes(StandardCharsets.UTF_8))).isEqualTo(crdts);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void fileCutOffAtAnyByte_isRecognisedAsTruncated(long seed) throws IOException {
+    byte[] file = written(crdts(seed).subList(0, 4));
+
+    for (int length = 1; length < file.length - 1; length++) {
+      byte[] part = Arrays.copyOf(file, length);
+      assertThatThrownBy(() -> read(part), "seed %s, length %s", seed, length)
+          .isInstanceOf(Malformed.class)
+          .hasMessageContaining("is truncated");
+    }
+  }
+
+  @Test
+  void concatenatedExports_areRead_unlessOneIsTruncated() throws IOException {
+    String whole = new String(written(crdts(1)), StandardCharsets.UTF_8);
+    String withoutEnd = whole.substring(0, whole.lastIndexOf("{\"format\""));
+
+    assertThat(read((whole + whole).getBytes(StandardCharsets.UTF_8))).hasSize(2 * CRDTS);
+    assertThatThrownBy(() -> read((withoutEnd + whole).getBytes(StandardCharsets.UTF_8)))
+        .hasMessageStartingWith("line " + (CRDTS + 2) + ": the export is truncated");
   }
 
   /** Bytes are lost, doubled and replaced anywhere: whatever it is then, it is read or refused with a line, and ends. */

@@ -41,8 +41,8 @@ final class ExportReaderTest {
 
   @Test
   void membersInAnyOrder_blankLinesAndBreaksInALine_areTheSame() throws IOException {
-    ExportedCrdt expected =
-        new ExportedCrdt(4, "f", "o", "n", CrdtKind.GCOUNTER, new Content.Count(1000));
+    ExportedCrdt expected = new ExportedCrdt(
+        4, "f", "o", "n", CrdtKind.GCOUNTER, new Content.Count(1000), Expiry.UNKNOWN);
     assertThat(
             read(
                 "\n{\"version\":1.0,\"format\":\"miso-export\"}\n\n"
@@ -71,7 +71,7 @@ final class ExportReaderTest {
   void fileOfANode_withTextThatMayBeANumber_isNotGuessedAt() {
     assertThatThrownBy(() -> read(line("LWWRegister", "\"NaN\"")))
         .isInstanceOf(Malformed.class)
-        .hasMessageStartingWith("line 1: value: \"NaN\" may be text or the number");
+        .hasMessageStartingWith("line 1: value: \"NaN\" may be text or a number");
   }
 
   @Test
@@ -85,24 +85,28 @@ final class ExportReaderTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "GCounter|-1|value of a GCounter is never below 0",
+        "GCounter|-1|value of a GCounter must not be negative",
         "PNCounter|1.5|value of a counter must be a whole number",
         "PNCounter|9223372036854775808|value of a counter must be a whole number",
-        "PNCounter|12345678901234567890|the number 12345678901234567890 has more digits than can be kept",
-        "LWWRegister|1E400|the number 1E400 has more digits than can be kept",
+        "PNCounter|12345678901234567890|the number 12345678901234567890 cannot be stored without losing digits",
+        "LWWRegister|1E400|the number 1E400 cannot be stored without losing digits",
         "PNCounter|\"5\"|value of a counter must be a whole number",
         "EWFlag|1|value of a flag must be true or false",
         "GSet|\"a\"|value must be an array",
         "GSet|[null]|value must not be null",
-        "GSet|[{\"base64\":\"!\"}]|value: {\"base64\":...} has no Base64",
-        "GSet|[{\"number\":\"5\"}]|value: {\"number\":...} holds",
+        "GSet|[{\"base64\":\"!\"}]|value: {\"base64\":...} is not valid Base64",
+        "GSet|[{\"number\":\"5\"}]|value: {\"number\":...} must hold",
         "LWWRegister|\"\\ud800\"|half of a character",
-        "Set|[]|type 'Set' is none of MVRegister, ORSet,",
+        "Set|[]|unknown type 'Set'; use one of MVRegister, ORSet,",
         "ORMap|[{\"key\":1,\"type\":\"BoundedCounter\",\"value\":1}]|value[0]: a map cannot hold a BoundedCounter",
         "ORMap|[{\"key\":1,\"type\":\"EWFlag\"}]|value is missing",
-        "ORMap|[{\"key\":1,\"type\":\"EWFlag\",\"value\":true},{\"key\":1.0,\"type\":\"EWFlag\",\"value\":true}]|value[1] has the key and type",
-        "GSet|[1,]|is no JSON",
-        "GSet|[1|is no JSON"
+        "ORMap|[{\"key\":1,\"type\":\"EWFlag\",\"value\":true},{\"key\":1.0,\"type\":\"EWFlag\",\"value\":true}]|value[1] has the same key and type",
+        "GSet|[1,]|not valid JSON",
+        "GSet|[1],\"expiresAt\":1900000000|expiresAt must be a timestamp with a time zone",
+        "GSet|[1],\"expiresAt\":\"2030-01-01T00:00\"|expiresAt must be a timestamp with a time zone",
+        "BoundedCounter|1,\"expiresAt\":\"2030-01-01T00:00Z\"|a BoundedCounter cannot expire",
+        "ORMap|[{\"key\":1,\"type\":\"ORMap\",\"value\":[{\"key\":1,\"type\":\"EWFlag\",\"value\":true,\"expiresAt\":\"2030-01-01T00:00Z\"}]}]|a field of a nested map cannot have its own expiry",
+        "GSet|[1|not valid JSON"
       })
   void whatCannotBeMeant_isRefusedWithTheLineAndTheReason(
       String type, String value, String reason) {
@@ -114,9 +118,9 @@ final class ExportReaderTest {
 
   @Test
   void otherFilesAndVersions_areRefused() {
-    assertThatThrownBy(() -> read("")).hasMessageContaining("there is nothing");
+    assertThatThrownBy(() -> read("")).hasMessageContaining("the file is empty");
     assertThatThrownBy(() -> read("function,object\nf,o\n")).hasMessageStartingWith("line 1: ");
-    assertThatThrownBy(() -> read("[{}]")).hasMessageContaining("an object in braces is expected");
+    assertThatThrownBy(() -> read("[{}]")).hasMessageContaining("expected a JSON object");
     assertThatThrownBy(() -> read(FIRST.replace(":1", ":2")))
         .hasMessageContaining("must be the number 1");
     assertThatThrownBy(() -> read(FIRST.replace("miso-", "")))
@@ -140,6 +144,6 @@ final class ExportReaderTest {
         new ByteArrayInputStream((FIRST + "{\"function\":\"").getBytes(StandardCharsets.UTF_8));
     assertThatThrownBy(() -> read(new SequenceInputStream(start, endless)))
         .isInstanceOf(Malformed.class)
-        .hasMessage("line 2: is longer than 10000 bytes; --longest-line allows more");
+        .hasMessage("line 2: longer than 10000 bytes; raise the limit with --max-line-size");
   }
 }

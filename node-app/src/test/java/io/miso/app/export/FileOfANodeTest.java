@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
@@ -18,8 +19,11 @@ import io.miso.sdk.binding.CrdtKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +41,26 @@ final class FileOfANodeTest {
   }
 
   @Test
+  void expiryTimeOfAField_isRead() throws IOException {
+    Instant time = Instant.parse("2200-01-01T00:00:00Z");
+    var change =
+        ORMap.empty().change(new Field(Value.of("k"), CrdtType.PNCOUNTER), REPLICA, 1, true);
+    ORMap map = change
+        .lasting(PNCounter.empty().add(change.replica(), 5).delta(), time.toEpochMilli())
+        .state();
+    Path file = directory.resolve("export.jsonl");
+    ExportFile.write(file, Map.of(key(CrdtType.OR_MAP), map));
+
+    try (ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
+      assertThat(Objects.requireNonNull(reader.next()).expiry())
+          .isEqualTo(new Expiry(
+              Optional.empty(),
+              Map.of(new Content.Field(Element.of("k"), CrdtKind.PNCOUNTER), time),
+              false));
+    }
+  }
+
+  @Test
   void isReadAsAnExport() throws IOException {
     Map<CrdtKey, Crdt<?>> states = new LinkedHashMap<>();
     PNCounter counter = PNCounter.empty().add(REPLICA, 5).state();
@@ -49,8 +73,8 @@ final class FileOfANodeTest {
     ExportFile.write(file, states);
     try (ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
       assertThat(reader.next())
-          .isEqualTo(
-              new ExportedCrdt(1, "f", "o", "PNCounter", CrdtKind.PNCOUNTER, new Content.Count(5)));
+          .isEqualTo(new ExportedCrdt(
+              1, "f", "o", "PNCounter", CrdtKind.PNCOUNTER, new Content.Count(5), Expiry.UNKNOWN));
       assertThat(reader.next())
           .isEqualTo(new ExportedCrdt(
               2,
@@ -58,10 +82,17 @@ final class FileOfANodeTest {
               "o",
               "ORSet",
               CrdtKind.OR_SET,
-              new Content.Elements(Set.of(Element.of(new byte[] {1, 2})))));
+              new Content.Elements(Set.of(Element.of(new byte[] {1, 2}))),
+              Expiry.UNKNOWN));
       assertThat(reader.next())
           .isEqualTo(new ExportedCrdt(
-              3, "f", "o", "ORMap", CrdtKind.OR_MAP, new Content.Entries(Map.of())));
+              3,
+              "f",
+              "o",
+              "ORMap",
+              CrdtKind.OR_MAP,
+              new Content.Entries(Map.of()),
+              Expiry.UNKNOWN));
       assertThat(reader.next()).isNull();
     }
   }

@@ -3,7 +3,9 @@ package io.miso.app.export;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.CrdtKind;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -56,8 +58,20 @@ final class RandomContent {
 
   ExportedCrdt crdt(long line) {
     CrdtKind kind = KINDS.get(random.nextInt(KINDS.size()));
-    return new ExportedCrdt(
-        line, "f" + text(), "o" + text(), line + text(), kind, content(kind, 0));
+    Content content = content(kind, 0);
+    Map<Content.Field, Instant> fields = new HashMap<>();
+    if (content instanceof Content.Entries entries) {
+      entries.all().keySet().forEach(field -> time().ifPresent(time -> fields.put(field, time)));
+    }
+    Expiry expiry =
+        new Expiry(kind == CrdtKind.BOUNDED_COUNTER ? Optional.empty() : time(), fields, true);
+    return new ExportedCrdt(line, "f" + text(), "o" + text(), line + text(), kind, content, expiry);
+  }
+
+  private Optional<Instant> time() {
+    return random.nextBoolean()
+        ? Optional.empty()
+        : Optional.of(Instant.ofEpochMilli(random.nextLong() >>> (1 + random.nextInt(30))));
   }
 
   private Content content(CrdtKind kind, int depth) {

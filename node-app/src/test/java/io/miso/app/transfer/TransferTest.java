@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
+import io.miso.app.export.Expiry;
 import io.miso.app.export.ExportReader;
 import io.miso.app.export.ExportWriter;
 import io.miso.app.export.ImportCheck;
@@ -33,7 +34,9 @@ import org.junit.jupiter.api.TestInstance;
 /** On two nodes that do not know each other. Each test has a function of its own. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TransferTest {
-  private static final String FIRST = "{\"format\":\"miso-export\",\"version\":1}\n";
+  private static final String FIRST =
+      "{\"format\":\"miso-export\",\"version\":1,\"marker\":\"start\"}\n";
+  private static final String LAST = FIRST.replace("start", "end");
   private static final ObjectImport.Choice USUAL = new ObjectImport.Choice(false, false);
   private static final ObjectImport.Choice EXACT = new ObjectImport.Choice(true, false);
 
@@ -89,7 +92,7 @@ final class TransferTest {
           .append(crdt.substring(1))
           .append('\n');
     }
-    return file.toString();
+    return file + LAST;
   }
 
   private String give(MisoNode node, ObjectImport.Choice choice, String file) throws IOException {
@@ -126,6 +129,7 @@ final class TransferTest {
               writer,
               new ProgressLine(System.err, false))
           .export(function);
+      writer.finish();
     }
     return out.toString(StandardCharsets.UTF_8);
   }
@@ -161,11 +165,12 @@ final class TransferTest {
     give(target, USUAL, file("exact", OTHER_VALUES));
     String file = file("exact", EVERY_TYPE);
     assertThat(give(target, new ObjectImport.Choice(true, true), file))
-        .isEqualTo("14 in the file: 14 to change, 0 already the same, 1 to delete that it lacks");
+        .isEqualTo(
+            "14 in the file: 14 to change, 0 already the same; 1 more on the node to delete");
     assertThat(planned).hasSize(15).contains("delete 'more' in object 'o' of 'exact'");
     assertThat(taken(target, "exact")).isEqualTo(file("exact", OTHER_VALUES));
     assertThat(give(target, EXACT, file))
-        .isEqualTo("14 in the file: 14 changed, 0 already the same, 1 deleted that it lacks");
+        .isEqualTo("14 in the file: 14 changed, 0 already the same; 1 more on the node deleted");
     assertThat(taken(target, "exact")).isEqualTo(file);
   }
 
@@ -195,9 +200,9 @@ final class TransferTest {
     assertThat(told).endsWith(", 1 refused");
     assertThat(notes)
         .containsExactly(
-            "miso: line 4: 'other' is a GCounter on the node and a PNCounter in the file; --exact replaces it",
-            "miso: line 2: 'down' stays at 9, as a GCounter cannot go down to 5",
-            "miso: line 6: 'two' shows one of the 2 concurrent values of the file, as one assignment replaces another");
+            "miso: line 4: 'other' is a GCounter on the node and a PNCounter in the file. Use --exact to replace it",
+            "miso: line 2: 'down' stays at 9: a GCounter cannot decrease to 5. Use --exact to replace it",
+            "miso: line 6: 'two' gets only one of its 2 concurrent values, because each assignment replaces the previous one");
     try (Miso miso = Exporter.open(address(target), "usual")) {
       StatefulObject object = miso.statefulObject("o");
       assertThat(object.getGCounter("down").getValue()).isEqualTo(9);
@@ -213,10 +218,10 @@ final class TransferTest {
       StatefulObject object = miso.statefulObject("o");
       object.getPNCounter("n").add(2);
       Changes changes = new Changes(object, (crdt, refusal) -> notes.add(refusal.getMessage()));
-      ExportedCrdt crdt =
-          new ExportedCrdt(2, "meanwhile", "o", "n", CrdtKind.PNCOUNTER, new Content.Count(10));
+      ExportedCrdt crdt = new ExportedCrdt(
+          2, "meanwhile", "o", "n", CrdtKind.PNCOUNTER, new Content.Count(10), Expiry.NONE);
       new Difference(false, change -> changes.add(crdt, change), notes::add)
-          .of(crdt, new Content.Count(2));
+          .of(crdt, new Content.Count(2), Expiry.NONE);
       object.getPNCounter("n").add(5);
       changes.apply();
       assertThat(object.getPNCounter("n").getValue()).isEqualTo(15);
@@ -241,7 +246,7 @@ final class TransferTest {
         .asString()
         .startsWith("miso: line 3: 'bbb")
         .contains("256");
-    assertThat(taken(target, "refused")).hasLineCount(3);
+    assertThat(taken(target, "refused")).hasLineCount(4);
   }
 
   @Test
