@@ -68,6 +68,7 @@ try {
     await sees(verdict, 'All 3 nodes agree');
     await sees(page.locator('#nodes'), 'edge-3');
     await page.locator('#plots canvas').first().waitFor();
+    await sees(page.locator('#facts'), /Memory \(heap\)[1-9][\d.]* MB of/);
   });
 
   await step('a value is followed while it changes', async () => {
@@ -80,7 +81,7 @@ try {
   await step('a large value is cut, and says so', async () => {
     await sees(row('large'), 'more');
     await page.getByRole('button', { name: 'large' }).click();
-    await sees(page.locator('dialog'), 'This is the beginning');
+    await sees(page.locator('dialog'), 'Showing the first');
     await page.getByRole('button', { name: 'Close' }).click();
   });
 
@@ -126,15 +127,15 @@ try {
   });
 
   process.kill(halted, 'SIGSTOP');
-  await step('a node that is cut off is named within 15 s', () => sees(verdict, 'edge-3 is cut off', CUT_SEEN_MS));
+  await step('a node that is cut off is named within 15 s', () => sees(verdict, 'edge-3 is unreachable', CUT_SEEN_MS));
   await step('and what waits for it', async () => {
     await addOne();
-    await sees(verdict, /No sign of it since .*1 value changed here waits for it/);
+    await sees(verdict, /Last seen at .*1 value changed here is pending/);
     await picture('cut');
   });
   process.kill(halted, 'SIGCONT');
   await step('it is back, and has all', async () => {
-    await sees(verdict, /edge-3 is back.*It has all that waited for it/);
+    await sees(verdict, /edge-3 is back.*It has received all pending changes/);
     await sees(verdict, 'All 3 nodes agree');
     await picture('back');
   });
@@ -144,7 +145,7 @@ try {
 
   await step('a page that gets no answer says so, until it does', async () => {
     await page.context().setOffline(true);
-    await sees(verdict, 'This node does not answer');
+    await sees(verdict, 'This node is not responding');
     await page.context().setOffline(false);
     await sees(verdict, 'All 3 nodes agree');
   });

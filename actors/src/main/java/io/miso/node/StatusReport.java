@@ -64,8 +64,10 @@ public final class StatusReport {
   }
 
   private static HeapStatus heap(HeapRoom.Seen seen) {
+    // Until the old generation is first collected, its current usage is the best estimate.
+    long live = seen.use().live() > 0 ? seen.use().live() : seen.use().used();
     return HeapStatus.newBuilder()
-        .setLiveBytes(seen.use().live())
+        .setLiveBytes(live)
         .setMostBytes(seen.use().most())
         .setFull(seen.isFull())
         .build();

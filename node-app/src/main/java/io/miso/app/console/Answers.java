@@ -56,7 +56,7 @@ public final class Answers {
         .map(reason -> text(
                 StatusCodes.UNAUTHORIZED,
                 reason
-                    + "\nthe password is the token of an operator, whatever the name: that in operator.token beside the node's data, or one of 'miso ca function'")
+                    + "\nLog in with any user name and an operator token as the password. The token is in operator.token in the node's data directory; 'miso ca function' creates others.")
             .addHeader(RawHeader.create(
                 "WWW-Authenticate", "Basic realm=\"operators of this node\", charset=\"UTF-8\"")));
   }

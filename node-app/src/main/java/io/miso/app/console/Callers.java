@@ -47,27 +47,27 @@ final class Callers {
   Optional<HttpResponse> refusal(HttpRequest request) {
     if (access == Access.NONE) {
       return Optional.of(
-          Answers.text(StatusCodes.NOT_FOUND, "the page is switched off (MISO_CONSOLE=none)"));
+          Answers.text(StatusCodes.NOT_FOUND, "the console is disabled (MISO_CONSOLE=none)"));
     }
     if (access == Access.MACHINE && !isFromThisMachine(request)) {
       return forbidden("""
-          this page answers callers on its own machine alone
-          from elsewhere: ssh -L 8558:127.0.0.1:8558 MACHINE, or kubectl port-forward, then http://127.0.0.1:8558/console
-          to open it to whoever reaches this port: MISO_CONSOLE=network""");
+          the console accepts only clients on the node's own machine
+          from another machine: run ssh -L 8558:127.0.0.1:8558 MACHINE or kubectl port-forward, then open http://127.0.0.1:8558/console
+          to allow every client that can reach this port: set MISO_CONSOLE=network""");
     }
     if (!isNameOfThisNode(request.getUri().getHost())) {
       return forbidden("""
-          this node does not know itself by the name that was asked for
-          use an address of its machine, or name it in MISO_CONSOLE_NAMES""");
+          the host name in the URL is not allowed
+          use an IP address of the node's machine, or add the name to MISO_CONSOLE_NAMES""");
     }
     if (request.getUri().path().startsWith("/console/") && !isOwnQuestion(request)) {
-      return forbidden("another page asks, and is told nothing");
+      return forbidden("cross-origin requests are not allowed");
     }
     return request.method().equals(HttpMethods.GET) || request.method().equals(HttpMethods.HEAD)
         ? Optional.empty()
-        : Optional.of(
-            Answers.text(StatusCodes.METHOD_NOT_ALLOWED, "there is nothing to change here")
-                .addHeader(Allow.create(HttpMethods.GET, HttpMethods.HEAD)));
+        : Optional.of(Answers.text(
+                StatusCodes.METHOD_NOT_ALLOWED, "the console is read-only; use GET or HEAD")
+            .addHeader(Allow.create(HttpMethods.GET, HttpMethods.HEAD)));
   }
 
   private static Optional<HttpResponse> forbidden(String reason) {

@@ -43,7 +43,7 @@ final class History {
           status.getOperations(),
           peers.stream().mapToLong(PeerStatus::getOldestUnacknowledgedMs).max().orElse(0),
           status.getFunctionsList().stream().mapToLong(FunctionStatus::getCrdts).sum(),
-          status.getHeap().getLiveBytes());
+          ProcessHeap.usedBytes());
     }
   }
 

@@ -8,6 +8,7 @@ import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.StorageStatus;
+import io.miso.node.settings.Limit;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +46,8 @@ record NodeFigures(StatusResponse status, History history) {
     members.put("storage", storage.getMode());
     members.put("directory", storage.getDirectory());
     members.put("fault", storage.getFault());
-    members.put("heapBytes", status.getHeap().getLiveBytes());
-    members.put("mostHeapBytes", status.getHeap().getMostBytes());
+    members.put("heapBytes", ProcessHeap.usedBytes());
+    members.put("mostHeapBytes", ProcessHeap.maxBytes());
     members.put("full", status.getHeap().getFull());
     members.put("peersInAll", peers.size());
     members.put("cutOff", peers.stream().filter(NodeFigures::isCutOff).count());
@@ -100,7 +101,8 @@ record NodeFigures(StatusResponse status, History history) {
   }
 
   private static Map<String, Object> limit(LimitStatus limit) {
-    return new TreeMap<>(Map.of("setting", limit.getSetting(), "times", limit.getRefused()));
+    return new TreeMap<>(
+        Map.of("setting", Limit.documentedNameOf(limit.getSetting()), "times", limit.getRefused()));
   }
 
   private static Map<String, Object> absence(History.Absence absence) {

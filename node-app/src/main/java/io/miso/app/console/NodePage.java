@@ -75,8 +75,8 @@ public final class NodePage {
     }
     return done(PageFile.at(path.substring(ADDRESS.length()))
         .map(PageFile::answer)
-        .orElseGet(() ->
-            Answers.text(StatusCodes.NOT_FOUND, "there is nothing here; the page is " + ADDRESS)));
+        .orElseGet(
+            () -> Answers.text(StatusCodes.NOT_FOUND, "not found; the console is at " + ADDRESS)));
   }
 
   private static CompletionStage<HttpResponse> done(HttpResponse answer) {

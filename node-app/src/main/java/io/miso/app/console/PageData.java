@@ -67,7 +67,7 @@ final class PageData {
         // As a negative one.
       }
       throw new IllegalArgumentException(
-          name + " has to be a whole number from 0 on, not '" + value + "'");
+          name + " must be a non-negative integer, not '" + value + "'");
     }
 
     /** How many rows to leave out. */
@@ -104,7 +104,7 @@ final class PageData {
         case "value" -> value(question);
         default ->
           CompletableFuture.completedFuture(
-              Answers.text(StatusCodes.NOT_FOUND, "there are no data of that name"));
+              Answers.text(StatusCodes.NOT_FOUND, "unknown data endpoint"));
       };
     } catch (IllegalArgumentException e) {
       return CompletableFuture.completedFuture(
@@ -127,7 +127,7 @@ final class PageData {
         .look()
         .handleAsync((status, failure) -> failure == null
             ? Answers.json(members.apply(status))
-            : Answers.text(StatusCodes.SERVICE_UNAVAILABLE, "the node is leaving"));
+            : Answers.text(StatusCodes.SERVICE_UNAVAILABLE, "the node is shutting down"));
   }
 
   private CompletionStage<HttpResponse> functions(String search, int from) {
@@ -173,7 +173,7 @@ final class PageData {
     ObjectKey object = new ObjectKey(question.needed("function"), question.needed("object"));
     CrdtKey key = inspection
         .crdt(object, question.text("name"), question.needed("type"))
-        .orElseThrow(() -> new IllegalArgumentException("type is none that there is"));
+        .orElseThrow(() -> new IllegalArgumentException("type is not a known data type"));
     return answered(() -> excerpt(key, LONG));
   }
 

@@ -49,7 +49,7 @@ record PageFile(String resource, ContentType type) {
         Objects.requireNonNull(PageFile.class.getResourceAsStream(resource), resource)) {
       return HttpResponse.create().withEntity(HttpEntities.create(type, content.readAllBytes()));
     } catch (IOException e) {
-      throw new UncheckedIOException("the jar of the daemon cannot be read", e);
+      throw new UncheckedIOException("cannot read the console's files from the daemon's jar", e);
     }
   }
 }

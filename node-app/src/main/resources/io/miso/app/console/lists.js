@@ -16,7 +16,7 @@ function link(parts, shown) {
 const objectName = (id, isDefault) => isDefault ? element('span', 'text', 'default object') : text(id);
 
 function functionCells(row) {
-  const here = row.runs ? 'runs here' : row.keeps ? 'a copy is kept here' : 'does not run here';
+  const here = row.runs ? 'runs here' : row.keeps ? 'replica only' : 'does not run here';
   const others = row.nodesInAll - row.nodes.length;
   return [
     cell([row.name], () => link({ function: row.name }, text(row.name))),
@@ -52,7 +52,7 @@ const valueCells = (at) => (row) => [
 ];
 
 const KINDS = {
-  functions: { heads: ['Function', 'Here', 'Also on', '>Values'], what: 'function', key: (row) => row.name, cells: () => functionCells },
+  functions: { heads: ['Function', 'This node', 'Also on', '>Values'], what: 'function', key: (row) => row.name, cells: () => functionCells },
   objects: { heads: ['Object', '>Values'], what: 'object', key: (row) => row.id, cells: objectCells },
   crdts: { heads: ['Name', 'Type', 'Value'], what: 'value', key: (row) => `${row.type} ${row.name}`, cells: valueCells },
 };
@@ -98,7 +98,7 @@ export async function showList(ask) {
   fill(body, answer.rows.map((row) => ({ key: key(row), cells: cells(at)(row) })), heads.map((head) => head.replace('>', '')));
   const end = from + answer.rows.length;
   find('range').textContent = answer.found === 0
-    ? (search ? `No ${what} with that in its name` : `No ${what} yet`)
+    ? (search ? `No matching ${what}s` : `No ${what}s yet`)
     : answer.found <= answer.rowsAtMost && from === 0
       ? several(answer.found, what)
       : `${count(from + 1)} to ${count(end)} of ${several(answer.found, what)}`;
@@ -146,8 +146,8 @@ export async function showValue(ask) {
   }
   const elements = answer.elements === undefined ? '' : `${several(answer.elements, 'element')}. `;
   dialog.querySelector('.note').textContent = answer.text === undefined
-    ? 'It was deleted.'
+    ? 'This value was deleted or has expired.'
     : elements + (!answer.isCut ? '' : shownText
-      ? `This is the beginning: ${several(shownText.length, 'character')}.`
-      : 'Too many to be shown here.');
+      ? `Showing the first ${several(shownText.length, 'character')}.`
+      : 'Too many to show here.');
 }

@@ -22,19 +22,19 @@ async function ask(subject, parameters) {
   return answer.json();
 }
 
-const STATES = { reachable: 'connected', connecting: 'connecting', suspected: 'silent', unreachable: 'cut off', stopped: 'stopped' };
+const STATES = { reachable: 'connected', connecting: 'connecting', suspected: 'not responding', unreachable: 'unreachable', stopped: 'stopped' };
 
 function nodeCells(node) {
   const away = node.state !== 'reachable';
   const lag = node.changes ? `\u2264 ${duration(node.usualLagMs)}` : 'connected';
-  const label = away ? `${STATES[node.state]} for ${duration(node.silentMs)}` : lag;
-  const longest = node.changes && !away ? `longest ${duration(node.longestLagMs)}` : '';
+  const label = away ? `${STATES[node.state] ?? node.state} for ${duration(node.silentMs)}` : lag;
+  const longest = node.changes && !away ? `max ${duration(node.longestLagMs)}` : '';
   return [
     cell([node.name, node.address], () => [text(node.name || '?'), element('small', '', node.address)]),
     cell([label, longest], () => [element('span', `link ${node.state}`, element('span', '', label)), element('small', '', longest)]),
     cell([node.waiting, node.oldestMs, node.full], () => [
-      node.waiting ? several(node.waiting, 'value') : element('span', 'quiet', 'nothing'),
-      element('small', '', [node.oldestMs ? `for ${duration(node.oldestMs)}` : '', node.full ? 'its memory is full' : ''].filter(Boolean).join(', ')),
+      node.waiting ? several(node.waiting, 'value') : element('span', 'quiet', 'none'),
+      element('small', '', [node.oldestMs ? `for ${duration(node.oldestMs)}` : '', node.full ? 'peer heap is full' : ''].filter(Boolean).join(', ')),
     ]),
     cell([bytes(node.sentBytes)], () => bytes(node.sentBytes), 'number'),
     cell([bytes(node.receivedBytes)], () => bytes(node.receivedBytes), 'number'),
@@ -46,11 +46,11 @@ function facts(data) {
   const all = {
     Functions: count(data.functions),
     Values: count(data.crdts),
-    'Operations answered': count(data.operations),
+    Operations: count(data.operations),
     Refused: count(data.refused.reduce((sum, limit) => sum + limit.times, 0)),
-    Memory: memory,
-    Storage: data.storage === 'none' ? 'memory alone' : `disk, ${data.storage}`,
-    Running: `for ${duration(data.uptimeMs)}`,
+    'Memory (heap)': memory,
+    Storage: data.storage === 'none' ? 'memory only' : `disk, ${data.storage}`,
+    Uptime: duration(data.uptimeMs),
   };
   return Object.entries(all).map(([name, value]) => element('div', '', element('dt', '', name), element('dd', '', value)));
 }
@@ -72,15 +72,15 @@ function say(notices) {
 async function showNode() {
   const data = await ask('node', { after: samples.at(-1)?.[0] ?? 0 });
   remember(data);
-  document.title = `${data.cutOff ? `(${data.cutOff} cut off) ` : ''}${data.name} \u00b7 MISO`;
+  document.title = `${data.cutOff ? `(${data.cutOff} unreachable) ` : ''}${data.name} \u00b7 MISO`;
   find('node').replaceChildren(text(data.name), element('small', '', data.address, data.cluster === 'miso' ? '' : ', cluster ', data.cluster === 'miso' ? '' : text(data.cluster)));
   say(verdict(data, startedAt));
   find('facts').replaceChildren(...facts(data));
   fill(find('nodes').tBodies[0], data.peers.map((node) => ({ key: node.id, cells: nodeCells(node), className: node.state })),
-    ['Node', 'Link to it', 'Waits for it', 'Sent to it', 'Received']);
+    ['Node', 'Link and lag', 'Unacknowledged', 'Sent', 'Received']);
   find('nodes').hidden = data.peersInAll === 0;
-  find('more-nodes').textContent = data.peersInAll === 0 ? 'No other node was found yet.'
-    : data.peersInAll > data.peers.length ? `${count(data.peersInAll - data.peers.length)} more nodes are not shown; those that are cut off come first.` : '';
+  find('more-nodes').textContent = data.peersInAll === 0 ? 'No peers found yet.'
+    : data.peersInAll > data.peers.length ? `${count(data.peersInAll - data.peers.length)} more nodes are not shown. Unreachable nodes are listed first.` : '';
   fill(find('refused').tBodies[0], data.refused.map((limit) => ({
     key: limit.setting,
     cells: [cell(limit.setting, () => element('code', '', limit.setting)), cell(limit.times, () => count(limit.times), 'number')],
@@ -110,7 +110,7 @@ async function look() {
   document.body.classList.toggle('stale', Boolean(failed));
   find('live').className = failed ? 'bad' : '';
   find('live').textContent = failed
-    ? `No answer since ${time(answeredAt)}${failed.reason instanceof TypeError || failed.reason.name === 'TimeoutError' ? '' : `: ${failed.reason.message}`}`
+    ? `No response since ${time(answeredAt)}${failed.reason instanceof TypeError || failed.reason.name === 'TimeoutError' ? '' : `: ${failed.reason.message}`}`
     : 'live';
   if (!document.hidden) timer = setTimeout(look, isAskedAgain ? 0 : EVERY_MS);
 }

@@ -5,10 +5,10 @@ const SHORTEST_S = 300;
 const HEIGHT = 130;
 
 const PLOTS = [
-  { title: 'Traffic with other nodes', show: (v) => `${bytes(v)}/s`, least: 100, lines: [['sent', '--first', 'rate', 1], ['received', '--second', 'rate', 2]] },
-  { title: 'Oldest change that a node lacks', show: duration, least: 1000, lines: [['', '--first', 'value', 4]] },
-  { title: 'Values here', show: count, lines: [['', '--first', 'value', 5]] },
-  { title: 'Memory in use', show: bytes, lines: [['', '--first', 'value', 6]] },
+  { title: 'Peer traffic', show: (v) => `${bytes(v)}/s`, least: 100, lines: [['sent', '--first', 'rate', 1], ['received', '--second', 'rate', 2]] },
+  { title: 'Oldest unacknowledged change', show: duration, least: 1000, lines: [['', '--first', 'value', 4]] },
+  { title: 'Values on this node', show: count, lines: [['', '--first', 'value', 5]] },
+  { title: 'Heap in use', show: bytes, lines: [['', '--first', 'value', 6]] },
 ];
 
 const dark = matchMedia('(prefers-color-scheme: dark)');

@@ -99,6 +99,17 @@ final class NodePageTest {
   }
 
   @Test
+  void memory_isTheHeapInUse_evenBeforeAFullCollection() throws Exception {
+    JsonNode data = new JsonMapper().readTree(text(get("/console/data/node")));
+
+    assertThat(data.get("mostHeapBytes").asLong())
+        .isEqualTo(Runtime.getRuntime().maxMemory());
+    assertThat(data.get("heapBytes").asLong())
+        .isBetween(1_000_000L, Runtime.getRuntime().maxMemory());
+    assertThat(data.get("samples").get(0).get(6).asLong()).isGreaterThan(1_000_000L);
+  }
+
+  @Test
   void whileTheNodeStarts_thePageIsThere_andSaysSo() throws Exception {
     NodePage starting = new NodePage(SETTINGS);
 
