@@ -1,4 +1,5 @@
-# Alerts of a MISO cluster: rule_files in prometheus.yml, or the groups in a PrometheusRule. Tried by `promtool test rules miso.test.yml`.
+# Alerting rules for MISO. Add this file to rule_files in prometheus.yml, or copy its groups into a PrometheusRule.
+# Test it with `promtool test rules miso.test.yml`.
 groups:
   - name: miso
     rules:
@@ -7,24 +8,24 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not reach {{ $labels.peer }} ({{ $labels.address }})"
-          description: "Both go on, and agree once they reach each other. If the node is gone for good, nothing has to be done; otherwise look whether it runs, and at the network between them."
+          summary: "{{ $labels.instance }} cannot reach {{ $labels.peer }} ({{ $labels.address }})"
+          description: "Both nodes keep serving and converge when they reconnect. Check that the peer is running and that there is no network partition. If the peer was removed for good, no action is needed."
 
       - alert: MisoBehind
         expr: miso_replication_behind_seconds > 60 and on (instance, peer, address) miso_peer_reachable == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.peer }} ({{ $labels.address }}) acknowledges changes of {{ $labels.instance }} after {{ $value | humanizeDuration }}"
-          description: "The link is open, so one of the two has too much to do, or the other one has no room: see MisoHeapFull."
+          summary: "{{ $labels.peer }} ({{ $labels.address }}) is lagging behind {{ $labels.instance }} by {{ $value | humanizeDuration }}"
+          description: "The nodes are connected, so one of them is overloaded or the peer's heap is full (see MisoHeapFull)."
 
       - alert: MisoHeapFull
         expr: miso_heap_full == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses what would make its heap grow"
-          description: "Reads and removals go on. Give the node a larger heap, or remove what is no longer needed."
+          summary: "{{ $labels.instance }} has a full heap and rejects writes that need more memory"
+          description: "Reads and removals continue. Give the node a larger heap, or delete data."
 
       - alert: MisoHeapFills
         expr: miso_heap_live_bytes / miso_heap_most_bytes > 0.8
@@ -32,28 +33,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its heap in use"
-          description: "Once it is full the node refuses what would make it grow."
+          description: "When the heap is full, the node rejects writes that need more memory. Give it a larger heap, or delete data."
 
       - alert: MisoStorageFailing
         expr: miso_storage_failing == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot write to its disk, and changes nothing"
-          description: "`miso status` tells why. Reads go on."
+          summary: "{{ $labels.instance }} cannot write to its disk and rejects changes"
+          description: "`miso status` shows the error. Reads continue."
 
       - alert: MisoCertificateEnds
         expr: miso_certificate_left_seconds < 30 * 86400
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          description: "Others refuse the node from then on. Copy a new one over it; no restart is needed."
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: "Peers reject a node whose certificate has expired. Replace the certificate file; no restart is needed."
 
       - alert: MisoRefuses
         expr: sum by (instance, limit) (increase(miso_refusals_total[5m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses by the limit {{ $labels.limit }}"
-          description: "A function asks for more than the setting allows. Its callers are told so."
+          summary: "{{ $labels.instance }} is refusing requests because of {{ $labels.limit }}"
+          description: "A function exceeds this limit and receives errors. Change the function, or raise the setting."

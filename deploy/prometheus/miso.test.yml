@@ -19,8 +19,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: "a:8558", peer: b, address: "b:5001"}
             exp_annotations:
-              summary: "a:8558 does not reach b (b:5001)"
-              description: "Both go on, and agree once they reach each other. If the node is gone for good, nothing has to be done; otherwise look whether it runs, and at the network between them."
+              summary: "a:8558 cannot reach b (b:5001)"
+              description: "Both nodes keep serving and converge when they reconnect. Check that the peer is running and that there is no network partition. If the peer was removed for good, no action is needed."
       - eval_time: 4m
         alertname: MisoBehind
         exp_alerts: []
@@ -44,8 +44,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: "a:8558", peer: b, address: "b:5001"}
             exp_annotations:
-              summary: "b (b:5001) acknowledges changes of a:8558 after 1m 30s"
-              description: "The link is open, so one of the two has too much to do, or the other one has no room: see MisoHeapFull."
+              summary: "b (b:5001) is lagging behind a:8558 by 1m 30s"
+              description: "The nodes are connected, so one of them is overloaded or the peer's heap is full (see MisoHeapFull)."
 
   - name: heap, disk and limits
     interval: 1m
@@ -73,8 +73,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: "a:8558"}
             exp_annotations:
-              summary: "a:8558 refuses what would make its heap grow"
-              description: "Reads and removals go on. Give the node a larger heap, or remove what is no longer needed."
+              summary: "a:8558 has a full heap and rejects writes that need more memory"
+              description: "Reads and removals continue. Give the node a larger heap, or delete data."
       - eval_time: 10m
         alertname: MisoHeapFills
         exp_alerts: []
@@ -84,25 +84,25 @@ tests:
           - exp_labels: {severity: warning, instance: "a:8558"}
             exp_annotations:
               summary: "a:8558 has 90% of its heap in use"
-              description: "Once it is full the node refuses what would make it grow."
+              description: "When the heap is full, the node rejects writes that need more memory. Give it a larger heap, or delete data."
       - eval_time: 5m
         alertname: MisoStorageFailing
         exp_alerts:
           - exp_labels: {severity: critical, instance: "a:8558"}
             exp_annotations:
-              summary: "a:8558 cannot write to its disk, and changes nothing"
-              description: "`miso status` tells why. Reads go on."
+              summary: "a:8558 cannot write to its disk and rejects changes"
+              description: "`miso status` shows the error. Reads continue."
       - eval_time: 5m
         alertname: MisoCertificateEnds
         exp_alerts:
           - exp_labels: {severity: warning, instance: "a:8558"}
             exp_annotations:
-              summary: "The certificate of a:8558 ends in 10d 0h 0m 0s"
-              description: "Others refuse the node from then on. Copy a new one over it; no restart is needed."
+              summary: "The certificate of a:8558 expires in 10d 0h 0m 0s"
+              description: "Peers reject a node whose certificate has expired. Replace the certificate file; no restart is needed."
       - eval_time: 10m
         alertname: MisoRefuses
         exp_alerts:
           - exp_labels: {severity: warning, instance: "a:8558", limit: miso.limits.value-bytes}
             exp_annotations:
-              summary: "a:8558 refuses by the limit miso.limits.value-bytes"
-              description: "A function asks for more than the setting allows. Its callers are told so."
+              summary: "a:8558 is refusing requests because of miso.limits.value-bytes"
+              description: "A function exceeds this limit and receives errors. Change the function, or raise the setting."
