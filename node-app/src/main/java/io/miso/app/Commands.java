@@ -38,12 +38,12 @@ import picocli.CommandLine.Spec;
     versionProvider = Commands.Version.class,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:done",
-      "1:failed, with one line that says why",
-      "2:wrong usage",
-      "3:sent and not answered: it may have been applied or not"
+      "0:success",
+      "1:failure; standard error gives the reason",
+      "2:invalid arguments",
+      "3:unconfirmed: the change was sent, and may or may not have been applied"
     },
-    footerHeading = "%nThe launcher:%n",
+    footerHeading = "%nLauncher commands and variables:%n",
     synopsisSubcommandLabel = "COMMAND")
 final class Commands implements Runnable {
   /** In the order of the help text. */
@@ -90,6 +90,7 @@ final class Commands implements Runnable {
     } else {
       commandLine.addSubcommand(arguments[0], only);
     }
+    commandLine.setExpandAtFiles(false); // @ann is a value, not a file of arguments
     commandLine.setExecutionExceptionHandler(Commands::report);
     commandLine.getSubcommands().values().forEach(Commands::configure);
     return commandLine;
@@ -139,7 +140,7 @@ final class Commands implements Runnable {
   /** {@code miso} alone. */
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "which command?");
+    throw new ParameterException(spec.commandLine(), "Missing command");
   }
 
   private static int report(Exception e, CommandLine command, ParseResult parsed) throws Exception {

@@ -138,7 +138,7 @@ final class CommandLineIT {
     assertThat(out("expire", "expiring", "basket", "--key", "bread")).isEqualTo("never\n");
     assertThat(out("get", "expiring", "basket")).contains("bread").doesNotContain("milk");
     assertThat(miso("expire", "expiring", "stock", "10m").err())
-        .isEqualTo("miso: 'stock' is a BoundedCounter, which does not expire\n");
+        .isEqualTo("miso: 'stock' is a BoundedCounter, which cannot expire\n");
     assertThat(miso("expire", "expiring", "stock", "soon").code()).isEqualTo(2);
   }
 

@@ -55,7 +55,7 @@ final class DaemonIT {
       daemon.terminate();
       assertThat(daemon.awaitExit()).isZero();
       assertThat(daemon.output().lines())
-          .filteredOn(line -> line.contains("MISO_SEDS is no variable of MISO"))
+          .filteredOn(line -> line.contains("ignoring unknown variable MISO_SEDS"))
           .hasSize(1);
       assertThat(daemon.output().lines())
           .filteredOn(line -> line.contains("is ready"))
@@ -71,7 +71,7 @@ final class DaemonIT {
       daemon.awaitOutput("data is kept in " + usual + ", storage mode async");
     }
     try (MisoProcess daemon = node(Map.of("MISO_STORAGE_MODE", "none"))) {
-      daemon.awaitOutput("states are in memory alone");
+      daemon.awaitOutput("data is in memory only");
     }
   }
 
@@ -122,7 +122,7 @@ final class DaemonIT {
     try (MisoProcess daemon = node(Map.of("MISO_GRPC_HOST", "192.0.2.77"))) {
       assertThat(daemon.awaitExit()).isEqualTo(1);
       assertThat(daemon.output())
-          .startsWith("miso: MISO_GRPC_HOST '192.0.2.77' is no address of this machine")
+          .startsWith("miso: MISO_GRPC_HOST '192.0.2.77' is not an address of this machine")
           .hasLineCount(1);
     }
   }

@@ -69,7 +69,7 @@ final class TakeOverIT {
       assertThat(shown(miso.statefulObject("two"))).isEqualTo(values(accounts.get(1)));
 
       second.process().kill();
-      first.process().awaitOutput("this one starts again(?s:.*) is ready");
+      first.process().awaitOutput("restarting this node(?s:.*) is ready");
     }
   }
 

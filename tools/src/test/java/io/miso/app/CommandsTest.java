@@ -3,9 +3,14 @@ package io.miso.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.settings.NodeEnvironment;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 final class CommandsTest {
@@ -37,7 +42,7 @@ final class CommandsTest {
     assertThat(execute("help")).isZero();
     assertThat(execute("help", "get")).isZero();
     assertThat(out.toString().split("Exit codes:", -1)).hasSize(3);
-    assertThat(out.toString()).contains("3   sent and not answered");
+    assertThat(out.toString()).contains("3   unconfirmed");
   }
 
   /** Only its own classes are read, which must make no difference to who types it. */
@@ -57,7 +62,7 @@ final class CommandsTest {
   @Test
   void amountOfZero_isWrongUsage() {
     assertThat(execute("add", "function", "name", "0")).isEqualTo(2);
-    assertThat(err.toString()).contains("AMOUNT must not be 0");
+    assertThat(err.toString()).contains("the amount must not be 0");
   }
 
   @Test
@@ -78,9 +83,30 @@ final class CommandsTest {
   }
 
   @Test
+  void argumentsThatBeginWithAnAtSign_areTakenAsTyped(@TempDir Path directory) throws IOException {
+    String file = "@" + Files.writeString(directory.resolve("ann"), "something else");
+    for (String word : List.of(file, "@@bob")) {
+      CommandLine.ParseResult add =
+          Commands.commandLine("add").parseArgs("add", word, word, word).subcommand();
+
+      for (int position = 0; position < 3; position++) {
+        assertThat(add.matchedPositionalValue(position, "")).isEqualTo(word);
+      }
+    }
+  }
+
+  @Test
   void chunkSizeOfZero_isWrongUsage() {
     assertThat(execute("demo", "--chunk-size", "0")).isEqualTo(2);
     assertThat(err.toString()).contains("--chunk-size must be at least 1");
+  }
+
+  @Test
+  void partitionDemo_hasItsReleasedNameToo() {
+    for (String name : List.of("--partition", "--cut")) {
+      assertThat(execute("demo", name, "--nodes", "2")).isEqualTo(2);
+    }
+    assertThat(err.toString().split("--partition takes no other option", -1)).hasSize(3);
   }
 
   @Test

@@ -145,17 +145,17 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
       case DEADLINE_EXCEEDED ->
         new UserFailure(
             "the node at " + address + " did not answer within " + DEADLINE_SECONDS
-                + " s; look at its log, and whether its machine is overloaded",
+                + " s. Check its log, and whether its machine is overloaded",
             e);
       case UNIMPLEMENTED ->
         new UserFailure(
             address
-                + " speaks gRPC but is no MISO node, or one of an earlier release that cannot tell this; check --node and its port",
+                + " is a gRPC server but does not support this request: it is not a MISO node, or its release is too old. Check --node and the port",
             e);
       case UNAUTHENTICATED, PERMISSION_DENIED ->
         new UserFailure(
             "the node at " + address + " refuses this command: " + e.getStatus().getDescription()
-                + "; run it as the node's user on its machine, or have MISO_TOKEN_FILE name the token of an operator",
+                + ". Run it as the node's user on the node's machine, or set MISO_TOKEN_FILE to an operator token",
             e);
       default ->
         new UserFailure(address + " refused: " + code + ": " + e.getStatus().getDescription(), e);
@@ -167,13 +167,13 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
     if (resolved(address.host()).isEmpty()) {
       return new UserFailure(
           "the name '" + address.host()
-              + "' does not resolve to an address; check --node (or MISO_HOST_IP) and the name server",
+              + "' does not resolve to an address; check --node (or MISO_HOST_IP) and DNS",
           cause);
     }
     return new UserFailure(
-        "no node answers at " + address + "; start one with '" + Launcher.command()
-            + " node' or name another with --node; '" + Launcher.command()
-            + " doctor' looks for the reason",
+        "no node answers at " + address + ". Start one with '" + Launcher.command()
+            + " node', choose another with --node, or run '" + Launcher.command()
+            + " doctor' to find the cause",
         cause);
   }
 

@@ -16,7 +16,8 @@ public final class NodeOption {
   @Option(
       names = {"-n", "--node"},
       paramLabel = "HOST:PORT",
-      description = "gRPC address of the node (MISO_HOST_IP:MISO_HOST_PORT, else 127.0.0.1:5001).")
+      description =
+          "gRPC address of the node. Default: MISO_HOST_IP and MISO_HOST_PORT, or 127.0.0.1:5001.")
   private @Nullable String node;
 
   /**
@@ -40,7 +41,7 @@ public final class NodeOption {
           port.isEmpty() ? USUAL_PORT : Address.port(port));
     } catch (IllegalArgumentException e) {
       throw new UserFailure(
-          "the node to ask must be host:port (--node, or MISO_HOST_IP and MISO_HOST_PORT): "
+          "the node address must be host:port (--node, or MISO_HOST_IP and MISO_HOST_PORT): "
               + e.getMessage(),
           e);
     }

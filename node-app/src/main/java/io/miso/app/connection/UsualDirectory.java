@@ -51,8 +51,9 @@ public final class UsualDirectory {
             ? Variables.text(variables, "HOME")
             : System.getProperty("user.home", ""));
     if (!home.isAbsolute()) {
-      throw new InvalidSettingsException("there is no home directory to keep data in:"
-          + " set MISO_DATA_DIR, or MISO_STORAGE_MODE=none for memory alone");
+      throw new InvalidSettingsException(
+          "cannot choose a data directory: there is no home directory."
+              + " Set MISO_DATA_DIR, or MISO_STORAGE_MODE=none to keep data in memory only");
     }
     return home.resolve(".local").resolve("state");
   }
@@ -63,7 +64,7 @@ public final class UsualDirectory {
     } catch (InvalidPathException e) {
       throw new InvalidSettingsException(
           "the home directory '" + text + "' cannot be used (" + e.getReason()
-              + "): set MISO_DATA_DIR, or LC_ALL=C.UTF-8 where it has letters beyond ASCII",
+              + "): set MISO_DATA_DIR, or LC_ALL=C.UTF-8 if the path has non-ASCII characters",
           e);
     }
   }

@@ -3,7 +3,6 @@ package io.miso.app.daemon;
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.settings.ServerSettings;
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.miso.app.connection.UsualDirectory;
 import io.miso.app.console.NodePage;
 import io.miso.app.process.Exit;
@@ -18,6 +17,7 @@ import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Storage;
+import io.miso.node.settings.SettingsFiles;
 import io.miso.surroundings.Address;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
@@ -102,13 +102,13 @@ public final class Daemon {
     Span first = telemetry.getTracer("io.miso.app").spanBuilder("start").startSpan();
     if (first.getSpanContext().isValid()) {
       var unused = new NodeTracing(node, telemetry);
-      LOG.info("calls and batches are traced");
+      LOG.info("OpenTelemetry tracing of calls and batches is enabled");
     }
   }
 
   private static void tellWhereDataIs(Storage storage) {
     if (storage.mode() == Storage.Mode.NONE) {
-      LOG.info("states are in memory alone: a restart loses what no other node has");
+      LOG.info("data is in memory only: a restart loses any data that no peer has");
     } else {
       String mode = storage.mode().name().toLowerCase(Locale.ROOT);
       LOG.info("data is kept in {}, storage mode {}", storage.directory(), mode);
@@ -128,7 +128,7 @@ public final class Daemon {
       Map<String, String> variables, Function<String, Path> usualDirectory) {
     try {
       NodeEnvironment environment = NodeEnvironment.of(variables);
-      Config configuration = environment.overrides().withFallback(ConfigFactory.load());
+      Config configuration = environment.overrides().withFallback(SettingsFiles.load());
       NodeSettings settings = NodeSettings.from(configuration, usualDirectory);
       LogOutput.forNode(settings.logFormat(), settings.logLevel(), logQueue(configuration));
       String lost = Launcher.lostOptions(variables);
@@ -137,7 +137,7 @@ public final class Daemon {
       }
       for (String name : environment.unknown()) {
         LOG.warn(
-            "{} is no variable of MISO and is ignored; '{} help node' lists them",
+            "ignoring unknown variable {}; '{} help node' lists the valid ones",
             name,
             Launcher.command());
       }
@@ -173,7 +173,7 @@ public final class Daemon {
     } catch (IOException e) {
       throw new UserFailure(
           "MISO_GRPC_HOST '" + host
-              + "' is no address of this machine; 127.0.0.1 or 0.0.0.0 always are",
+              + "' is not an address of this machine. Use one of its addresses, 127.0.0.1 or 0.0.0.0",
           e);
     }
   }

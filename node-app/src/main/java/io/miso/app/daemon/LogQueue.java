@@ -76,7 +76,7 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
           LogQueue.class.getName(),
           ((LoggerContext) getContext()).getLogger(LogOutput.class),
           Level.WARN,
-          lost + " lines of the log were dropped here: standard output took none",
+          lost + " log lines were dropped because standard output was blocked",
           null,
           null));
     }

@@ -75,7 +75,7 @@ final class Metrics {
               GarbageCollectorMXBean::getCollectionCount,
               GarbageCollectorMXBean::getCollectionTime,
               TimeUnit.MILLISECONDS)
-          .description("Collections of garbage, and how long they took")
+          .description("Number and duration of garbage collections")
           .tag("gc", collector.getName())
           .register(registry);
     }
@@ -104,7 +104,7 @@ final class Metrics {
       return node.refresh()
           .handle((done, failure) -> failure == null
               ? HttpResponse.create().withEntity(ContentTypes.TEXT_PLAIN_UTF8, registry.scrape())
-              : Answers.text(StatusCodes.SERVICE_UNAVAILABLE, "the node is leaving"));
+              : Answers.text(StatusCodes.SERVICE_UNAVAILABLE, "the node is shutting down"));
     }
   }
 }

@@ -7,6 +7,7 @@ import io.miso.app.process.RunDirectory;
 import io.miso.app.process.Stopwatch;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.SettingsFiles;
 import io.miso.node.storage.Turns;
 import io.miso.sdk.Miso;
 import io.miso.sdk.StatefulObject;
@@ -46,10 +47,10 @@ final class Rehearsal {
     try {
       perform(system);
       LOG.info(
-          "another node has the data: ready to take over, after {} ms",
+          "another node is using the data directory; ready to take over after a warm-up of {} ms",
           watch.elapsed().toMillis());
     } catch (RuntimeException e) {
-      LOG.warn("taking over will take longer, as it could not be rehearsed", e);
+      LOG.warn("the warm-up failed, so the handover will take longer", e);
     }
   }
 
@@ -77,7 +78,7 @@ final class Rehearsal {
     NodeSettings settings =
         NodeSettings.from(ConfigFactory.parseMap(Map.of("miso.storage.directory", data))
             .withFallback(ConfigFactory.parseString(SETTINGS))
-            .withFallback(ConfigFactory.load()));
+            .withFallback(SettingsFiles.load()));
     try (MisoNode node = MisoNode.start(settings, system);
         Miso miso = Miso.builder()
             .environment(Map.of())

@@ -33,7 +33,7 @@ final class Turn {
 
   private static void handOver(MisoNode node, Address successor) {
     Stopwatch watch = Stopwatch.start();
-    LOG.info("the node at {} takes over: handing it the data", successor);
+    LOG.info("handing over the data directory to the node at {}", successor);
     node.handOverTo(successor);
     LOG.info(
         "handed over within {} ms; standing by for the node at {}",
@@ -44,7 +44,7 @@ final class Turn {
   private static boolean standBy(MisoNode node, CountDownLatch over) {
     while (!isDoneSoon(over)) {
       if (node.isDirectoryFree()) {
-        LOG.warn("the node that took over has ended: this one starts again");
+        LOG.warn("the node that took over has stopped; restarting this node");
         node.close();
         return true;
       }
@@ -56,7 +56,7 @@ final class Turn {
     try {
       return over.await(LOOK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody interrupts the thread of the daemon", e);
+      throw new IllegalStateException("the daemon's main thread was interrupted", e);
     }
   }
 }

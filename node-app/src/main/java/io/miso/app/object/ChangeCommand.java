@@ -49,7 +49,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
       paramLabel = "VALUE",
       converter = Word.class,
       description =
-          "JSON where it is JSON, else text; where only text is so far, text unless it is in double quotes.")
+          "Read as JSON if it is valid JSON, otherwise as text. If the CRDT holds only text, read as text unless it is in double quotes.")
   Object value = "";
 
   @Mixin
@@ -79,7 +79,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
   String word() {
     String word = value.toString();
     if (word.startsWith("-") && ElementWord.isText(word) && !isAfterLastOption()) {
-      throw new Misuse("unknown option '" + word + "'; a value that begins so comes after --");
+      throw new Misuse("unknown option '" + word + "'. If it is a value, put -- before it");
     }
     return word;
   }
@@ -129,9 +129,9 @@ public abstract class ChangeCommand implements Callable<Integer> {
   @Command(
       name = "add",
       description = {
-        "Add to a counter and show its value on that node, or add an element to a set.",
-        "A counter is made where there is none; a negative amount is subtracted. For a new set say --type ORSet, or another one.",
-        "Asking registers the function with the node for ten minutes."
+        "Add to a counter and print its new value, or add an element to a set.",
+        "Creates a PNCounter if NAME does not exist. A negative amount subtracts. To create a set, pass --type ORSet, GSet or RWSet.",
+        "Registers the function with the node for ten minutes."
       })
   public static final class Add extends ChangeCommand {
     private static final Set<CrdtKind> COUNTERS =
@@ -162,8 +162,9 @@ public abstract class ChangeCommand implements Callable<Integer> {
         return report(object, typed, List.of(Long.toString(value)));
       }
       if (!SETS.contains(typed.kind())) {
-        throw new UserFailure(typed.label() + " is a " + typed.kind().label()
-            + ", to which nothing is added; see 'assign'");
+        throw new UserFailure(
+            typed.label() + " has type " + typed.kind().label()
+                + ", which does not support 'add'. Use 'assign' for a register or flag, or --key for a map");
       }
       typed.add(element(typed::kinds));
       return report(object, typed, List.of());
@@ -171,8 +172,8 @@ public abstract class ChangeCommand implements Callable<Integer> {
 
     private CrdtKind counter(Place<?> place) {
       if (amount().isEmpty()) {
-        throw new Misuse("there is no " + place.label() + " yet: for a new set say --type ORSet"
-            + " (or GSet, RWSet); a counter takes whole numbers, not "
+        throw new Misuse(place.label()
+            + " does not exist. To create a set, pass --type ORSet (or GSet, RWSet). A counter needs an integer, not "
             + word());
       }
       return CrdtKind.PNCOUNTER;
@@ -182,12 +183,12 @@ public abstract class ChangeCommand implements Callable<Integer> {
       Optional<Long> amount = amount();
       amount.ifPresent(Add::requireAmount);
       return amount.orElseThrow(
-          () -> new Misuse("a counter takes whole numbers of 64 bits, not " + word()));
+          () -> new Misuse("a counter needs a 64-bit integer, not " + word()));
     }
 
     private static void requireAmount(long amount) {
       if (amount == 0 || amount == Long.MIN_VALUE) {
-        throw new Misuse("AMOUNT must not be 0, nor below " + -Long.MAX_VALUE);
+        throw new Misuse("the amount must not be 0 or less than " + -Long.MAX_VALUE);
       }
     }
   }
@@ -197,8 +198,8 @@ public abstract class ChangeCommand implements Callable<Integer> {
       name = "assign",
       description = {
         "Assign a value to a register, or true or false to a flag.",
-        "For a new one say its --type. A MaxRegister and a MinRegister take the value where it changes them.",
-        "Asking registers the function with the node for ten minutes."
+        "To create one, pass --type. A MaxRegister keeps the greatest value assigned, a MinRegister the smallest.",
+        "Registers the function with the node for ten minutes."
       })
   public static final class Assign extends ChangeCommand {
     private static final Set<CrdtKind> FLAGS = Set.of(CrdtKind.EW_FLAG, CrdtKind.DW_FLAG);
@@ -213,15 +214,16 @@ public abstract class ChangeCommand implements Callable<Integer> {
               .kind(path.type())
               .orElseThrow(
                   () -> new Misuse(
-                      "there is no " + place.label()
-                          + " yet, or it is a flag that is false: say its --type, such as LWWRegister or EWFlag")));
+                      place.label()
+                          + " does not exist, or is a flag that is false. Pass its --type, such as LWWRegister or EWFlag")));
       if (FLAGS.contains(typed.kind())) {
         typed.assign(truth());
       } else if (REGISTERS.contains(typed.kind())) {
         typed.assign(element(typed::kinds));
       } else {
-        throw new UserFailure(typed.label() + " is a " + typed.kind().label()
-            + ", to which nothing is assigned; see 'add'");
+        throw new UserFailure(
+            typed.label() + " has type " + typed.kind().label()
+                + ", which does not support 'assign'. Use 'add' for a counter or set, or --key for a map");
       }
       return report(object, typed, List.of());
     }
@@ -229,7 +231,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
     private boolean truth() {
       Element value = element(() -> Kinds.ANY);
       if (value.kind() != Element.Kind.BOOLEAN) {
-        throw new Misuse("a flag is true or false, not " + word());
+        throw new Misuse("a flag must be true or false, not " + word());
       }
       return value.asBoolean();
     }
@@ -239,9 +241,9 @@ public abstract class ChangeCommand implements Callable<Integer> {
   @Command(
       name = "remove",
       description = {
-        "Remove an element from a set, or a key with all that is under it from a map.",
-        "What other nodes add at the same time stays, unless the set is an RWSet.",
-        "Asking registers the function with the node for ten minutes."
+        "Remove an element from a set, or a key and its values from a map.",
+        "A concurrent addition on another node wins, except in an RWSet.",
+        "Registers the function with the node for ten minutes."
       })
   public static final class Remove extends ChangeCommand {
     private static final Set<CrdtKind> REMOVABLE =
@@ -251,13 +253,13 @@ public abstract class ChangeCommand implements Callable<Integer> {
     int change(FunctionObject object) {
       TypedPlace<?> place = object.existing(name, path);
       if (!REMOVABLE.contains(place.kind())) {
-        throw new UserFailure(place.label() + " is a " + place.kind().label()
-            + ", from which nothing is removed; see 'delete'");
+        throw new UserFailure(place.label() + " has type " + place.kind().label()
+            + ", which does not support 'remove'. Use 'delete' to delete the whole value");
       }
       Element element = element(place::kinds);
       if (!place.remove(element)) {
         throw new UserFailure(
-            place.label() + " has no " + ElementLine.of(element) + " on this node");
+            place.label() + " does not contain " + ElementLine.of(element) + " on this node");
       }
       return report(object, place, List.of());
     }

@@ -98,7 +98,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
       return inside(map.getORMap(key, ElementType.ELEMENT), keys.subList(1, keys.size()), asked);
     }
     Set<CrdtKind> there = map.types().getOrDefault(key, Set.of()).stream()
-        .flatMap(type -> ValueLines.kind(type).stream())
+        .map(type -> FunctionObject.kind(type, ElementLine.of(key)))
         .collect(Collectors.toSet());
     return FunctionObject.choice(there, asked, ElementLine.of(key))
         .filter(there::contains)
@@ -119,7 +119,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
   @Override
   public void complete() {
     if (shown.isEmpty() && !end.isDone()) {
-      System.err.println("miso: nothing is there yet; waiting for it");
+      System.err.println("miso: no value yet; waiting for the first change");
     }
   }
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Delete a value, or with --all everything in an object, on all nodes.",
-      "What other nodes write at the same time survives. Asking registers the function with the node for ten minutes."
+      "Concurrent writes on other nodes survive. Registers the function with the node for ten minutes."
     })
 public final class DeleteCommand implements Callable<Integer> {
   @Mixin
@@ -34,7 +34,7 @@ public final class DeleteCommand implements Callable<Integer> {
   private @Nullable String name;
 
   /** Nobody deletes a whole object by forgetting a word. */
-  @Option(names = "--all", description = "Everything in the object, instead of a NAME.")
+  @Option(names = "--all", description = "Delete every CRDT in the object, instead of one NAME.")
   private boolean all;
 
   @Mixin
@@ -44,7 +44,7 @@ public final class DeleteCommand implements Callable<Integer> {
   public Integer call() {
     @Nullable String one = name;
     if (all == (one != null)) {
-      throw new Misuse("say a NAME, or --all for everything in the object");
+      throw new Misuse("give either a NAME, or --all for everything in the object");
     }
     return FunctionObject.use(where, object -> one == null ? all(object) : one(object, one));
   }

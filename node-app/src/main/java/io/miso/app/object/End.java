@@ -1,16 +1,13 @@
 package io.miso.app.object;
 
 import io.miso.app.process.Stopwatch;
+import io.miso.app.value.TimeText;
 import io.miso.sdk.Expiring;
 import io.miso.sdk.StatefulObject;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -84,32 +81,19 @@ sealed interface End {
 
   /** Reads what a person typed. */
   final class Word implements ITypeConverter<End> {
-    /** So many digits of any unit fit the milliseconds of a node. */
-    private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,9})(ms|s|m|h|d)");
-
-    private static final Map<String, ChronoUnit> UNITS = Map.of(
-        "ms", ChronoUnit.MILLIS,
-        "s", ChronoUnit.SECONDS,
-        "m", ChronoUnit.MINUTES,
-        "h", ChronoUnit.HOURS,
-        "d", ChronoUnit.DAYS);
-
     @Override
     public End convert(String word) {
       if (word.equals(NEVER)) {
         return new Never();
       }
-      Matcher time = TIME.matcher(word);
-      if (time.matches()) {
-        return new After(Duration.of(Long.parseLong(time.group(1)), UNITS.get(time.group(2))));
-      }
-      try {
-        return new At(Instant.parse(word));
-      } catch (DateTimeException e) {
-        throw new TypeConversionException("'" + word
-            + "' is no time: say how long, such as 90s, 10m, 12h or 7d, a moment such as 2030-12-31T23:00:00Z, or "
-            + NEVER);
-      }
+      return TimeText.duration(word)
+          .<End>map(After::new)
+          .or(() -> TimeText.timestamp(word).map(At::new))
+          .orElseThrow(() -> new TypeConversionException("'" + word + "' is not a valid time: "
+              + (TimeText.timestamp(word + "Z").isPresent()
+                  ? "it has no time zone. Append Z for UTC, or an offset such as +01:00"
+                  : "use a duration such as 90s, 1h30m or 7d, a timestamp such as 2030-12-31T23:00Z, or "
+                      + NEVER)));
     }
   }
 }

@@ -23,8 +23,8 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "expire",
     description = {
-      "Set when a value, or with --all everything in an object, expires, and show it; without a TIME, only show it.",
-      "From then on it is on all nodes as though nobody had written it. Asking registers the function with the node for ten minutes."
+      "Set the TTL or expiry time of a value, and print the expiry time. Without TIME, only print it.",
+      "An expired value reads as never written, on all nodes. Registers the function with the node for ten minutes."
     })
 public final class ExpireCommand implements Callable<Integer> {
   @Mixin
@@ -45,10 +45,10 @@ public final class ExpireCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = End.Word.class,
       description =
-          "How long from now on, such as 90s, 10m, 12h or 7d; or a moment such as 2030-12-31T23:00:00Z; or never, so that it stays.")
+          "A TTL such as 90s, 1h30m or 7d; a timestamp such as 2030-12-31T23:00Z; or never, which removes the expiry time.")
   private @Nullable End end;
 
-  @Option(names = "--all", description = "Everything in the object, instead of a NAME.")
+  @Option(names = "--all", description = "Apply to every CRDT in the object, instead of one NAME.")
   private boolean all;
 
   @Mixin
@@ -61,13 +61,13 @@ public final class ExpireCommand implements Callable<Integer> {
   public Integer call() {
     @Nullable String first = name;
     if (all ? end != null : first == null) {
-      throw new Misuse("say a NAME, or --all for everything in the object");
+      throw new Misuse("give either a NAME, or --all for everything in the object");
     }
     if (first != null && !all) {
       return FunctionObject.use(where, object -> one(object, first));
     }
     if (!path.keys.isEmpty() || path.type().isPresent()) {
-      throw new Misuse("--key and --type go with a NAME, not with --all");
+      throw new Misuse("--key and --type require a NAME and cannot be used with --all");
     }
     @Nullable End wanted = first == null ? null : inPlaceOfName(first);
     return FunctionObject.use(where, object -> all(object, wanted));
@@ -101,7 +101,7 @@ public final class ExpireCommand implements Callable<Integer> {
     int there = object.entries().size();
     int crdts = wanted == null ? there : wanted.setOfAll(object.object());
     if (crdts == 0) {
-      throw new UserFailure("function '%s' has nothing that can expire in this object on %s"
+      throw new UserFailure("this object of function '%s' has no CRDT that can expire on %s"
           .formatted(object.object().function(), object.address()));
     }
     // What was left out is a BoundedCounter, with which the object stays.

@@ -47,7 +47,7 @@ class FunctionArguments {
         names = {"-o", "--object"},
         paramLabel = "ID",
         converter = Name.class,
-        description = "Id of the object (the default object of the function).")
+        description = "Object id. Default: the function's default object.")
     @Nullable
     String object;
   }

@@ -82,7 +82,7 @@ record FunctionObject(Address address, StatefulObject object) {
    */
   static Optional<CrdtKind> choice(Set<CrdtKind> there, Optional<CrdtKind> asked, String label) {
     if (asked.isEmpty() && there.size() > 1) {
-      throw new Misuse(label + " has several values: choose one with --type "
+      throw new Misuse(label + " has values of several types. Choose one with --type "
           + there.stream().map(CrdtKind::label).sorted().collect(Collectors.joining(" or ")));
     }
     return asked.or(() -> there.stream().findFirst());
@@ -119,8 +119,8 @@ record FunctionObject(Address address, StatefulObject object) {
 
   UserFailure nothing(String label) {
     return new UserFailure(
-        ("function '%s' has nothing named %s on %s: it may hold nothing now (a flag that is false, an emptied set, a deletion, an end that has come)"
-                + ", or check both names, '%s status' lists the functions")
+        ("function '%s' has no value named %s on %s. It may be deleted, expired, an empty set or a false flag."
+                + " Otherwise check both names; '%s status' lists the functions")
             .formatted(object.function(), label, address, Launcher.command()));
   }
 
@@ -132,7 +132,7 @@ record FunctionObject(Address address, StatefulObject object) {
       return new Place<>(object, name, there, label);
     }
     if (!there.isEmpty() && !there.contains(CrdtKind.OR_MAP)) {
-      throw new UserFailure(label + " is no map, so there is nothing under a key");
+      throw new UserFailure(label + " is not a map, so --key cannot be used");
     }
     ORMap<Element> map = object.getORMap(name, ANY);
     return inside(map, map.getValue(), path.keys, label);
@@ -160,7 +160,7 @@ record FunctionObject(Address address, StatefulObject object) {
   static CrdtKind kind(String type, String label) {
     return ValueLines.kind(type)
         .orElseThrow(
-            () -> new UserFailure(label + " is of a type that this version cannot show: " + type));
+            () -> new UserFailure(label + " has a type that this release does not know: " + type));
   }
 
   private Optional<CrdtEntry> entry(String name) {

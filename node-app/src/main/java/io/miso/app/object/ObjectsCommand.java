@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "objects",
     description = {
-      "List the objects of a function, with how many counters, sets and so on each has on this node.",
-      "Looking does not register the function with the node."
+      "List the objects of a function, with the number of CRDTs that each has on this node.",
+      "Does not register the function with the node."
     })
 public final class ObjectsCommand implements Callable<Integer> {
   @Mixin
@@ -51,8 +51,9 @@ public final class ObjectsCommand implements Callable<Integer> {
     if (NodeConnection.status(address).getFunctionsList().stream()
         .map(FunctionStatus::getFunction)
         .noneMatch(where.function::equals)) {
-      throw new UserFailure("%s knows no function '%s'; '%s functions' lists those it knows"
-          .formatted(address, where.function, Launcher.command()));
+      throw new UserFailure(
+          "the node at %s has no function '%s'; '%s functions' lists its functions"
+              .formatted(address, where.function, Launcher.command()));
     }
   }
 

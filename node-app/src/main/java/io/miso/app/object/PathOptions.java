@@ -17,7 +17,7 @@ final class PathOptions {
       names = {"-k", "--key"},
       paramLabel = "KEY",
       description =
-          "Where NAME is a map: what is under this key. Once more for each map inside, outermost first.")
+          "If NAME is a map, use the value under this key. Repeat for nested maps, outermost key first.")
   List<String> keys = List.of();
 
   @Option(
@@ -26,7 +26,7 @@ final class PathOptions {
       converter = Type.class,
       completionCandidates = Types.class,
       description =
-          "Data type of what is not there yet, or which one where a key has several: ${COMPLETION-CANDIDATES}.")
+          "Data type of a new value, or the type to use if a key has several: ${COMPLETION-CANDIDATES}.")
   private @Nullable CrdtKind type;
 
   Optional<CrdtKind> type() {
@@ -42,7 +42,7 @@ final class PathOptions {
               kind -> kind.label().toLowerCase(Locale.ROOT).equals(name.toLowerCase(Locale.ROOT)))
           .findFirst()
           .orElseThrow(() -> new TypeConversionException(
-              "'" + name + "' is no data type; there are " + String.join(", ", new Types())));
+              "unknown data type '" + name + "'; use one of " + String.join(", ", new Types())));
     }
   }
 

@@ -28,7 +28,7 @@ public abstract class ReadCommand implements Callable<Integer> {
       paramLabel = "NAME",
       converter = FunctionArguments.Name.class,
       description =
-          "Name of the counter, set, register, flag or map; without it, everything in the object.")
+          "Name of the counter, set, register, flag or map. Default: everything in the object.")
   private @Nullable String name;
 
   @Mixin
@@ -43,7 +43,7 @@ public abstract class ReadCommand implements Callable<Integer> {
   @Nullable
   String name() {
     if (name == null && !(path.keys.isEmpty() && path.type().isEmpty())) {
-      throw new Misuse("--key and --type are about a NAME");
+      throw new Misuse("--key and --type require a NAME");
     }
     return name;
   }
@@ -52,9 +52,9 @@ public abstract class ReadCommand implements Callable<Integer> {
   @Command(
       name = "get",
       description = {
-        "Show a value of whatever type: one line for each element of a set or register, and for each key of a map.",
-        "Objects are JSON; a string with a line break is a JSON string.",
-        "Asking registers the function with the node for ten minutes, as every use of it does."
+        "Print a value of any type: one line per element of a set or register, or per key of a map.",
+        "Objects, arrays and strings with line breaks are printed as JSON.",
+        "Registers the function with the node for ten minutes."
       })
   public static final class Get extends ReadCommand {
     @Override
@@ -100,14 +100,14 @@ public abstract class ReadCommand implements Callable<Integer> {
   @Command(
       name = "watch",
       description = {
-        "Show a value, or everything in an object, and then every change, a line each, until Ctrl-C.",
-        "Changes that follow each other fast are shown as one. The function is registered with the node meanwhile."
+        "Print a value, or everything in an object, then one line per change until Ctrl-C.",
+        "Rapid changes may be combined into one line. Registers the function with the node while it runs."
       })
   public static final class Watch extends ReadCommand {
     @Option(
         names = "--count",
         paramLabel = "LINES",
-        description = "End after so many lines (never).")
+        description = "Exit after this many lines. Default: no limit.")
     private long count = Long.MAX_VALUE;
 
     @Override

@@ -79,7 +79,7 @@ public final class Exit {
       step.run();
     } catch (RuntimeException e) {
       // The steps after it still have to run, and nobody is left to handle it.
-      System.err.println("miso: while leaving: " + e);
+      System.err.println("miso: error during shutdown: " + e);
     }
   }
 

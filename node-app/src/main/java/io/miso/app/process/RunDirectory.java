@@ -15,7 +15,7 @@ public record RunDirectory(Path path) {
     try {
       return new RunDirectory(Files.createTempDirectory(prefix));
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a temporary directory: " + e.getMessage(), e);
+      throw new UncheckedIOException("cannot create a temporary directory: " + e.getMessage(), e);
     }
   }
 

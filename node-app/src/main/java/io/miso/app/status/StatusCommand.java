@@ -29,7 +29,7 @@ public final class StatusCommand implements Callable<Integer> {
   /** {@code miso functions}: what a node runs, keeps or holds. */
   @Command(
       name = "functions",
-      description = "List the functions that a node knows, with what was exchanged of each.")
+      description = "List the functions of a node, with their replication traffic.")
   public static final class Functions implements Callable<Integer> {
     @Mixin
     private NodeOption node = new NodeOption();

@@ -12,6 +12,7 @@ import io.miso.grpc.node.v1.SecurityStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.StorageStatus;
 import io.miso.grpc.node.v1.UnprovenUse;
+import io.miso.node.settings.Limit;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -43,7 +44,7 @@ public record StatusPage(StatusResponse status) {
     section(lines, "peers", peers());
     section(lines, "refused by limits", limits());
     if (status.getSecurity().getUnprovenCount() > 0) {
-      section(lines, "served without proof", unproven());
+      section(lines, "served without authentication", unproven());
     }
     return lines.stream().map(Printable::of).toList();
   }
@@ -60,11 +61,11 @@ public record StatusPage(StatusResponse status) {
   private String storage() {
     StorageStatus storage = status.getStorage();
     if (storage.getDirectory().isEmpty()) {
-      return "none, states are in memory alone";
+      return "none, data is in memory only";
     }
     String fault = storage.getFault();
     return storage.getMode() + " in " + storage.getDirectory()
-        + (fault.isEmpty() ? "" : ", CANNOT BE WRITTEN, nothing is changed here: " + fault);
+        + (fault.isEmpty() ? "" : ", CANNOT BE WRITTEN, so this node rejects changes: " + fault);
   }
 
   /** Empty from a node of an earlier release, and where all is as on a machine of one's own. */
@@ -72,7 +73,7 @@ public record StatusPage(StatusResponse status) {
     SecurityStatus security = status.getSecurity();
     if (security.getExposed()) {
       return Optional.of(
-          "OPEN: whoever reaches this node can read and change everything; set MISO_SECURITY_DIR, or MISO_OPEN_TO=peers,functions where the network is trusted");
+          "OPEN: any client that can connect can read and change all data. Set MISO_SECURITY_DIR, or MISO_OPEN_TO=peers,functions if the network is trusted");
     }
     if (security.getCertificateEndsMs() == 0) {
       return Optional.empty();
@@ -82,13 +83,13 @@ public record StatusPage(StatusResponse status) {
             security.getOpenToFunctions() ? "functions without a token" : "")
         .filter(each -> !each.isEmpty())
         .collect(Collectors.joining(" and "));
-    return Optional.of("certificate until "
+    return Optional.of("certificate valid until "
         + Instant.ofEpochMilli(security.getCertificateEndsMs()).truncatedTo(ChronoUnit.SECONDS)
         + (open.isEmpty() ? "" : "; open to " + open));
   }
 
   private Table unproven() {
-    Table table = new Table("FUNCTION", "WHAT IS MISSING");
+    Table table = new Table("FUNCTION", "REASON");
     for (UnprovenUse use : status.getSecurity().getUnprovenList()) {
       table.row(
           use.getFunction().isEmpty() ? "(the node itself)" : use.getFunction(), use.getFault());
@@ -98,20 +99,14 @@ public record StatusPage(StatusResponse status) {
 
   private String heap() {
     HeapStatus heap = status.getHeap();
-    return "FULL, what would make it grow is refused here: " + (heap.getLiveBytes() >> 20) + " of "
-        + (heap.getMostBytes() >> 20) + " MB are in use after a collection";
+    return "FULL, rejecting writes that need more memory: " + (heap.getLiveBytes() >> 20) + " of "
+        + (heap.getMostBytes() >> 20) + " MB live after GC";
   }
 
   Table functions() {
     Map<String, FunctionStates> traffic = FunctionStates.of(status);
     Table table = new Table(
-        "FUNCTION",
-        ">INSTANCES",
-        ">CRDTS",
-        ">SENT",
-        ">RECEIVED",
-        "RUNS HERE",
-        "PEERS THAT WANT IT");
+        "FUNCTION", ">INSTANCES", ">CRDTS", ">SENT", ">RECEIVED", "RUNS HERE", "REPLICATED TO");
     for (FunctionStatus function : status.getFunctionsList()) {
       FunctionStates states = traffic.getOrDefault(function.getFunction(), FunctionStates.NONE);
       table.row(
@@ -132,7 +127,7 @@ public record StatusPage(StatusResponse status) {
     if (function.getInterested()) {
       return "yes";
     }
-    return function.getKeeps() ? "keeps it" : "no";
+    return function.getKeeps() ? "replica only" : "no";
   }
 
   /** Of interest where some nodes have no certificate yet. */
@@ -177,7 +172,10 @@ public record StatusPage(StatusResponse status) {
 
   private Table limits() {
     Table table = new Table("SETTING", ">REFUSED");
-    status.getLimitsList().forEach(limit -> table.row(limit.getSetting(), limit.getRefused()));
+    status
+        .getLimitsList()
+        .forEach(
+            limit -> table.row(Limit.documentedNameOf(limit.getSetting()), limit.getRefused()));
     return table;
   }
 

@@ -9,6 +9,7 @@ import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.Screen;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
+import io.miso.app.value.TimeText;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.surroundings.Address;
 import java.time.Duration;
@@ -17,15 +18,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code miso top}: what goes on at a node, as long as somebody looks. */
 @Command(
     name = "top",
     description = {
-      "Show what waits for the peers of a node, and the traffic of its functions, again and again.",
-      "On a terminal until q or Ctrl-C; elsewhere as plain lines, with an empty one after each look."
+      "Show a live view of replication lag per peer and traffic per function.",
+      "On a terminal, press q or Ctrl-C to quit. Otherwise prints plain text, with an empty line after each refresh."
     })
 public final class TopCommand implements Callable<Integer> {
   @Mixin
@@ -33,11 +36,16 @@ public final class TopCommand implements Callable<Integer> {
 
   @Option(
       names = "--interval",
-      paramLabel = "SECONDS",
-      description = "From one look to the next (${DEFAULT-VALUE}).")
-  private int seconds = 2;
+      paramLabel = "TIME",
+      converter = Interval.class,
+      description =
+          "Time between refreshes: seconds, or a duration such as 500ms or 1m30s. Default: 2.")
+  private Duration interval = Duration.ofSeconds(2);
 
-  @Option(names = "--count", paramLabel = "LOOKS", description = "End after so many looks (never).")
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "Exit after this many refreshes. Default: no limit.")
   private long count = Long.MAX_VALUE;
 
   @Mixin
@@ -45,8 +53,8 @@ public final class TopCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (seconds <= 0 || count <= 0) {
-      throw new Misuse("--interval and --count must be at least 1");
+    if (count <= 0) {
+      throw new Misuse("--count must be at least 1");
     }
     Address address = node.address();
     StatusResponse first = NodeConnection.status(address);
@@ -61,10 +69,21 @@ public final class TopCommand implements Callable<Integer> {
     return 0;
   }
 
+  /** A number without a unit means seconds. */
+  static final class Interval implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String word) {
+      return TimeText.duration(word)
+          .or(() -> word.matches("[0-9.]+") ? TimeText.duration(word + "s") : Optional.empty())
+          .orElseThrow(() -> new TypeConversionException(
+              "'" + word + "' is not a positive number of seconds or a duration such as 1m30s"));
+    }
+  }
+
   private void show(Address address, StatusResponse first, Screen screen) {
     StatusResponse before = first;
     screen.show(new TopPage(first, first).lines());
-    for (long look = 1; look < count && !screen.awaitLeaving(Duration.ofSeconds(seconds)); look++) {
+    for (long look = 1; look < count && !screen.awaitLeaving(interval); look++) {
       try {
         StatusResponse now = NodeConnection.status(address);
         screen.show(new TopPage(before, now).lines());
@@ -80,7 +99,7 @@ public final class TopCommand implements Callable<Integer> {
     StatusResponse now = first;
     long look = 1;
     while (print(new TopPage(before, now)) && look < count) {
-      Stopwatch.await(Duration.ofSeconds(seconds), () -> false);
+      Stopwatch.await(interval, () -> false);
       before = now;
       now = NodeConnection.status(address);
       look++;

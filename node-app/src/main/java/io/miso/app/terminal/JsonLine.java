@@ -33,7 +33,10 @@ public final class JsonLine {
     if (value instanceof Double number && !Double.isFinite(number)) {
       return string(number.toString());
     }
-    return String.valueOf(value); // null, a boolean, a long or a double: Java's form is JSON's
+    if (value == null || value instanceof Boolean || value instanceof Number) {
+      return String.valueOf(value); // Java's form is JSON's
+    }
+    throw new IllegalArgumentException("cannot write JSON for " + value.getClass());
   }
 
   private static String element(Element element) {

@@ -20,18 +20,16 @@ public final class Launcher {
   public static String[] help() {
     List<String> lines = new ArrayList<>();
     if (command().equals(IN_A_CHECKOUT)) {
-      lines.add(
-          "  ./miso build              builds where sources changed; all but node do so by themselves");
-      lines.add("  ./miso bench              lists and runs experiments");
+      lines.add("  ./miso build              build (automatic for all commands except node)");
+      lines.add("  ./miso bench              list and run benchmarks");
     }
     if (isJavaItself()) {
-      lines.add("  JAVA_TOOL_OPTIONS         further JVM options, separated by blanks");
+      lines.add("  JAVA_TOOL_OPTIONS         additional JVM options, separated by spaces");
     } else {
       lines.add("  %-25s %s"
-          .formatted(
-              command() + " warm-up", "has nodes start in half the time, until Java is updated"));
-      lines.add("  JAVA_HOME                 the Java to use (the newest that can be found)");
-      lines.add("  MISO_JAVA_OPTS            further JVM options, separated by blanks");
+          .formatted(command() + " warm-up", "halve a node's start time (until Java is updated)"));
+      lines.add("  JAVA_HOME                 Java to use (default: the newest one found)");
+      lines.add("  MISO_JAVA_OPTS            additional JVM options, separated by spaces");
     }
     return lines.toArray(String[]::new);
   }
@@ -39,7 +37,7 @@ public final class Launcher {
   /** What to say of options for the JVM that did not reach it; empty where none were given, or where they did. */
   public static String lostOptions(Map<String, String> environment) {
     return isJavaItself() && !environment.getOrDefault(OPTIONS, "").isBlank()
-        ? OPTIONS + " is not read here, as there is no shell: use JAVA_TOOL_OPTIONS"
+        ? OPTIONS + " is ignored because no launcher script runs here. Use JAVA_TOOL_OPTIONS"
         : "";
   }
 

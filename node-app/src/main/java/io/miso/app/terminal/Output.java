@@ -15,7 +15,7 @@ public final class Output {
   private static final int PIPE = 0010000;
   private static final int SOCKET = 0140000;
 
-  @Option(names = "--json", description = "Write JSON for programs: one object a line.")
+  @Option(names = "--json", description = "Print JSON, one object per line.")
   private boolean json;
 
   public boolean isForPeople() {
@@ -44,7 +44,7 @@ public final class Output {
     if (isPipe()) {
       return false;
     }
-    throw new UserFailure("standard output cannot be written; is its disk full?");
+    throw new UserFailure("cannot write to standard output; check whether the disk is full");
   }
 
   /** A stream of Java does not tell why it failed. */

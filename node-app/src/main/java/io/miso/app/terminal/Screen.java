@@ -64,7 +64,7 @@ public final class Screen implements AutoCloseable {
       }
       return Optional.of(new Screen(terminal));
     } catch (IOException e) {
-      throw new UncheckedIOException("of the terminal", e);
+      throw new UncheckedIOException("cannot use the terminal", e);
     }
   }
 
@@ -106,7 +106,7 @@ public final class Screen implements AutoCloseable {
     try {
       terminal.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("of the terminal", e);
+      throw new UncheckedIOException("cannot use the terminal", e);
     }
   }
 }

@@ -141,7 +141,7 @@ public final class ElementWord {
 
   private @Nullable Object value(int depth) throws IOException {
     if (depth > DEEPEST) {
-      throw new Misuse("arrays and objects are nested too deep");
+      throw new Misuse("arrays and objects are nested too deeply");
     }
     return switch (parser.currentToken()) {
       case START_OBJECT -> object(depth + 1);
@@ -189,14 +189,14 @@ public final class ElementWord {
     try {
       return Long.valueOf(digits);
     } catch (NumberFormatException e) {
-      throw new Misuse(digits + " does not fit 64 bits; --as text takes it as text");
+      throw new Misuse(digits + " does not fit in 64 bits. Use --as text to store it as text");
     }
   }
 
   private static Number real(String digits) {
     double number = Double.parseDouble(digits);
     if (Double.isInfinite(number)) {
-      throw new Misuse(digits + " is beyond the range of numbers; --as text takes it as text");
+      throw new Misuse(digits + " is too large for a number. Use --as text to store it as text");
     }
     return number;
   }

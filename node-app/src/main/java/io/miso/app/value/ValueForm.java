@@ -22,7 +22,7 @@ public final class ValueForm {
       converter = Name.class,
       completionCandidates = Names.class,
       description =
-          "Take VALUE as text whatever it looks like, or refuse it unless it is JSON: ${COMPLETION-CANDIDATES}.")
+          "How to read VALUE: 'text' takes it literally, 'json' rejects anything but valid JSON.")
   private @Nullable String form;
 
   public boolean isText() {
@@ -36,7 +36,8 @@ public final class ValueForm {
    */
   public Element element(String word, Supplier<Kinds> there) {
     if (JSON.equals(form)) {
-      return ElementWord.json(word).orElseThrow(() -> new Misuse("VALUE is no JSON: " + word));
+      return ElementWord.json(word)
+          .orElseThrow(() -> new Misuse("VALUE is not valid JSON: " + word));
     }
     return isText() || ElementWord.isText(word)
         ? ElementWord.text(word)

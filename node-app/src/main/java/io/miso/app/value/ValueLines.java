@@ -75,7 +75,7 @@ public final class ValueLines {
   private static @Nullable Object value(MapValue<Element> map, Element key, String type) {
     Optional<CrdtKind> kind = kind(type);
     if (kind.isEmpty()) {
-      return "of a type that this version cannot show";
+      return "of a type that this release does not know";
     }
     try {
       return json(in(map, key, kind.get()));

@@ -75,7 +75,7 @@ final class LogQueueTest {
         .hasSize(4)
         .last()
         .asString()
-        .startsWith("8 lines of the log were dropped");
+        .startsWith("8 log lines were dropped");
   }
 
   @Test

@@ -45,7 +45,7 @@ final class StatusPageTest {
     String page = String.join("\n", new StatusPage(status).lines());
     assertThat(page).contains("edge-1  127.0.0.1:5001").contains("cluster    miso");
     assertThat(page).containsPattern("f +2 +3 +42 +2 +yes +edge-2");
-    assertThat(page).containsPattern("kept .* keeps it +-").containsPattern("held .* no +-");
+    assertThat(page).containsPattern("kept .* replica only +-").containsPattern("held .* no +-");
     assertThat(page).containsPattern("edge-3 +edge-3:5001 +reachable +2");
   }
 

@@ -19,7 +19,8 @@ final class LauncherHelpTest {
     System.setProperty("miso.command", "java @miso");
     assertThat(Launcher.help()).singleElement().asString().contains("JAVA_TOOL_OPTIONS");
     assertThat(Launcher.lostOptions(OPTIONS))
-        .isEqualTo("MISO_JAVA_OPTS is not read here, as there is no shell: use JAVA_TOOL_OPTIONS");
+        .isEqualTo(
+            "MISO_JAVA_OPTS is ignored because no launcher script runs here. Use JAVA_TOOL_OPTIONS");
     assertThat(Launcher.lostOptions(Map.of("MISO_JAVA_OPTS", " "))).isEmpty();
   }
 

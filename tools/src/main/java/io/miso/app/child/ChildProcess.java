@@ -62,7 +62,7 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
 
   /** How it ended, or that it runs. */
   public String state() {
-    return process.isAlive() ? "running" : "ended with exit code " + process.exitValue();
+    return process.isAlive() ? "running" : "exited with code " + process.exitValue();
   }
 
   /**
@@ -106,7 +106,7 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
     try (OutputStream input = process.getOutputStream()) {
       input.write((Supervision.KEEP + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new UserFailure("cannot keep " + name + ", it is " + state(), e);
+      throw new UserFailure("cannot leave " + name + " running: " + state(), e);
     }
   }
 

@@ -18,10 +18,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "conformance",
     description = {
-      "Hold an SDK, in whatever language, against the scenarios.",
-      "Starts nodes on this machine, and for each instance of a function a driver: a program of yours that does with the SDK what"
-          + " it is told on standard input. conformance/README.md says how to write one. Without a driver, that of the Java SDK"
-          + " is used. Ends with 0 if no scenario failed."
+      "Test an SDK in any language against the conformance scenarios.",
+      "Starts nodes on this machine, and one driver per function instance. A driver is your program that reads commands from"
+          + " standard input and runs them with the SDK; see conformance/README.md. The default driver tests the Java SDK."
+          + " Exits with 0 if no scenario failed."
     })
 public final class ConformanceCommand implements Tool, Callable<Integer> {
   private static final String DIRECTORY = "${sys:miso.scenarios:-conformance/scenarios}";
@@ -29,27 +29,27 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",
-      description = "What starts a driver; after '--'.")
+      description = "Command that starts a driver. Put it after '--'.")
   private List<String> driver = new ArrayList<>();
 
   @Option(
       names = "--scenarios",
       paramLabel = "DIRECTORY",
       defaultValue = DIRECTORY,
-      description = "Where the scenarios are (${DEFAULT-VALUE}).")
+      description = "Directory of the scenarios. Default: ${DEFAULT-VALUE}.")
   private Path scenarios = Path.of("");
 
   @Option(
       names = "--only",
       paramLabel = "TEXT",
       defaultValue = "",
-      description = "Those alone whose file, line or title has this text.")
+      description = "Run only scenarios whose file name, line or title contains this text.")
   private String only = "";
 
-  @Option(names = "--embedded", description = "Drivers are nodes themselves; no daemons.")
+  @Option(names = "--embedded", description = "Test drivers that embed a node; start no daemons.")
   private boolean embedded;
 
-  @Option(names = "--transcript", description = "Print all lines from and to drivers.")
+  @Option(names = "--transcript", description = "Print every line exchanged with the drivers.")
   private boolean transcript;
 
   @Override

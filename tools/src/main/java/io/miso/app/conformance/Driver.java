@@ -98,7 +98,7 @@ final class Driver implements AutoCloseable {
   private Greeting greeting(Map<String, @Nullable Object> line) {
     if (!(line.get("driver") instanceof String driver)
         || !(line.get("supports") instanceof List<?> supports)) {
-      throw new DriverFault(name + ": the first line must have 'driver' and 'supports'");
+      throw new DriverFault(name + ": the first line must contain 'driver' and 'supports'");
     }
     Set<String> all = new TreeSet<>();
     supports.forEach(each -> all.add(String.valueOf(each)));
@@ -120,7 +120,7 @@ final class Driver implements AutoCloseable {
       commands.write(line + "\n");
       commands.flush();
     } catch (IOException e) {
-      throw new DriverFault(name + " does not read any more", e);
+      throw new DriverFault(name + " closed its standard input", e);
     }
   }
 
@@ -132,10 +132,14 @@ final class Driver implements AutoCloseable {
       line = next(ANSWER_LIMIT);
     }
     if (!(line.get("id") instanceof Number answered) || answered.longValue() != number) {
-      throw new DriverFault(name + " answered " + line.get("id") + " and not " + number);
+      throw new DriverFault(name + " responded with id " + line.get("id") + "; expected " + number);
     }
     if (line.get("error") instanceof Map<?, ?> error) {
       return new Answer(null, error);
+    }
+    if (line.get("error") != null) {
+      throw new DriverFault(
+          name + " sent an 'error' that is not a JSON object: " + line.get("error"));
     }
     if (line.containsKey("answer")) {
       return new Answer(line.get("answer"), null);
@@ -149,7 +153,8 @@ final class Driver implements AutoCloseable {
     while (!lines.isEmpty()) {
       Map<String, @Nullable Object> line = next(ANSWER_LIMIT);
       if (line.containsKey("id")) {
-        throw new DriverFault(name + " answered " + line.get("id") + " though nothing was asked");
+        throw new DriverFault(
+            name + " sent a response with id " + line.get("id") + " while no command was pending");
       }
       takeUnasked(line);
     }
@@ -176,10 +181,10 @@ final class Driver implements AutoCloseable {
     try {
       String line = lines.poll(limit.toMillis(), TimeUnit.MILLISECONDS);
       if (line == null) {
-        throw new DriverFault(name + " said nothing for " + limit.toSeconds() + " s");
+        throw new DriverFault(name + " wrote no output for " + limit.toSeconds() + " s");
       }
       if (line.equals(END)) {
-        throw new DriverFault(name + " ended with code " + process.waitFor() + lastWords());
+        throw new DriverFault(name + " exited with code " + process.waitFor() + lastWords());
       }
       transcript.accept(name + " > " + line);
       return Protocol.read(line);
@@ -195,7 +200,7 @@ final class Driver implements AutoCloseable {
     try {
       List<String> last = ChildProcess.tail(log, LOG_LINES);
       return last.isEmpty()
-          ? " and said nothing on standard error"
+          ? " and wrote nothing to standard error"
           : ": " + String.join("\n", last);
     } catch (IOException e) {
       return ", and its log cannot be read: " + e.getMessage();
@@ -211,7 +216,7 @@ final class Driver implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      transcript.accept(name + " was ended: " + e.getMessage());
+      transcript.accept(name + " was stopped: " + e.getMessage());
     } finally {
       lines.add(END);
     }
@@ -231,7 +236,7 @@ final class Driver implements AutoCloseable {
       process.getOutputStream().close();
       process.waitFor(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (IOException e) {
-      transcript.accept(name + " had ended before it was told to: " + e.getMessage());
+      transcript.accept(name + " exited before it was asked to stop: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

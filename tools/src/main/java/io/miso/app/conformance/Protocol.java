@@ -50,7 +50,7 @@ public final class Protocol {
           .root()
           .unwrapped();
     } catch (ConfigException e) {
-      throw new IllegalArgumentException("no JSON object: " + e.getMessage(), e);
+      throw new IllegalArgumentException("not a JSON object: " + e.getMessage(), e);
     }
   }
 

@@ -95,7 +95,7 @@ record PublishedMap(
                 .setFunctionBase(function)
                 .build())
             .getAcknowledged();
-      default -> throw new IllegalArgumentException(TYPE + " has no '" + verb + "'");
+      default -> throw new IllegalArgumentException(TYPE + " does not support '" + verb + "'");
     };
   }
 

@@ -50,6 +50,8 @@ final class Report {
       failed++;
       print(scenario, "FAILED", "");
       out.println(reason.difference().indent(4).stripTrailing());
+    } else {
+      throw new IllegalArgumentException("unknown outcome: " + outcome);
     }
   }
 

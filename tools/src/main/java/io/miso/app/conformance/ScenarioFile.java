@@ -87,14 +87,14 @@ record ScenarioFile(Path path, List<String> lines) {
     if (value instanceof ConfigObject object) {
       return object;
     }
-    throw wrong(value, "an object was expected");
+    throw wrong(value, "expected an object");
   }
 
   ConfigList list(ConfigValue value) {
     if (value instanceof ConfigList list) {
       return list;
     }
-    throw wrong(value, "a list was expected");
+    throw wrong(value, "expected a list");
   }
 
   private ConfigValue member(ConfigObject object, String name) {

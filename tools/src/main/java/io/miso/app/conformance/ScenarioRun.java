@@ -63,15 +63,15 @@ final class ScenarioRun {
     boolean acquainted = Stopwatch.await(
         PATIENCE, () -> Instance.PAIR.stream().filter(this::reachesTheOther).count() == 2);
     if (!acquainted) {
-      throw new UserFailure("the nodes do not hear of each other that they run '"
-          + Instance.LEFT.function() + "': do drivers register their instances before they greet?");
+      throw new UserFailure("the nodes did not learn that both run '" + Instance.LEFT.function()
+          + "'. A driver must register its instance before it writes its first line");
     }
   }
 
   /** Without an expectation, what counts is that the other one of the pair has everything. */
   private void sync(Ask ask, Instance instance) {
     if (!Stopwatch.await(PATIENCE, () -> reachesTheOther(instance))) {
-      throw new Difference(ask, instance, other(instance) + " did not get everything");
+      throw new Difference(ask, instance, other(instance) + " did not acknowledge the sync");
     }
   }
 
@@ -86,6 +86,8 @@ final class ScenarioRun {
       perform(incident);
     } else if (step instanceof Ask ask) {
       ask.instances().forEach(instance -> perform(ask, instance));
+    } else {
+      throw new IllegalArgumentException("unknown step: " + step);
     }
   }
 
@@ -97,6 +99,7 @@ final class ScenarioRun {
       case KILL -> bed.kill(of.host());
       case STOP -> bed.stop(of.host());
       case START -> bed.restart(of.host());
+      default -> throw new IllegalArgumentException("unknown incident: " + incident.kind());
     }
   }
 
@@ -141,7 +144,7 @@ final class ScenarioRun {
     });
     if (!met) {
       throw new Difference(
-          ask, instance, lastDifference + " after " + PATIENCE.toSeconds() + " s of asking");
+          ask, instance, lastDifference + " after " + PATIENCE.toSeconds() + " s of polling");
     }
   }
 
@@ -193,8 +196,8 @@ final class ScenarioRun {
 
   private static void requireBroken(Ask ask, int made) {
     if (made < ask.breaks()) {
-      throw new Difference(ask.where() + "  " + ask.text() + "\n  the connection broke " + made
-          + " times only: there were too few answers");
+      throw new Difference(ask.where() + "  " + ask.text() + "\n  the connection was broken only "
+          + made + " times, because there were too few responses");
     }
   }
 

@@ -104,7 +104,8 @@ final class StepReader {
 
   private Step step(ConfigObject step) {
     if (step.size() != 1) {
-      throw file.wrong(step, "a step has one member: who does something, or what happens");
+      throw file.wrong(
+          step, "a step must have exactly one member: an instance that acts, or an event");
     }
     Map.Entry<String, ConfigValue> only = step.entrySet().iterator().next();
     String subject = only.getKey();
@@ -124,7 +125,7 @@ final class StepReader {
 
   private Instance instance(ConfigObject step, String label) {
     Instance instance = named(Instance.values(), label)
-        .orElseThrow(() -> file.wrong(step, "nobody is called '" + label + "'"));
+        .orElseThrow(() -> file.wrong(step, "unknown instance '" + label + "'"));
     instances.add(instance);
     if (instance == Instance.BESIDE) {
       needs.add(DAEMON);
@@ -196,7 +197,7 @@ final class StepReader {
     } else if (Set.of("do", "name", "object", "prefix", "times", "to", LASTING).contains(name)) {
       command.put(name, value.unwrapped());
     } else {
-      throw file.wrong(value, "'" + name + "' means nothing here");
+      throw file.wrong(value, "unexpected member '" + name + "'");
     }
   }
 
@@ -262,7 +263,7 @@ final class StepReader {
     Map.Entry<String, ConfigValue> only =
         file.object(value).entrySet().iterator().next();
     if (!Protocol.TYPES.contains(only.getKey())) {
-      throw file.wrong(value, "'" + only.getKey() + "' is no type");
+      throw file.wrong(value, "unknown type '" + only.getKey() + "'");
     }
     needs.add(only.getKey());
     Object key = only.getValue().unwrapped();

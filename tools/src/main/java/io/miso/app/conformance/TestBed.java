@@ -165,7 +165,8 @@ final class TestBed implements AutoCloseable {
     Greeting greeting = present(drivers, instance).greeting();
     greetings.put(instance, greeting);
     if (embedded && greeting.node() == null) {
-      throw new UserFailure("with --embedded a driver has to tell the address of its 'node'");
+      throw new UserFailure(
+          "with --embedded, a driver's first line must give the address of its 'node'");
     }
     if (greeting.node() != null) {
       addresses.put(instance, greeting.node());

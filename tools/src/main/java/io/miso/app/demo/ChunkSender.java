@@ -49,7 +49,7 @@ final class ChunkSender {
       long sum = functions.get(index % functions.size()).reduce(chunk);
       long expected = LongStream.of(chunk).sum();
       if (sum != expected) {
-        throw new UserFailure("its sum came back as " + sum + ", it is " + expected);
+        throw new UserFailure("the function returned the sum " + sum + "; expected " + expected);
       }
     } catch (UserFailure e) {
       failed.set(true);

@@ -169,7 +169,7 @@ final class Cluster implements AutoCloseable {
   private static String address(ChildProcess process, Map<String, String> addresses, String key) {
     String address = addresses.get(key);
     if (address == null) {
-      throw new UserFailure(process.name() + " did not tell its " + key + " address");
+      throw new UserFailure(process.name() + " did not report its " + key + " address");
     }
     return address;
   }

@@ -44,7 +44,7 @@ record CutDemo(Progress progress) {
         play(List.of(toFirst, toSecond), counter(here), counter(there));
       }
     } catch (IOException e) {
-      throw new UserFailure("the way between the nodes cannot be closed: " + e.getMessage(), e);
+      throw new UserFailure("cannot set up the relay between the nodes: " + e.getMessage(), e);
     }
     return List.of();
   }
@@ -61,9 +61,9 @@ record CutDemo(Progress progress) {
     here.add(10);
     there.add(100);
     if (Stopwatch.await(APART, () -> here.getValue() != 12 || there.getValue() != 102)) {
-      throw new UserFailure("something got through the cut");
+      throw new UserFailure("a change crossed the network partition");
     }
-    show("cut apart: node-1 adds 10, node-2 adds 100", here, there);
+    show("partitioned: node-1 adds 10, node-2 adds 100", here, there);
 
     ways.forEach(Relay::open);
     Stopwatch watch = Stopwatch.start();

@@ -40,7 +40,7 @@ final class Demo {
     progress.line(headline(workload));
     if (options.secure()) {
       progress.line(
-          "Nodes exchange states over TLS and know each other by certificates, the function has a token.");
+          "Nodes replicate over mutual TLS, and the function authenticates with a token.");
     }
     run(cluster -> runOn(cluster, workload, total));
   }
@@ -117,7 +117,7 @@ final class Demo {
   private void awaitAcquaintance(List<FunctionClient> functions) {
     for (FunctionClient function : functions) {
       if (!Stopwatch.await(ACQUAINTANCE_LIMIT, () -> knowsOthers(function))) {
-        throw new UserFailure("the node of " + function.name() + " does not know the others after "
+        throw new UserFailure("the node of " + function.name() + " has not found its peers after "
             + ACQUAINTANCE_LIMIT.toSeconds() + " s");
       }
     }
@@ -179,21 +179,22 @@ final class Demo {
         workload.count(),
         workload.chunks().size(),
         options.nodes(),
-        options.embedded() ? "each a node itself" : "each beside a daemon of its own");
+        options.embedded() ? "each with an embedded node" : "each with its own daemon");
   }
 
   private void keep(Cluster cluster, List<Member> members, RunDirectory directory) {
     List<ChildProcess> processes = cluster.processes();
     cluster.keep();
     String object = AllReduce.FUNCTION + " " + AllReduce.COUNTER;
-    progress.line("Everything keeps running. Go on with, on any of the nodes:");
+    progress.line("Everything keeps running. Try these commands, on any of the nodes:");
     cluster.operatorToken().ifPresent(token -> progress.line("  export MISO_TOKEN_FILE=" + token));
     String miso = "  " + Launcher.command();
     progress.line(miso + " status --node " + members.get(0).grpc());
     progress.line(
         miso + " get " + object + " --node " + members.get(members.size() - 1).grpc());
     progress.line(miso + " add " + object + " 5 --node " + members.get(0).grpc());
-    progress.line("Output is in " + directory.path() + ". Stop it all, output included, with:");
+    progress.line(
+        "Output is in " + directory.path() + ". To stop everything and delete the output, run:");
     progress.line(
         "  kill " + processes.stream().map(p -> "" + p.pid()).collect(Collectors.joining(" ")));
   }

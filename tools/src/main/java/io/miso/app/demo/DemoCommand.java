@@ -15,9 +15,9 @@ import picocli.CommandLine.Spec;
     name = "demo",
     description = {
       "Add up a million integers with functions on several nodes.",
-      "Starts daemons and functions on this machine, sends the integers to the functions in chunks over HTTP, has every"
-          + " function add its sums to one shared counter, and compares the result on every node with the sum computed"
-          + " directly. Leaves nothing behind."
+      "Starts daemons and functions on this machine and sends the integers to the functions in chunks over HTTP. Each"
+          + " function adds its sums to one shared counter. The demo checks the result on every node, then stops its"
+          + " processes and removes its files."
     })
 public final class DemoCommand implements Tool, Callable<Integer> {
   private static final int MOST_NODES = 20;
@@ -29,57 +29,61 @@ public final class DemoCommand implements Tool, Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Nodes to start (${DEFAULT-VALUE}).")
+      description = "Number of nodes. Default: ${DEFAULT-VALUE}.")
   private int nodes;
 
   @Option(
       names = "--chunk-size",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Integers in a chunk (${DEFAULT-VALUE}).")
+      description = "Integers per chunk. Default: ${DEFAULT-VALUE}.")
   private int chunkSize;
 
   @Option(
       names = "--input",
       paramLabel = "FILE",
-      description = "File with one integer a line, to add up instead.")
+      description = "Add up the integers in this file, one per line.")
   private @Nullable Path input;
 
   @Option(
       names = "--numbers",
       paramLabel = "N",
-      description = "Integers to generate where there is no --input (1000000).")
+      description = "Number of integers to generate without --input. Default: 1000000.")
   private @Nullable Integer numbers;
 
-  @Option(names = "--embedded", description = "Functions are nodes themselves; no daemons.")
+  @Option(names = "--embedded", description = "Embed a node in each function; start no daemons.")
   private boolean embedded;
 
-  @Option(
-      names = "--secure",
-      description = "Nodes exchange states over TLS, and the function proves which it is.")
+  @Option(names = "--secure", description = "Use TLS between nodes and a token for the function.")
   private boolean secure;
 
-  @Option(names = "--keep", description = "Leave everything running and say how to go on.")
+  @Option(names = "--keep", description = "Leave everything running, and print commands to try.")
   private boolean keep;
 
   @Option(
-      names = "--cut",
+      names = "--partition",
       description =
-          "Instead: two nodes that are cut apart, count on, and agree again. Takes no other option.")
+          "Show a network partition instead: two nodes keep counting while disconnected, then converge. Takes no other option.")
   private boolean cut;
+
+  /** The released name of {@code --partition}. */
+  @Option(names = "--cut", hidden = true)
+  void cut(boolean isChosen) {
+    cut |= isChosen;
+  }
 
   @Override
   public Integer call() {
     require(nodes >= 1 && nodes <= MOST_NODES, "--nodes must be from 1 to " + MOST_NODES);
     require(chunkSize >= 1, "--chunk-size must be at least 1");
     require(numbers == null || numbers >= 1, "--numbers must be at least 1");
-    require(!secure || !embedded, "--secure and --embedded exclude each other");
-    require(numbers == null || input == null, "--numbers and --input exclude each other");
+    require(!secure || !embedded, "--secure and --embedded cannot be combined");
+    require(numbers == null || input == null, "--numbers and --input cannot be combined");
     Progress progress = new Progress(System.out, Boolean.getBoolean("miso.terminal"));
     if (cut) {
       require(
           spec.commandLine().getParseResult().matchedOptions().size() == 1,
-          "--cut takes no other option");
+          "--partition takes no other option");
       new Demo(new Cluster.Options(2, false, false, false), progress)
           .run(new CutDemo(progress)::play);
       return 0;

@@ -59,7 +59,7 @@ record FunctionClient(HttpClient http, String name, String address) {
       throw new UserFailure(name + " did not answer " + method + " " + path + ": " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new UserFailure("interrupted while " + name + " was asked", e);
+      throw new UserFailure("interrupted while waiting for " + name, e);
     }
   }
 }

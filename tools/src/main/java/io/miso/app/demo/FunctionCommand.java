@@ -32,7 +32,7 @@ public final class FunctionCommand implements Tool, Callable<Integer> {
   @Option(names = "--supervised", required = true, paramLabel = "BASE")
   private Path supervised = Path.of("");
 
-  @Option(names = "--embedded", description = "Be a node rather than use a daemon.")
+  @Option(names = "--embedded", description = "Embed a node instead of using a daemon.")
   private boolean embedded;
 
   @Override

@@ -34,7 +34,7 @@ final class Numbers {
       return read(reader, file.toString());
     } catch (NoSuchFileException e) {
       throw new UserFailure(
-          file + " does not exist; --input takes a file with one integer a line", e);
+          file + " does not exist; --input takes a file with one integer per line", e);
     } catch (IOException e) {
       throw new UserFailure("cannot read " + file + ": " + e.getMessage(), e);
     }
@@ -55,8 +55,8 @@ final class Numbers {
         continue;
       }
       if (blankLines > 0) {
-        throw new UserFailure(
-            source + ", line " + (count + 1) + " is blank, and it is not the end");
+        throw new UserFailure(source + ", line " + (count + 1)
+            + " is blank; blank lines are allowed only at the end");
       }
       if (count == numbers.length) {
         numbers = Arrays.copyOf(numbers, count * 2);
@@ -65,7 +65,7 @@ final class Numbers {
       count++;
     }
     if (count == 0) {
-      throw new UserFailure(source + " is empty; it must hold one integer a line");
+      throw new UserFailure(source + " is empty; it must hold one integer per line");
     }
     return Arrays.copyOf(numbers, count);
   }
@@ -77,7 +77,7 @@ final class Numbers {
       String shown =
           line.length() <= SHOWN_CHARACTERS ? line : line.substring(0, SHOWN_CHARACTERS) + "...";
       throw new UserFailure(
-          source + ", line " + lineNumber + ": '" + shown + "' is no integer of up to 64 bits", e);
+          source + ", line " + lineNumber + ": '" + shown + "' is not a 64-bit integer", e);
     }
   }
 

@@ -21,7 +21,7 @@ record Proofs(Path directory, Authority authority) {
           proofs.ofOperator(), authority.function("operator", List.of(), List.of("*"), null));
       return proofs;
     } catch (IOException e) {
-      throw new UserFailure("no certificates can be made: " + e.getMessage(), e);
+      throw new UserFailure("cannot create certificates: " + e.getMessage(), e);
     }
   }
 
@@ -44,7 +44,7 @@ record Proofs(Path directory, Authority authority) {
           "MISO_PEER_PORT",
           "0");
     } catch (IOException e) {
-      throw new UserFailure("no certificate can be made for " + name + ": " + e.getMessage(), e);
+      throw new UserFailure("cannot create a certificate for " + name + ": " + e.getMessage(), e);
     }
   }
 

@@ -17,7 +17,7 @@ record Workload(List<long[]> chunks, int count, long sum) {
   /**
    * Cuts numbers into chunks; the last may be smaller.
    *
-   * @throws UserFailure where a sum that the demo needs does not fit 64 bits: of a chunk, of all chunks, or of those of one sign,
+   * @throws UserFailure where a sum that the demo needs does not fit in 64 bits: of a chunk, of all chunks, or of those of one sign,
    *     which is what a counter keeps
    */
   static Workload of(long[] numbers, int chunkSize) {
@@ -49,7 +49,7 @@ record Workload(List<long[]> chunks, int count, long sum) {
   private static void requireFits(BigInteger sum, String what) {
     if (sum.abs().bitLength() > Long.SIZE - 1) {
       throw new UserFailure("the sum of " + what + " is " + sum
-          + ", which does not fit 64 bits; use smaller integers");
+          + ", which does not fit in 64 bits; use smaller integers");
     }
   }
 }

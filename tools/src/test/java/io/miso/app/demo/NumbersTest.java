@@ -38,7 +38,7 @@ final class NumbersTest {
   void badLine_isNamedByItsNumber() {
     assertThatThrownBy(() -> read("1\n2\nthree\n4"))
         .isInstanceOf(UserFailure.class)
-        .hasMessage("input, line 3: 'three' is no integer of up to 64 bits");
+        .hasMessage("input, line 3: 'three' is not a 64-bit integer");
   }
 
   @Test

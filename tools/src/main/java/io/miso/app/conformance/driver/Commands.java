@@ -120,7 +120,7 @@ final class Commands {
       case "deleteObject" -> object.deleteAsync();
       case "expireObject" ->
         object.expireAfterAsync(Duration.ofMillis(Elements.whole(command.get("value"))));
-      default -> throw new IllegalArgumentException("objects have no '" + verb + "'");
+      default -> throw new IllegalArgumentException("an object does not support '" + verb + "'");
     };
   }
 

@@ -6,6 +6,7 @@ import io.miso.app.conformance.Protocol;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.SettingsFiles;
 import io.miso.sdk.Miso;
 import io.miso.sdk.WhileAway;
 import io.miso.sdk.embedded.EmbeddedMiso;
@@ -29,12 +30,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "conformance-driver",
     hidden = true,
-    description = "Do with the Java SDK what a runner says.")
+    description = "Run the conformance runner's commands with the Java SDK.")
 public final class DriverCommand implements Tool, Callable<Integer> {
   /** A node that is started again takes its time on a busy machine. The runner waits for a minute. */
   private static final Duration PATIENCE = Duration.ofSeconds(50);
 
-  @Option(names = "--embedded", description = "Be a node rather than use a daemon.")
+  @Option(names = "--embedded", description = "Embed a node instead of using a daemon.")
   private boolean embedded;
 
   @Override
@@ -73,7 +74,7 @@ public final class DriverCommand implements Tool, Callable<Integer> {
         .overrides()
         .withFallback(ConfigFactory.parseMap(
             Map.of("miso.replication.repair-interval", "1 h", "miso.restore.timeout", "4 s")))
-        .withFallback(ConfigFactory.load()));
+        .withFallback(SettingsFiles.load()));
     try (MisoNode node = MisoNode.start(settings);
         Miso miso = EmbeddedMiso.of(node, Variables.text(environment, "MISO_FUNCTION_NAME"))) {
       node.firstRound().toCompletableFuture().join();

@@ -19,7 +19,7 @@ final class Elements {
   static Element element(@Nullable Object value) {
     Object java = java(value);
     if (java == null) {
-      throw new IllegalArgumentException("null is no element");
+      throw new IllegalArgumentException("an element must not be null");
     }
     return ElementWord.element(java);
   }
@@ -40,7 +40,7 @@ final class Elements {
     if (java(value) instanceof Number number) {
       return number.longValue();
     }
-    throw new IllegalArgumentException("no number: " + value);
+    throw new IllegalArgumentException("not a number: " + value);
   }
 
   @SuppressWarnings("unchecked") // the names in JSON are text

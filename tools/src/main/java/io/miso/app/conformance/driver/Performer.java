@@ -45,7 +45,7 @@ final class Performer {
    */
   record Deed(String verb, @Nullable Object value, @Nullable String to, Watching watching) {
     IllegalArgumentException unknown() {
-      return new IllegalArgumentException("this type has no '" + verb + "'");
+      return new IllegalArgumentException("this type does not support '" + verb + "'");
     }
   }
 
@@ -87,7 +87,7 @@ final class Performer {
       case "EWFlag" -> flag(place.getEWFlag(key), deed);
       case "DWFlag" -> flag(place.getDWFlag(key), deed);
       case "ORMap" -> map(place.getORMap(key, ANY), deed);
-      default -> throw new IllegalArgumentException("no type: " + type);
+      default -> throw new IllegalArgumentException("unknown type: " + type);
     };
   }
 

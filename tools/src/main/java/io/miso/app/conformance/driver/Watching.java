@@ -113,7 +113,7 @@ record Watching(
       case "EWFlag" -> change.getEWFlag();
       case "DWFlag" -> change.getDWFlag();
       case "ORMap" -> Performer.values(change.getORMap(ANY).keys());
-      default -> throw new IllegalArgumentException("no type: " + type);
+      default -> throw new IllegalArgumentException("unknown type: " + type);
     };
   }
 }
