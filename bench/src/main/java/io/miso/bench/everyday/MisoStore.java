@@ -155,7 +155,7 @@ final class MisoStore implements Store {
 
   private Crdts<String> writable(Turn turn, int key) {
     Duration ttl = turn.workload().ttl;
-    return ttl.isZero() ? object(turn, key) : object(turn, key).lasting(ttl);
+    return ttl.isZero() ? object(turn, key) : object(turn, key).withTtl(ttl);
   }
 
   @Override
