@@ -51,19 +51,22 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
     return store().dots().toList();
   }
 
-  /** Visits the live dots, each with what it wrote, in the order of dots. */
+  /** Calls the action for each live dot and its payload, in dot order. */
   public final void forEachLive(BiConsumer<Dot, W> action) {
     for (Live<W> each : store().dots()) {
       action.accept(each.dot(), each.write());
     }
   }
 
-  /** Tells each value that was written or removed since another state, some of them twice. Costs little more than that. */
+  /**
+   * Calls the action for each value that was written or removed since {@code before}, possibly
+   * twice. The cost is about proportional to the number of such values.
+   */
   public final void forEachChanged(S before, Consumer<Value> action) {
     store().forEachChanged(before.store(), action);
   }
 
-  /** The live dots, each with what it wrote, in the order of dots. A copy, which cannot be changed. */
+  /** Returns an unmodifiable copy of the live dots and their payloads, in dot order. */
   public final Map<Dot, W> liveDots() {
     Map<Dot, W> live = new LinkedHashMap<>();
     forEachLive(live::put);
