@@ -29,7 +29,7 @@ WATCHES = 8
 def miso_daemon() -> Iterator[Daemon]:
     """Has low limits, so that a test notices a session or a watch that was left open."""
     limits = f"-Dmiso.sessions.max={SESSIONS} -Dmiso.sessions.watches={WATCHES}"
-    with Daemon(MISO_JAVA_OPTS=f"{limits} -XX:TieredStopAtLevel=1") as daemon:
+    with Daemon(MISO_JAVA_OPTS=limits) as daemon:
         yield daemon
 
 

@@ -499,7 +499,6 @@ def test_tokens(authority: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         "MISO_SECURITY_DIR": str(authority / "one"),
         "MISO_PEER_HOST": "127.0.0.1",
         "MISO_PEER_PORT": "0",
-        "MISO_JAVA_OPTS": "-XX:TieredStopAtLevel=1",  # starts faster
     }
     with Daemon(**secure) as daemon:
         at: dict[str, object] = {"host": daemon.host, "port": daemon.port}
