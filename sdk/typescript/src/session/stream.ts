@@ -1,7 +1,8 @@
 // The session's one gRPC call, made directly on node:http2. @grpc/grpc-js is not used, because it cannot be loaded from an
 // ESM bundle, stalls under fake timers, and has no public way to let the process exit while a call is open.
+import { lookup } from "node:dns";
 import { type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders, connect } from "node:http2";
-import { type Socket, createConnection } from "node:net";
+import { type LookupFunction, type Socket, createConnection } from "node:net";
 import { unescape } from "node:querystring";
 import { MessageReader, prefixed } from "./messages";
 import { clearTimeout, setImmediate, setTimeout } from "./timers";
@@ -25,6 +26,9 @@ const MAX_BUFFERED_MB = 512;
 const Status = { OK: "0", PERMISSION_DENIED: "7", UNIMPLEMENTED: "12", UNAUTHENTICATED: "16" } as const;
 
 const NOT_A_NODE = "the server there does not offer MISO sessions";
+
+/** By default, "localhost" does not resolve to 127.0.0.1 on a machine whose other addresses are all IPv6. */
+const lookUpAllFamilies: LookupFunction = (host, options, callback) => lookup(host, { ...options, hints: 0 }, callback);
 
 export interface Endpoint {
   /** A name or an IP address, without brackets. */
@@ -64,7 +68,7 @@ export class SessionStream {
     private readonly owner: StreamOwner,
     private readonly keepalive = KEEPALIVE,
   ) {
-    this.socket = createConnection({ host, port, noDelay: true });
+    this.socket = createConnection({ host, port, noDelay: true, lookup: lookUpAllFamilies });
     // The URL is a placeholder: the socket is given, and a URL cannot hold an IPv6 zone.
     this.connection = connect("http://miso", { createConnection: () => this.socket, maxSessionMemory: MAX_BUFFERED_MB });
     this.connection.on("error", (error: Error) => this.close(reasonOf(error)));
