@@ -10,6 +10,10 @@ export function sharedNode(): Promise<TestNode> {
   return (shared ??= startNode(undefined, { environment: { MISO_STORAGE_MODE: "sync" } }));
 }
 
+export async function stopSharedNode(): Promise<void> {
+  await (await shared)?.stop();
+}
+
 /** Sets environment variables, and returns a function that restores the environment. */
 export function setEnvironment(variables: Record<string, string>): () => void {
   const original = process.env;
