@@ -17,7 +17,7 @@ class EscrowDeltaTest {
   private static final ReplicaId B = ALL.get(1);
 
   /** How many changes the histories have that are tried one by one. */
-  private static final int STEPS = 1 + Cases.STEPS;
+  private static final int STEPS = 1 + Integer.getInteger("miso.steps", 4);
 
   /** Births that counted, were given rights, and gave some to another one. */
   @Test

@@ -70,6 +70,7 @@ final class MisoProcess implements AutoCloseable {
     command.add("-XX:+UseSerialGC");
     command.add("-XX:TieredStopAtLevel=1");
     command.add("-XX:-UsePerfData");
+    command.add("-Djdk.net.hosts.file=" + Path.of("target/test-classes/hosts").toAbsolutePath());
     command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
     if (Runtime.version().feature() >= 24) { // as the launcher does; they would print warnings
       command.add("--sun-misc-unsafe-memory-access=allow");
