@@ -2,13 +2,15 @@ import io.miso.sdk.ElementType;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
+import java.time.Duration;
 
 /** A function that changes and reads a little of everything, at the node of MISO_HOST_IP and MISO_HOST_PORT, until it is ended. */
 final class Busy {
   private Busy() {}
 
   public static void main(String[] args) throws InterruptedException {
-    try (Miso miso = Miso.connect()) {
+    Duration patience = Duration.ofMinutes(1); // six JVMs start at once
+    try (Miso miso = Miso.builder().connectTimeout(patience).callTimeout(patience).connect()) {
       StatefulObject object = miso.statefulObject();
       for (long i = 0; ; i++) {
         object.getPNCounter("sum").add(1);

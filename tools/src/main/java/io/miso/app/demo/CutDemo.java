@@ -63,7 +63,7 @@ record CutDemo(Progress progress) {
     if (Stopwatch.await(APART, () -> here.getValue() != 12 || there.getValue() != 102)) {
       throw new UserFailure("a change crossed the network partition");
     }
-    show("partitioned: node-1 adds 10, node-2 adds 100", here, there);
+    show("partition: node-1 adds 10, node-2 adds 100", here, there);
 
     ways.forEach(Relay::open);
     Stopwatch watch = Stopwatch.start();
