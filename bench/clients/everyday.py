@@ -15,8 +15,9 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import islice
 from typing import TypedDict
 
-import miso
 import redis
+
+import miso
 from miso import aio
 
 MODULUS = 2**31 - 1
