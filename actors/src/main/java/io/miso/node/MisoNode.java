@@ -385,7 +385,12 @@ public final class MisoNode implements AutoCloseable {
           .thenCompose(done -> {
             lives.stop();
             return Farewell.within(
-                "stopping", STOP_TIMEOUT, lives.over().thenCompose(over -> system.end()));
+                "stopping",
+                STOP_TIMEOUT,
+                lives
+                    .over()
+                    .thenCombine(listening.drain(), (over, drained) -> Done.getInstance())
+                    .thenCompose(over -> system.end()));
           })
           .thenRun(() -> {
             operations.batches().stopped();

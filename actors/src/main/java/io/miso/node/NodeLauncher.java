@@ -2,13 +2,13 @@ package io.miso.node;
 
 import akka.actor.typed.ActorSystem;
 import akka.grpc.GrpcServiceException;
-import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.ServerBuilder;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
+import akka.japi.function.Function;
 import io.grpc.Status;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
@@ -35,6 +35,7 @@ import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.storage.KeptNode;
 import io.miso.node.storage.Storage;
+import io.miso.node.transport.ConnectionGuard;
 import io.miso.node.transport.Descriptors;
 import io.miso.node.transport.GrpcPeerTransport;
 import io.miso.node.transport.Listening;
@@ -71,11 +72,17 @@ final class NodeLauncher {
   private final LimitCounts limits = new LimitCounts();
   private final Descriptors descriptors;
   private final Runnable withheld;
+  private final ConnectionGuard functionConnections;
 
   private NodeLauncher(NodeSettings settings, NodeSystem system, Runnable withheld) {
     this.settings = settings;
     this.system = system;
     this.withheld = withheld;
+    this.functionConnections = ConnectionGuard.plaintext(
+        !settings.security().isOpenTo(OpenTo.FUNCTIONS),
+        settings.connections(),
+        Runtime.getRuntime().maxMemory(),
+        limits);
     this.descriptors =
         Descriptors.ofProcess(settings.connections().freeDescriptors(), NodeClock.system());
   }
@@ -118,10 +125,15 @@ final class NodeLauncher {
     @Nullable NodeTls tls = security.tls();
     GrpcPeerTransport transport = new GrpcPeerTransport(system.streams(), settings, tls);
     ServerBinding binding = bind();
-    Listening listening = new Listening(binding, Optional.empty());
+    Listening listening = new Listening(binding, Optional.empty(), List.of(functionConnections));
     try {
       if (tls != null) {
-        listening = new Listening(binding, Optional.of(bindForPeers(tls, transport)));
+        ConnectionGuard peers = ConnectionGuard.tls(
+            tls, settings.connections(), Runtime.getRuntime().maxMemory(), limits);
+        listening = new Listening(
+            binding,
+            Optional.of(bindForPeers(tls, peers, transport)),
+            List.of(functionConnections, peers));
       }
       security.keepUpToDate(system, transport);
       security.warn();
@@ -154,7 +166,8 @@ final class NodeLauncher {
                 new GrpcServiceException(Status.PERMISSION_DENIED.withDescription(
                     "this cluster requires node certificates; peers must connect to port "
                         + listening.peerPort() + " (see docs/security.md)")))
-            : peerRequests(transport, false),
+            : plaintextPeers(transport),
+        functionConnections,
         node.clock(),
         system.streams(),
         node.limits());
@@ -243,28 +256,39 @@ final class NodeLauncher {
 
   private ServerBinding bind() {
     return await(
-        server(settings.grpcHost(), settings.grpcPort()).bind(this::handle),
+        server(settings.grpcHost(), settings.grpcPort(), functionConnections).bind(this::handle),
         "cannot listen",
         forFunctions());
   }
 
-  private ServerBinding bindForPeers(NodeTls tls, GrpcPeerTransport transport) {
+  private ServerBinding bindForPeers(
+      NodeTls tls, ConnectionGuard guard, GrpcPeerTransport transport) {
     Place place = new Place(
         settings.security().host(), settings.security().port(), "MISO_PEER_PORT", "MISO_PEER_HOST");
     return await(
-        server(place.host(), place.port())
-            .enableHttps(ConnectionContext.httpsServer(tls::ofCaller))
+        server(place.host(), place.port(), guard)
             .bind(new PeerDoor(peerRequests(transport, true), tls, settings.clusterName())),
         "cannot listen for peers",
         place);
   }
 
-  private ServerBuilder server(String host, int port) {
+  private ServerBuilder server(String host, int port, ConnectionGuard guard) {
     return Http.get(system.system())
         .newServerAt(host, port)
-        .withSettings(
-            Servers.grpc(settings.connections(), system.serverSettings(), descriptors, limits))
+        .withSettings(Servers.grpc(
+            settings.connections(), system.serverSettings(), guard, descriptors, limits))
+        .enableHttps(guard.context())
         .withMaterializer(system.streams());
+  }
+
+  /** Serves peers without certificates. If that is allowed, they need no token either. */
+  private Function<HttpRequest, CompletionStage<HttpResponse>> plaintextPeers(
+      GrpcPeerTransport transport) {
+    PeerRequests peers = peerRequests(transport, false);
+    return request -> {
+      functionConnections.authenticate(request);
+      return peers.apply(request);
+    };
   }
 
   private PeerRequests peerRequests(GrpcPeerTransport transport, boolean isEncrypted) {

@@ -151,12 +151,13 @@ public final class CaCommand implements Callable<Integer> {
         Instant ends =
             days == null ? null : Clock.systemUTC().instant().plus(Duration.ofDays(days));
         String token = Authority.of(directory).function(function, reads, writes, ends);
-        System.err.println("token id (needed to revoke it): " + Authority.id(token));
+
         if (output.equals("-")) {
           System.out.println(token);
         } else {
           Authority.write(Path.of(output), token + "\n");
         }
+        System.err.println("token id (needed to revoke it): " + Authority.id(token));
       });
     }
   }

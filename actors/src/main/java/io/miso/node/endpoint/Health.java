@@ -74,7 +74,7 @@ final class Health {
     try {
       watcher.complete();
     } catch (IllegalStateException alreadyEnded) {
-      LOG.debug("a watcher of the health went at the same moment");
+      LOG.debug("a health watcher had already disconnected");
     }
   }
 

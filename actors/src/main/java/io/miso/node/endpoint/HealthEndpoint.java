@@ -76,7 +76,7 @@ record HealthEndpoint(Health health, Set<String> services, Materializer material
 
   private HealthCheckResponse check(String service) {
     if (!isKnown(service)) {
-      throw Statuses.notFound("this node serves no '" + service + "'");
+      throw Statuses.notFound("unknown service '" + service + "'");
     }
     return health.now();
   }

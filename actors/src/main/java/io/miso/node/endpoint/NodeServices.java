@@ -25,6 +25,7 @@ import io.miso.node.security.Guard;
 import io.miso.node.session.Sessions;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.transport.ConnectionGuard;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -65,12 +66,13 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
       Supplier<FunctionView> view,
       Sessions sessions,
       Function<HttpRequest, CompletionStage<HttpResponse>> replication,
+      ConnectionGuard connections,
       NodeClock clock,
       Materializer mat,
       LimitCounts limits) {
     this.sessions = sessions;
     this.system = mat.system();
-    this.calls = new Calls(settings, guard, clock, mat, limits);
+    this.calls = new Calls(settings, guard, connections::authenticate, clock, mat, limits);
     Map<ServiceDescription, Function<HttpRequest, CompletionStage<HttpResponse>>> services =
         UnaryServices.of(
             settings,
@@ -86,7 +88,7 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     services.put(HealthEndpoint.DESCRIPTION, new HealthEndpoint(health, byName.keySet(), mat));
     services.forEach(
         (service, handler) -> byName.put(service.name(), checked(service.name(), handler)));
-    ReflectionEndpoint reflection = new ReflectionEndpoint(services.keySet(), system);
+    ReflectionEndpoint reflection = new ReflectionEndpoint(services.keySet(), connections, system);
     byName.put(ReflectionEndpoint.V1, reflection);
     byName.put(ReflectionEndpoint.V1_ALPHA, reflection);
   }
@@ -154,7 +156,7 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     }
     String path = request.getUri().path();
     return Statuses.response(
-        Statuses.unimplemented("this node serves no '" + path + "'; its services are "
+        Statuses.unimplemented("unknown service in '" + path + "'; this node's services are "
             + String.join(", ", new TreeSet<>(byName.keySet()))),
         system);
   }

@@ -7,14 +7,17 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.RequestEntity;
+import akka.http.scaladsl.model.HttpEntity;
 import akka.japi.function.Function;
 import io.miso.node.endpoint.call.Statuses;
+import io.miso.node.transport.ConnectionGuard;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Server reflection by Akka gRPC, which knows version v1alpha. Version v1 has the same messages under another name, so it is served as well. */
-record ReflectionEndpoint(Function<HttpRequest, CompletionStage<HttpResponse>> alpha)
+record ReflectionEndpoint(
+    Function<HttpRequest, CompletionStage<HttpResponse>> alpha, ConnectionGuard connections)
     implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   static final String V1 = "grpc.reflection.v1.ServerReflection";
   static final String V1_ALPHA = "grpc.reflection.v1alpha.ServerReflection";
@@ -22,16 +25,37 @@ record ReflectionEndpoint(Function<HttpRequest, CompletionStage<HttpResponse>> a
   /** Of all questions of one stream; each is a name or two. */
   private static final long MOST_BYTES = 1 << 20;
 
-  ReflectionEndpoint(Collection<ServiceDescription> services, ActorSystem system) {
-    this(ServerReflection.create(services, system));
+  /** The heap that the stages of one reflection stream take. */
+  private static final long HEAP_PER_STREAM = 32 << 10;
+
+  ReflectionEndpoint(
+      Collection<ServiceDescription> services, ConnectionGuard connections, ActorSystem system) {
+    this(ServerReflection.create(services, system), connections);
   }
 
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) throws Exception {
     String method = request.getUri().path().substring(request.getUri().path().lastIndexOf('/'));
-    return alpha.apply(request
-        .withUri(request.getUri().path("/" + V1_ALPHA + method))
-        .withEntity(limited(request)));
+    connections.charge(request, HEAP_PER_STREAM);
+    return alpha
+        .apply(request
+            .withUri(request.getUri().path("/" + V1_ALPHA + method))
+            .withEntity(limited(request)))
+        .thenApply(response -> charged(request, response));
+  }
+
+  /** Responses are far larger than requests, need no token, and pile up if the client does not read. */
+  private HttpResponse charged(HttpRequest request, HttpResponse response) {
+    if (!(response.entity() instanceof HttpEntity.Chunked entity)) {
+      return response;
+    }
+    return response.withEntity(new HttpEntity.Chunked(
+        entity.contentType(),
+        entity
+            .chunks()
+            .asJava()
+            .takeWhile(part -> connections.charge(request, part.data().size()))
+            .asScala()));
   }
 
   /** A stream that goes beyond is ended with a status. */
@@ -41,7 +65,7 @@ record ReflectionEndpoint(Function<HttpRequest, CompletionStage<HttpResponse>> a
         request.entity().getContentType(), request.entity().getDataBytes().map(bytes -> {
           if (left.addAndGet(-bytes.length()) < 0) {
             throw Statuses.tooLarge(
-                "request", "has more than " + MOST_BYTES + " bytes, the limit of one stream");
+                "request", "exceeds the limit of " + MOST_BYTES + " bytes per reflection stream");
           }
           return bytes;
         }));

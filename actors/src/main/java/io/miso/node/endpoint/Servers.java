@@ -1,10 +1,12 @@
 package io.miso.node.endpoint;
 
 import akka.http.javadsl.settings.ServerSettings;
+import akka.io.Inet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Connections;
+import io.miso.node.transport.ConnectionGuard;
 import io.miso.node.transport.Descriptors;
 import io.miso.node.transport.OpenConnections;
 import java.util.List;
@@ -16,12 +18,16 @@ public final class Servers {
 
   private Servers() {}
 
-  /** How requests are read. Of a header that cannot be, the log has all that is in it, unless it may be a token. */
+  /** Keeps the values of invalid headers, which may be tokens, out of the log. */
   private static Config ownParsing(Config others) {
     return ConfigFactory.parseMap(Map.of(
             SERVER + "parsing.ignore-illegal-header-for",
             List.of("authorization", "proxy-authorization", "cookie"),
-            // For who opened a connection to the port for nodes.
+
+            // A parsed header can take 25 times its size, and the node reads all headers as text.
+            SERVER + "parsing.modeled-header-parsing",
+            "off",
+            // The peer port checks the client's certificate on every request.
             SERVER + "parsing.ssl-session-attribute",
             "on"))
         .withFallback(others);
@@ -33,7 +39,11 @@ public final class Servers {
    * @param others the settings that do not depend on the node's
    */
   public static ServerSettings grpc(
-      Connections settings, Config others, Descriptors descriptors, LimitCounts refusals) {
+      Connections settings,
+      Config others,
+      ConnectionGuard guard,
+      Descriptors descriptors,
+      LimitCounts refusals) {
     Config own = ConfigFactory.parseMap(Map.of(
         SERVER + "http2.max-resets",
         settings.resets(),
@@ -43,7 +53,8 @@ public final class Servers {
             : settings.idleTime().toMillis() + " ms"));
     return bounded(
         ServerSettings.create(own.withFallback(ownParsing(others))),
-        OpenConnections.ofGrpc(settings.most(), descriptors, refusals));
+        OpenConnections.ofGrpc(guard.maxConnections(), descriptors, refusals),
+        guard);
   }
 
   /** Of a server beside it, for probes. */
@@ -55,7 +66,7 @@ public final class Servers {
   }
 
   /** Akka's own limit would be reached without a word. */
-  private static ServerSettings bounded(ServerSettings settings, OpenConnections connections) {
-    return settings.withMaxConnections(Integer.MAX_VALUE).withSocketOptions(List.of(connections));
+  private static ServerSettings bounded(ServerSettings settings, Inet.SocketOption... options) {
+    return settings.withMaxConnections(Integer.MAX_VALUE).withSocketOptions(List.of(options));
   }
 }

@@ -189,7 +189,7 @@ record SessionRequests(
             if (failure instanceof IOException) {
               failStage(failure);
             } else {
-              log.debug("the stream of a session broke: {}", failure.toString());
+              log.debug("a session stream failed: {}", failure.toString());
               completeStage();
             }
           }

@@ -81,12 +81,12 @@ public final class Descriptors {
     areShort = left < (wereShort ? free + free / 4 : free);
     if (areShort && !wereShort) {
       log.warn(
-          "{} of {} file descriptors are in use: no further connection is taken until some are free, and those that there are"
-              + " are served (setting miso.connections.free-descriptors; ulimit -n raises how many there are)",
+          "{} of {} file descriptors are in use. Rejecting new connections until some are free; existing connections"
+              + " continue (setting miso.connections.free-descriptors). Raise ulimit -n.",
           Math.min(open, usage.most()),
           usage.most());
     } else if (wereShort && !areShort) {
-      log.info("file descriptors are free again, and connections are taken");
+      log.info("file descriptors are available again; accepting new connections");
     }
     if (areShort && open >= usage.most() - 1) {
       letGo();
@@ -107,7 +107,7 @@ public final class Descriptors {
         held.add(SocketChannel.open());
       }
     } catch (IOException e) {
-      log.debug("no file descriptor can be held: {}", e.toString());
+      log.debug("cannot reserve a file descriptor: {}", e.toString());
     }
   }
 
@@ -116,7 +116,7 @@ public final class Descriptors {
       try {
         held.remove().close();
       } catch (IOException e) {
-        log.debug("a socket that was never connected does not close: {}", e.toString());
+        log.debug("cannot close a reserved file descriptor: {}", e.toString());
       }
     }
   }

@@ -22,7 +22,7 @@ public final class FrameLimit {
    * Bytes to come.
    *
    * @param refusedBy counts what is refused, and names the setting
-   * @param faults from what is wrong, for example "began a frame of 9 bytes"
+   * @param faults from what is wrong, for example "sent a frame of 9 bytes"
    */
   public FrameLimit(
       long maxFrameBytes, Supplier<String> refusedBy, Function<String, RuntimeException> faults) {
@@ -52,7 +52,7 @@ public final class FrameLimit {
 
   private void header(int octet) {
     if (headerSeen == 0 && octet != 0) {
-      throw faults.apply("sent a frame that is compressed or no gRPC");
+      throw faults.apply("sent a compressed or invalid gRPC frame");
     }
     length = length << 8 | octet;
     headerSeen++;
@@ -60,8 +60,8 @@ public final class FrameLimit {
       return;
     }
     if (length > maxFrameBytes) {
-      throw faults.apply("began a frame of " + length + " bytes, more than the " + maxFrameBytes
-          + " that this node says it accepts " + refusedBy.get());
+      throw faults.apply("sent a frame of " + length + " bytes, which exceeds this node's limit of "
+          + maxFrameBytes + " bytes " + refusedBy.get());
     }
     bodyLeft = length;
     headerSeen = 0;

@@ -83,9 +83,9 @@ final class FrameQueue implements PeerStream {
     long bytes = frame.getSerializedSize();
     long before = waitingBytes.getAndAdd(bytes);
     if (before > 0 && before + bytes > maxWaitingBytes) {
-      cut(before + " bytes wait for it");
+      cut(before + " bytes are queued");
     } else if (queue.offer(frame) == QueueOfferResult.dropped()) {
-      cut(CAPACITY + " frames wait for it");
+      cut(CAPACITY + " frames are queued");
     }
   }
 
@@ -117,7 +117,8 @@ final class FrameQueue implements PeerStream {
 
   @SuppressWarnings("FutureReturnValueIgnored") // shutting down a kill switch does not fail
   private void cut(String what) {
-    PeerFaultException doesNotRead = new PeerFaultException("does not read its stream, " + what);
+    PeerFaultException doesNotRead =
+        new PeerFaultException("is not reading its stream (" + what + ")");
     fault = doesNotRead;
     finish(() -> queue.fail(new GrpcServiceException(
         Status.RESOURCE_EXHAUSTED.withDescription(doesNotRead.getMessage()))));
@@ -130,7 +131,7 @@ final class FrameQueue implements PeerStream {
       try {
         end.run();
       } catch (IllegalStateException alreadyEnded) {
-        log.debug("{} had ended its stream already", remote);
+        log.debug("{} had already closed its stream", remote);
       }
     }
   }

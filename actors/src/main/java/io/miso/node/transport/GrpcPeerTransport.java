@@ -219,7 +219,7 @@ public final class GrpcPeerTransport implements PeerTransport {
           .protocols(NodeTls.VERSION)
           .build();
     } catch (SSLException e) {
-      throw new IllegalStateException("this Java has no TLS 1.3", e);
+      throw new IllegalStateException("this JVM does not support TLS 1.3", e);
     }
   }
 }

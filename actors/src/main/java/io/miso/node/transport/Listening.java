@@ -4,7 +4,9 @@ import akka.Done;
 import akka.http.javadsl.ServerBinding;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -12,7 +14,15 @@ import java.util.concurrent.CompletionStage;
  *
  * @param peers where nodes have certificates; otherwise they come to the port for functions
  */
-public record Listening(ServerBinding functions, Optional<ServerBinding> peers) {
+public record Listening(
+    ServerBinding functions, Optional<ServerBinding> peers, List<ConnectionGuard> guards) {
+
+  /** Completes when the connections are gone after {@link #terminate}, in a second at most. */
+  public CompletionStage<Void> drain() {
+    return CompletableFuture.allOf(guards.stream()
+        .map(guard -> guard.drain().toCompletableFuture())
+        .toArray(CompletableFuture<?>[]::new));
+  }
 
   /** Where functions come. */
   public InetSocketAddress address() {

@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketOption;
 import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -25,11 +23,6 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
 
   /** Closed ones are looked for once there are so many more. */
   private static final int FEW = 64;
-
-  private static final int ENHANCE_YOUR_CALM = 11;
-  private static final int SETTINGS = 4;
-  private static final int GOAWAY = 7;
-  private static final int FRAME_HEADER_BYTES = 9;
 
   private final Limit limit;
   private final int most;
@@ -67,7 +60,7 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
       keepAlive(socket);
       take(socket);
     } catch (IOException | RuntimeException e) {
-      log.debug("a connection broke as it began: {}", e.toString());
+      log.debug("a new connection failed: {}", e.toString());
     }
   }
 
@@ -96,7 +89,7 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
     if (each.hasNext()) {
       Socket oldest = each.next();
       each.remove();
-      say(reached, "the connection open longest ends for a new one " + refusals.refusedBy(reached));
+      say(reached, "closing the oldest connection for each new one " + refusals.refusedBy(reached));
       if (!oldest.isClosed()) {
         oldest.shutdownInput();
       }
@@ -105,11 +98,11 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
 
   /** Without input the server closes it, and nothing is done of what the client has sent already. */
   private void refuse(Socket socket, Limit reached) throws IOException {
-    String why =
-        "this node takes no more connections for the moment " + refusals.refusedBy(reached);
+    String why = "connection limit reached: the node is rejecting new connections "
+        + refusals.refusedBy(reached);
     say(reached, why);
     try {
-      socket.getChannel().write(farewell(why));
+      socket.getChannel().write(Http2Frames.rejection(0, Http2Frames.ENHANCE_YOUR_CALM, why));
     } finally {
       socket.shutdownInput();
     }
@@ -121,23 +114,6 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
       wasSaid = true;
       log.warn("{} connections are open: {}", open.size(), what);
     }
-  }
-
-  /** The greeting of HTTP/2, and the frame that ends a connection: clients show their user the text in it. */
-  private static ByteBuffer farewell(String why) {
-    byte[] text = why.getBytes(StandardCharsets.US_ASCII);
-    int bytes = 2 * Integer.BYTES + text.length;
-    return ByteBuffer.allocate(2 * FRAME_HEADER_BYTES + bytes)
-        .putInt(SETTINGS)
-        .put((byte) 0)
-        .putInt(0)
-        .putInt(bytes << Byte.SIZE | GOAWAY)
-        .put((byte) 0)
-        .putInt(0)
-        .putInt(0)
-        .putInt(ENHANCE_YOUR_CALM)
-        .put(text)
-        .flip();
   }
 
   /** An idle connection is kept for as long as its client is there, and one whose machine went away is noticed after four minutes. */

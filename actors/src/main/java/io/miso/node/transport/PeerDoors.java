@@ -65,8 +65,9 @@ final class PeerDoors {
     if (settings.security().isOpenTo(OpenTo.PEERS)) {
       return new Door(address, false);
     }
-    throw new IOException("nobody speaks TLS there, as nodes with certificates do at the port that "
-        + "MISO_PEER_PORT names; MISO_OPEN_TO=peers serves those that have none yet");
+    throw new IOException(
+        "the address does not accept TLS. Check that it names the peer port (MISO_PEER_PORT), "
+            + "or set MISO_OPEN_TO=peers to connect to nodes without certificates");
   }
 
   /** Whether somebody answers HTTP/2 that is not encrypted: with settings, as its first frame has to be. */

@@ -20,13 +20,12 @@ final class PeerFaults {
         return each;
       }
       if (each instanceof InvalidProtocolBufferException malformed) {
-        return new PeerFaultException(
-            "sent bytes that are no frame (" + malformed.getMessage() + ")");
+        return new PeerFaultException("sent a malformed frame (" + malformed.getMessage() + ")");
       }
       if (each instanceof StatusRuntimeException status
           && status.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
         return new PeerFaultException(
-            "began a frame that is larger than this node accepts (" + status.getMessage() + ")");
+            "sent a frame that exceeds this node's limit (" + status.getMessage() + ")");
       }
       each = each.getCause();
     }

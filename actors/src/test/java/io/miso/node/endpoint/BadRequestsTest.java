@@ -217,7 +217,8 @@ final class BadRequestsTest {
   @Test
   void servicesAndMethodsThatAreNotThere_areNamedAsSuch() {
     assertThat(NODE.refusal("miso.middleware.ListService/Get", new byte[0]).getDescription())
-        .startsWith("this node serves no '/miso.middleware.ListService/Get'; its services are ")
+        .startsWith(
+            "unknown service in '/miso.middleware.ListService/Get'; this node's services are ")
         .contains("miso.middleware.SetService");
     assertThat(NODE.refusal(PNCOUNTERS + "Get", new byte[0]).getDescription())
         .startsWith("this service has no method 'Get'");

@@ -16,11 +16,11 @@ import java.util.Map;
 final class WireConnection implements AutoCloseable {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
   private static final int DATA = 0;
-  private static final int HEADERS = 1;
+  static final int HEADERS = 1;
   private static final int RST_STREAM = 3;
   private static final int SETTINGS = 4;
   static final int GOAWAY = 7;
-  private static final int CONTINUATION = 9;
+  static final int CONTINUATION = 9;
   private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
   private static final int ACK = 1;
@@ -73,15 +73,19 @@ final class WireConnection implements AutoCloseable {
 
   /** The next frame; settings are confirmed. */
   private Frame next() throws IOException {
+    return next(true);
+  }
+
+  private Frame next(boolean isCalling) throws IOException {
     int head = in.readInt();
     Frame frame =
         new Frame(head & 0xff, in.read(), in.readInt(), ByteBuffer.wrap(in.readNBytes(head >>> 8)));
-    if (frame.type == GOAWAY) {
+    if (frame.type == GOAWAY && (isCalling || frame.payload.getInt(4) != 0)) {
       throw new EOFException("the node ended the connection with error "
           + frame.payload.getInt(4)
           + " " + StandardCharsets.UTF_8.decode(frame.payload.position(8)));
     }
-    if (frame.type == SETTINGS && (frame.flags & ACK) == 0) {
+    if (isCalling && frame.type == SETTINGS && (frame.flags & ACK) == 0) {
       send(SETTINGS, ACK, 0, new byte[0]);
     }
     return frame;
@@ -130,7 +134,23 @@ final class WireConnection implements AutoCloseable {
     block.writeBytes(bytes);
   }
 
-  private void send(int type, int flags, int stream, byte[] payload) throws IOException {
+  /** Sends the header of a frame without its payload. */
+  void announce(int type, int stream, int length) throws IOException {
+    out.write(ByteBuffer.allocate(9)
+        .putInt((length << 8) | type)
+        .put((byte) 0)
+        .putInt(stream)
+        .array());
+  }
+
+  /** Reads until the node closes the connection, and throws its reason. */
+  void awaitEnd() throws IOException {
+    while (true) {
+      next(false);
+    }
+  }
+
+  void send(int type, int flags, int stream, byte[] payload) throws IOException {
     out.write(ByteBuffer.allocate(9 + payload.length)
         .putInt((payload.length << 8) | type)
         .put((byte) flags)

@@ -19,6 +19,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.ReplicationServiceGrpc;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
+import io.miso.node.RecordedLog;
 import io.miso.node.TestNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -54,6 +55,7 @@ class CertificatesTest {
   @TempDir
   static Path shared;
 
+  private static TestCertificate authority;
   private static Path first;
   private static Path second;
   private static Path stranger;
@@ -63,11 +65,15 @@ class CertificatesTest {
       + ThreadLocalRandom.current().nextInt(250) + ".";
 
   @BeforeAll
-  static void makeCertificates() throws IOException {
-    Authority authority = Authority.create(shared.resolve("ca"), "edge", "-20d");
-    first = authority.node("first");
-    second = authority.node("second");
-    stranger = Authority.create(shared.resolve("other"), "edge").node("stranger");
+  static void makeCertificates() throws Exception {
+    authority = TestCertificate.root("edge", 2020, 2300);
+    first = files(authority, "first");
+    second = files(authority, "second");
+    stranger = files(TestCertificate.root("edge", 2020, 2300), "stranger");
+  }
+
+  private static Path files(TestCertificate issuer, String name) throws Exception {
+    return issuer.node(shared.resolve(name), 2020, 2200);
   }
 
   private MisoNode node(int number, String security, String seed) {
@@ -126,11 +132,13 @@ class CertificatesTest {
 
   @Test
   void whoHasNoCertificate_orOneOfAnotherAuthority_isNotServed() throws Exception {
-    try (MisoNode one = node(1, with(first), "2:5001");
+    try (RecordedLog log = new RecordedLog();
+        MisoNode one = node(1, with(first), "2:5001");
         MisoNode plain = node(2, "", "1:5001");
         MisoNode strange = node(3, with(stranger), "1:5002")) {
       NodeCalls.add(one, COUNTER);
-      Thread.sleep(3_000);
+      log.await("requires node certificates");
+      log.await("is not signed by a CA");
       assertThat(reachable(one)).isZero();
       assertThat(NodeCalls.value(plain, COUNTER)).isZero();
       assertThat(NodeCalls.value(strange, COUNTER)).isZero();
@@ -150,7 +158,7 @@ class CertificatesTest {
   @Test
   void nodeThatIsRevoked_isLeftOut_andServedAgainWithANewCertificate() throws Exception {
     Path directory = Files.createDirectory(shared.resolve("changing"));
-    copy(Authority.of(shared.resolve("ca")).node("third"), directory);
+    copy(files(authority, "third"), directory);
     Path other = Files.createDirectory(shared.resolve("revoking"));
     copy(first, other);
     try (MisoNode one = node(1, with(other), "2:5002");
@@ -163,7 +171,7 @@ class CertificatesTest {
         assertThat(reachable(one)).isZero();
         return null;
       });
-      copy(Authority.of(shared.resolve("ca")).node("fourth"), directory);
+      copy(files(authority, "fourth"), directory);
 
       assertTheyAgree(one, two);
     }
@@ -177,26 +185,27 @@ class CertificatesTest {
   }
 
   @Test
-  void certificateThatBeginsInTenYears_isGood_andOneThatEndedIsRefused_untilItIsReplaced()
+  void certificateThatIsNotValidYet_isGood_andOneThatEndedIsRefused_untilItIsReplaced()
       throws Exception {
-    Authority authority = Authority.of(shared.resolve("ca"));
-    Path early = authority.node("early", "+10y", 365);
+
+    Path early = authority.node(shared.resolve("early"), 2150, 2200);
     Path replaced = Files.createDirectory(shared.resolve("replaced"));
-    copy(authority.node("short", "+0d", 1), replaced);
+    copy(files(authority, "valid"), replaced);
     try (MisoNode one = node(1, with(early), "2:5002");
         MisoNode two = node(2, with(replaced), "1:5002")) {
       assertTheyAgree(one, two);
     }
     Path ending = Files.createDirectory(shared.resolve("ending"));
-    copy(authority.node("ended", "-10d", 5), ending);
-    try (MisoNode one = node(1, with(early), "2:5002");
+    copy(authority.node(shared.resolve("ended"), 2020, 2021), ending);
+    try (RecordedLog log = new RecordedLog();
+        MisoNode one = node(1, with(early), "2:5002");
         MisoNode two = node(2, with(ending), "1:5002")) {
       NodeCalls.add(one, COUNTER);
       NodeCalls.add(two, COUNTER);
-      Thread.sleep(2_000);
+      log.await("expired at 2021-01-01T00:00:00Z; this node's clock reads");
       assertThat(reachable(one)).isZero();
       assertThat(NodeCalls.value(two, COUNTER)).isEqualTo(1);
-      copy(authority.node("new"), ending);
+      copy(files(authority, "new"), ending);
       NodeCalls.await(two, () -> {
         assertThat(NodeCalls.value(two, COUNTER)).isEqualTo(2);
         return null;
@@ -356,7 +365,7 @@ class CertificatesTest {
   /** All have the third as their seed, which stays away. */
   @Test
   void nodesThatStartAgain_meet_withNothingElseToReach() throws Exception {
-    Path third = Authority.of(shared.resolve("ca")).node("seed");
+    Path third = files(authority, "seed");
     Path[] files = {first, second, third};
     MisoNode[] nodes = new MisoNode[files.length];
     try {
@@ -438,9 +447,9 @@ class CertificatesTest {
     };
     copy(first, own[0]);
     copy(second, own[1]);
-    Authority next = Authority.create(shared.resolve("next"), "edge");
-    String both = Files.readString(first.resolve("ca.crt"))
-        + Files.readString(shared.resolve("next").resolve("ca.crt"));
+    TestCertificate next = TestCertificate.root("edge", 2020, 2300);
+    Path nextOnly = Files.writeString(shared.resolve("next.crt"), next.pem());
+    String both = Files.readString(first.resolve("ca.crt")) + next.pem();
     try (MisoNode one = node(1, with(own[0]), "2:5002");
         MisoNode two = node(2, with(own[1]), "1:5002");
         Load load = new Load(one, two)) {
@@ -450,16 +459,14 @@ class CertificatesTest {
         assertTheyAgree(one, two);
       }
       for (Path each : own) {
-        copy(next.node(each.getFileName().toString()), each);
+        copy(files(next, "next-" + each.getFileName()), each);
         Files.writeString(each.resolve("ca.crt"), both);
         assertTheyAgree(one, two);
       }
       Thread.sleep(500); // until both files were read again
       for (Path each : own) {
         Files.copy(
-            shared.resolve("next").resolve("ca.crt"),
-            each.resolve("ca.crt"),
-            java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+            nextOnly, each.resolve("ca.crt"), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         assertTheyAgree(one, two);
       }
       long added = load.end();

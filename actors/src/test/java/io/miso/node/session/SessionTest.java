@@ -171,7 +171,7 @@ final class SessionTest {
       client.greet(test.getDisplayName(), ByteString.EMPTY);
       client.perform(0, 1, add(1)).perform(0, 3, add(1));
     });
-    assertEnds("RESOURCE_EXHAUSTED: the client began a frame", client -> {
+    assertEnds("RESOURCE_EXHAUSTED: the client sent a frame", client -> {
       client.greet(test.getDisplayName(), ByteString.EMPTY);
       client.perform(
           0,

@@ -37,7 +37,7 @@ final class FrameLimitTest {
     limit.checked(ByteString.fromInts(0, 0, 0, 0));
 
     assertThatThrownBy(() -> limit.checked(ByteString.fromInts(101)))
-        .hasMessageContaining("began a frame of 101 bytes, more than the 100");
+        .hasMessageContaining("sent a frame of 101 bytes, which exceeds this node's limit of 100");
     assertThatThrownBy(() -> limit().checked(ByteString.fromInts(0, 255, 255, 255, 255)))
         .hasMessageContaining("4294967295 bytes");
   }

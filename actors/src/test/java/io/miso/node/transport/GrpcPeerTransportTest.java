@@ -74,7 +74,7 @@ final class GrpcPeerTransportTest {
     }
 
     assertThat(closed.get(5, TimeUnit.SECONDS))
-        .contains("does not read its stream, 10000 frames wait for it");
+        .contains("is not reading its stream (10000 frames are queued)");
   }
 
   private void accept(CompletableFuture<Done> handled) {

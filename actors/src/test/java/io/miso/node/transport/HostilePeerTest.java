@@ -84,7 +84,7 @@ final class HostilePeerTest {
       try (RawPeer peer = new RawPeer(node)) {
         peer.say(NONSENSE).end();
       }
-      log.await("sent bytes that are no frame");
+      log.await("sent a malformed frame");
     }
 
     assertThat(log.onlyWarning()).contains("WARN 127.0.0.1:");
@@ -110,7 +110,7 @@ final class HostilePeerTest {
       peer.say(NONSENSE).end();
     }
 
-    assertToldOnceAndKeptOut(101, "sent bytes that are no frame");
+    assertToldOnceAndKeptOut(101, "sent a malformed frame");
   }
 
   @Test
@@ -136,7 +136,7 @@ final class HostilePeerTest {
       peer.say(new byte[MAX_FRAME + 1]).end();
     }
 
-    assertToldOnceAndKeptOut(103, "began a frame of 1048577 bytes");
+    assertToldOnceAndKeptOut(103, "sent a frame of 1048577 bytes");
     assertThat(NodeCalls.result(node.operations().status()).getLimitsList())
         .contains(LimitStatus.newBuilder()
             .setSetting("miso.replication.max-frame-bytes")
@@ -158,10 +158,10 @@ final class HostilePeerTest {
       for (int i = 0; i < 20_000; i++) {
         peer.say(PeerFrame.newBuilder().setRestoreRequest(request).build());
       }
-      log.await("does not read its stream");
+      log.await("is not reading its stream");
     }
 
-    assertToldOnceAndKeptOut(104, "does not read its stream");
+    assertToldOnceAndKeptOut(104, "is not reading its stream");
   }
 
   @Test

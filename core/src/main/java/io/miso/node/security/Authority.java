@@ -55,11 +55,7 @@ public final class Authority {
    * @throws FileAlreadyExistsException where the directory has one
    */
   public static Authority create(Path directory, String cluster) throws IOException {
-    return create(directory, cluster, "+0d");
-  }
 
-  /** As {@link #create(Path, String)}, which begins at another time, as keytool has it: {@code -10d}. */
-  static Authority create(Path directory, String cluster, String begins) throws IOException {
     requireName("cluster", cluster, "[a-z0-9._-]{1,200}");
     Path certificate = directory.resolve(Credentials.AUTHORITIES);
     for (Path each : List.of(
@@ -79,8 +75,6 @@ public final class Authority {
           "ca",
           CA_DAYS,
           "CN=" + cluster + " CA",
-          "-startdate",
-          begins,
           "-ext",
           "bc:critical=ca:true",
           "-ext",
@@ -113,15 +107,7 @@ public final class Authority {
    * @throws FileAlreadyExistsException where there is one of that name
    */
   public Path node(String node) throws IOException {
-    return node(node, "+0d", NODE_DAYS);
-  }
 
-  /**
-   * As {@link #node(String)}, for another time.
-   *
-   * @param begins from now, as keytool has it: {@code +10y}
-   */
-  Path node(String node, String begins, int days) throws IOException {
     requireName("node", node, "[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     Path certificate = directory.resolve(Credentials.AUTHORITIES);
     X509Certificate authority = ownCertificate();
@@ -130,14 +116,15 @@ public final class Authority {
     if (Files.exists(home)) {
       throw new FileAlreadyExistsException(home.toString());
     }
+    // Read first, so that a missing file leaves no incomplete directory behind.
+    String authorities = PemFile.text(certificate);
+    String tokenKeys = PemFile.text(directory.resolve(Credentials.TOKEN_KEYS));
     try (KeyTool tool = new KeyTool()) {
       tool.add("ca", key, authority);
       KeyStore made = tool.make(
           "node",
-          days,
+          NODE_DAYS,
           "CN=" + node,
-          "-startdate",
-          begins,
           "-signer",
           "ca",
           "-ext",
@@ -149,8 +136,8 @@ public final class Authority {
       PrivateFile.createDirectory(home);
       writeSecret(home.resolve(Credentials.KEY), tool.key(made, "node"));
       Files.writeString(home.resolve(Credentials.CERTIFICATE), pem(made.getCertificate("node")));
-      Files.copy(certificate, home.resolve(Credentials.AUTHORITIES));
-      Files.copy(directory.resolve(Credentials.TOKEN_KEYS), home.resolve(Credentials.TOKEN_KEYS));
+      Files.writeString(home.resolve(Credentials.AUTHORITIES), authorities);
+      Files.writeString(home.resolve(Credentials.TOKEN_KEYS), tokenKeys);
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot read the new certificate: " + e.getMessage(), e);
     }
@@ -272,6 +259,7 @@ public final class Authority {
         throws IOException, GeneralSecurityException {
       List<String> command = new ArrayList<>(List.of(
           Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+          "-J-XX:TieredStopAtLevel=1",
           "-genkeypair",
           "-keystore",
           store.toString(),

@@ -90,27 +90,20 @@ public final class Guard {
    * @param authorization the header of that name; empty where there is none
    */
   public Caller caller(String authorization) {
-    return holder(token(authorization));
-  }
-
-  /**
-   * Who has a token.
-   *
-   * @param token empty for none
-   */
-  public Caller holder(String token) {
     SecurityFiles present = files;
     if (present == null) {
       return Caller.OPERATOR;
     }
     Known now = known(present.credentials());
-    Caller before = now.callers().get(token);
+    // Keyed by the whole header: HTTP/2 repeats the same string, whose hash code is cached.
+    Caller before = now.callers().get(authorization);
     if (before != null) {
       // It counted by the same reading of the files; nothing but its end can have come since.
       @Nullable
       String refusal = clock.instant().isBefore(before.ends()) ? null : refusal(now, before);
       return refusal == null ? before : Caller.nobody(refusal);
     }
+    String token = token(authorization);
     if (token.isEmpty()) {
       return Caller.nobody(
           "no token was sent: create one with 'miso ca function' and set MISO_TOKEN_FILE to its path");
@@ -120,13 +113,22 @@ public final class Guard {
       return Caller.OPERATOR;
     }
     Caller caller = new TokenRule(now.credentials()).caller(token, clock.instant());
-    if (!caller.isNobody()) {
+    if (!caller.isNobody() && authorization.length() <= 2 * token.length()) {
       if (now.callers().size() >= MOST_KNOWN) {
         now.callers().clear();
       }
-      now.callers().put(token, caller);
+      now.callers().put(authorization, caller);
     }
     return caller;
+  }
+
+  /**
+   * Returns the holder of a token.
+   *
+   * @param token empty for none
+   */
+  public Caller holder(String token) {
+    return caller(BEARER + token);
   }
 
   /** That of a program, or the password that somebody typed into a browser; empty where there is none. */

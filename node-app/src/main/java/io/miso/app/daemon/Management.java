@@ -2,15 +2,24 @@ package io.miso.app.daemon;
 
 import akka.actor.typed.ActorSystem;
 import akka.http.javadsl.Http;
-import akka.http.javadsl.ServerBinding;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.japi.function.Function;
 import akka.management.javadsl.AkkaManagement;
+import akka.stream.TLSProtocol.SessionBytes;
+import akka.stream.TLSProtocol.SslTlsInbound;
+import akka.stream.TLSProtocol.SslTlsOutbound;
+import akka.stream.javadsl.BidiFlow;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.TLSPlacebo;
+import akka.stream.javadsl.Tcp;
 import io.miso.app.console.NodePage;
 import io.miso.app.terminal.UserFailure;
 import io.miso.surroundings.Address;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 /** The HTTP endpoint: {@code /alive} and {@code /ready} of Akka Management, {@code /metrics}, and the page at {@code /console}. */
 final class Management {
   private static final String FULL =
-      "OK, but the heap is full: what would make it grow is refused (miso.limits.heap)";
+      "OK, but the heap is full: rejecting writes that need more memory (miso.limits.heap)";
 
   /** A question of the page names a function, an object and a CRDT, each byte of which may be written as three. */
   private static final int LONGEST_URI = 8 * 1024;
+
+  private static final Duration IDLE_TIME = Duration.ofMinutes(1);
 
   private Management() {}
 
@@ -29,7 +40,7 @@ final class Management {
    * Binds the endpoint; it goes with the actor system. Not ready before {@link NodeHealth} says so.
    *
    * @param connections how it treats them
-   * @param port 0 takes a free one
+   * @param port 0 picks a free port
    * @param metrics answers {@code /metrics}
    * @param page answers {@code /console}
    * @return {@code host:port} as bound
@@ -42,26 +53,53 @@ final class Management {
       int port,
       Metrics metrics,
       NodePage page) {
+    ServerSettings settings = connections
+        .withRemoteAddressAttribute(true)
+        .withParserSettings(connections.getParserSettings().withMaxUriLength(LONGEST_URI));
+    Function<HttpRequest, CompletionStage<HttpResponse>> handler = telling(
+        NodeHealth.of(system.classicSystem()),
+        metrics,
+        page,
+        AkkaManagement.get(system).getRoutes().function(system));
     try {
-      ServerBinding binding = Http.get(system)
-          .newServerAt(host, port)
-          .withSettings(connections
-              .withRemoteAddressAttribute(true)
-              .withParserSettings(connections.getParserSettings().withMaxUriLength(LONGEST_URI)))
-          .bind(telling(
-              NodeHealth.of(system.classicSystem()),
-              metrics,
-              page,
-              AkkaManagement.get(system).getRoutes().function(system)))
+      Tcp.ServerBinding binding = Tcp.get(system)
+          .bind(
+              host,
+              port,
+              settings.getBacklog(),
+              settings.getSocketOptions(),
+              false,
+              Optional.of(IDLE_TIME))
+          .to(Sink.foreach(connection -> serve(connection, settings, handler, system)))
+          .run(system)
           .toCompletableFuture()
           .join();
       return new Address(host, binding.localAddress().getPort()).toString();
     } catch (CompletionException e) {
       throw new UserFailure(
-          "cannot listen on %s for management (%s): stop what has the port, or set MISO_MANAGEMENT_PORT (0 takes a free one)"
+          "cannot listen on %s for management (%s): stop the process that uses the port, or set MISO_MANAGEMENT_PORT (0 picks a free port)"
               .formatted(new Address(host, port), innermost(e).getMessage()),
           e);
     }
+  }
+
+  /** Assembles the server by hand, because only this way can a stage see the raw bytes. */
+  private static void serve(
+      Tcp.IncomingConnection connection,
+      ServerSettings settings,
+      Function<HttpRequest, CompletionStage<HttpResponse>> handler,
+      ActorSystem<?> system) {
+    Flow.of(HttpRequest.class)
+        .mapAsync(1, handler)
+        .join(Http.get(system)
+            .serverLayer(settings, Optional.of(connection.remoteAddress()))
+            .atop(BidiFlow.fromFlows(
+                Flow.of(SslTlsOutbound.class),
+                Flow.<SessionBytes, SslTlsInbound>fromFunction(bytes -> bytes)))
+            .atop(TLSPlacebo.getInstance())
+            .atop(RequestSizeLimit.create()))
+        .join(connection.flow())
+        .run(system);
   }
 
   /** A plain function around the routes of Akka Management: its directives for Java would be a good part of a start. */

@@ -1,6 +1,7 @@
 package io.miso.app.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
@@ -73,6 +74,22 @@ final class ManagementTest {
 
     assertThat(get("/ready").statusCode()).isEqualTo(500);
     assertThat(get("/alive").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void oversizedRequest_isAborted_andOthersAreServed() throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + address + "/alive"));
+    HttpClient client = HttpClient.newHttpClient();
+    for (int i = 0; i < 4; i++) {
+      request.header("padding-" + i, "x".repeat(8_000));
+      assertThat(client.send(request.build(), BodyHandlers.ofString()).body()).isEqualTo("OK");
+    }
+    request.header("padding", "x".repeat(8_000));
+
+    assertThatThrownBy(() -> client.send(request.build(), BodyHandlers.ofString()))
+        .isInstanceOf(IOException.class);
+    assertThat(get("/alive").body()).isEqualTo("OK");
   }
 
   private HttpResponse<String> get(String path) throws IOException, InterruptedException {

@@ -66,6 +66,6 @@ public final class CallDeadline {
 
   private static akka.grpc.GrpcServiceException malformed() {
     return Statuses.invalid(
-        HEADER, "must be one to eight digits and one of the units H, M, S, m, u, n");
+        HEADER, "must be one to eight digits followed by one of the units H, M, S, m, u, n");
   }
 }

@@ -22,7 +22,7 @@ record CallLimits(long headerBytes, long replyBytes, LimitCounts refusals) {
       Set.of("GetValue", "Get", "Has", "Keys", "List", "Status", "getFunctionInstanceMap", "Check");
 
   /**
-   * Looks at the headers that the node has no use for: the others are short, or no header that is read.
+   * Checks the total size of a request's headers.
    *
    * @throws GrpcServiceException where there is too much in them
    */
@@ -38,7 +38,7 @@ record CallLimits(long headerBytes, long replyBytes, LimitCounts refusals) {
     if (bytes > headerBytes) {
       throw Statuses.tooLarge(
           "headers",
-          "have " + bytes + " bytes, and " + headerBytes + " are the limit of this node "
+          bytes + " bytes exceed the limit of " + headerBytes + " bytes "
               + refusals.refusedBy(Limit.HEADER_BYTES));
     }
   }
@@ -59,8 +59,8 @@ record CallLimits(long headerBytes, long replyBytes, LimitCounts refusals) {
     boolean isRead = READS.contains(path.substring(path.lastIndexOf('/') + 1));
     throw Statuses.tooLarge(
         "reply",
-        (isRead ? "" : "the change was applied; do not repeat it. Its answer ") + "has " + bytes
-            + " bytes, and clients take " + replyBytes + " "
+        (isRead ? "" : "the change was applied, so do not repeat it; ") + "the response has "
+            + bytes + " bytes, which exceeds the limit of " + replyBytes + " bytes "
             + refusals.refusedBy(Limit.REPLY_BYTES));
   }
 }

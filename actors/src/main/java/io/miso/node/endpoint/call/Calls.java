@@ -4,8 +4,6 @@ import akka.grpc.GrpcServiceException;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.headers.Authorization;
-import akka.http.javadsl.model.headers.OAuth2BearerToken;
 import akka.japi.function.Function;
 import akka.stream.Materializer;
 import io.miso.node.identity.NodeClock;
@@ -21,6 +19,7 @@ import io.miso.node.settings.Shares;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Calls {
   private static final String AUTHORIZATION = "authorization";
+
+  /** A request that needs no token contains only the name of a service. */
+  private static final int MAX_OPEN_REQUEST_BYTES = 4 << 10;
+
   private static final ThreadLocal<Caller> CALLER = ThreadLocal.withInitial(() -> Caller.UNKNOWN);
 
   private final Guard guard;
@@ -37,12 +40,20 @@ public final class Calls {
   private final LimitCounts refusals;
   private final Shares underWay;
   private final WaitingCalls waiting;
+  private final Consumer<HttpRequest> onAdmitted;
   private final RequestBody body;
+  private final RequestBody openBody;
   private final CallLimits limits;
 
-  /** None has come yet. */
+  /** @param onAdmitted receives each request that passes authentication */
   public Calls(
-      NodeSettings settings, Guard guard, NodeClock clock, Materializer mat, LimitCounts refusals) {
+      NodeSettings settings,
+      Guard guard,
+      Consumer<HttpRequest> onAdmitted,
+      NodeClock clock,
+      Materializer mat,
+      LimitCounts refusals) {
+    this.onAdmitted = onAdmitted;
     this.guard = guard;
     this.clock = clock;
     this.refusals = refusals;
@@ -56,6 +67,15 @@ public final class Calls {
             settings.security().requestBytesPercent(),
             refusals),
         mat);
+    // ConnectionGuard bounds the sum of these, so they cannot use up the budget of functions.
+    this.openBody = new RequestBody(
+        new RequestLimit(
+            MAX_OPEN_REQUEST_BYTES,
+            () -> "(without a token)",
+            settings.limits().requestTime(),
+            refusals),
+        new RequestBudget(Long.MAX_VALUE / 2, 100, refusals),
+        mat);
     this.limits = new CallLimits(
         settings.connections().headerBytes(), settings.connections().replyBytes(), refusals);
   }
@@ -68,13 +88,9 @@ public final class Calls {
   public Caller admitted(HttpRequest request) {
     @Nullable
     HttpHeader header = guard.isOn() ? request.getHeader(AUTHORIZATION).orElse(null) : null;
-    // Akka HTTP keeps the headers of a connection, and so the same text for each of its calls; the
-    // whole header would be written out anew.
-    Caller caller = header instanceof Authorization authorization
-            && authorization.credentials() instanceof OAuth2BearerToken bearer
-        ? guard.holder(bearer.token())
-        : guard.caller(header == null ? "" : header.value());
+    Caller caller = guard.caller(header == null ? "" : header.value());
     guard.admit(caller);
+    onAdmitted.accept(request);
     return caller;
   }
 
@@ -125,14 +141,14 @@ public final class Calls {
     return request -> {
       Caller caller = admitted(request);
       String function = guard.provenName(caller);
-      return counted(function, () -> answered(request, function, by(caller, handler)));
+      return counted(function, () -> answered(body, request, function, by(caller, handler)));
     };
   }
 
   /** A handler for everybody. */
   public Function<HttpRequest, CompletionStage<HttpResponse>> open(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
-    return request -> answered(request, "", handler);
+    return request -> answered(openBody, request, "", handler);
   }
 
   /** Whatever the handler throws as a failed answer. */
@@ -147,16 +163,18 @@ public final class Calls {
 
   /** A request is checked as a whole first. */
   private CompletionStage<HttpResponse> answered(
+      RequestBody reader,
       HttpRequest request,
       String function,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     Optional<HttpHeader> timeout = request.getHeader(CallDeadline.HEADER);
     return timeout.isEmpty()
-        ? body.answered(request, function, handler)
-        : answeredInTime(request, function, handler, timeout.get().value());
+        ? reader.answered(request, function, handler)
+        : answeredInTime(reader, request, function, handler, timeout.get().value());
   }
 
   private CompletionStage<HttpResponse> answeredInTime(
+      RequestBody reader,
       HttpRequest request,
       String function,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
@@ -167,7 +185,8 @@ public final class Calls {
     } catch (GrpcServiceException e) {
       return CompletableFuture.failedStage(e);
     }
-    CompletableFuture<HttpResponse> begun = body.answered(request, function, whole -> {
+    CompletableFuture<HttpResponse> begun = reader
+        .answered(request, function, whole -> {
           if (deadline.isPast(clock)) {
             throw Statuses.late();
           }
@@ -199,9 +218,9 @@ public final class Calls {
       return answer.get();
     }
     if (!underWay.take(function, 1)) {
-      throw Statuses.busy("this function has " + underWay.most()
-          + " calls under way on this node, the limit "
-          + refusals.refusedBy(Limit.CALLS_PER_FUNCTION) + "; nothing was applied, retry later");
+      throw Statuses.busy("call limit reached: this function has " + underWay.most()
+          + " calls in flight on this node " + refusals.refusedBy(Limit.CALLS_PER_FUNCTION)
+          + "; the call was not applied, retry later");
     }
     CompletionStage<HttpResponse> begun;
     try {

@@ -73,7 +73,8 @@ final class GatheringSink
 
         @Override
         public void onUpstreamFailure(Throwable failure) {
-          whole.completeExceptionally(Statuses.cancelled("request: its stream broke off"));
+          whole.completeExceptionally(
+              Statuses.cancelled("request: the stream closed before the request was complete"));
           completeStage();
         }
       });
@@ -104,7 +105,7 @@ final class GatheringSink
         return;
       }
       if (limit.isExceededBy(gathered.length() + (long) bytes.length())) {
-        discard(limit.exceeded("as it came"));
+        discard(limit.exceeded("as received"));
         return;
       }
       try {

@@ -30,7 +30,7 @@ final class MessageFrame {
         "request",
         bytes.length() < HEADER_BYTES
             ? "has no message"
-            : "announces one message of %s bytes, and %d came"
+            : "declares a message of %s bytes, but %d bytes arrived"
                 .formatted(Integer.toUnsignedString(length(bytes)), bytes.length() - HEADER_BYTES));
   }
 
@@ -56,7 +56,7 @@ final class MessageFrame {
       int next = end < first ? NO_MORE : message.read();
       while (next != NO_MORE) {
         if (end == most) {
-          throw limit.exceeded("after expansion");
+          throw limit.exceeded("after decompression");
         }
         int larger = (int) Math.min(most, 2L * bytes.length);
         share.reserve(larger - bytes.length);
@@ -66,7 +66,7 @@ final class MessageFrame {
         next = end < larger ? NO_MORE : message.read();
       }
     } catch (IOException e) {
-      throw Statuses.invalid("request", "is flagged as compressed, and its bytes are not gzip");
+      throw Statuses.invalid("request", "is flagged as compressed, but is not valid gzip");
     }
     int length = end - HEADER_BYTES;
     for (int i = 1; i < HEADER_BYTES; i++) {

@@ -62,13 +62,13 @@ record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materi
   HttpRequest checked(HttpRequest request, RequestBudget.Share share) {
     ByteString bytes = ((HttpEntity.Strict) request.entity()).getData();
     if (limit.isExceededBy(bytes.length())) {
-      throw limit.exceeded("as it came");
+      throw limit.exceeded("as received");
     }
     String encoding = request.getHeader("grpc-encoding").map(HttpHeader::value).orElse("identity");
     boolean gzip = encoding.equals("gzip");
     if (!gzip && !encoding.equals("identity")) {
       throw Statuses.unimplemented(
-          "requests encoded by '" + encoding + "' are not read; use gzip or identity");
+          "unsupported grpc-encoding '" + encoding + "'; use gzip or identity");
     }
     if (!MessageFrame.isWhole(bytes)) {
       return otherThanFramed(request, bytes, gzip);
@@ -78,7 +78,7 @@ record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materi
     }
     if (!gzip) {
       throw Statuses.invalid(
-          "request", "is flagged as compressed, and grpc-encoding does not say how");
+          "request", "is flagged as compressed, but grpc-encoding names no compression");
     }
     return request.withEntity(HttpEntities.create(
         request.entity().getContentType(), MessageFrame.expanded(bytes, limit, share)));
@@ -90,10 +90,11 @@ record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materi
     String subType = type.mediaType().subType();
     if (subType.startsWith("grpc-web-text")) {
       if (gzip) {
-        throw Statuses.unimplemented("requests in base64 are not read where they are compressed");
+        throw Statuses.unimplemented(
+            "compressed requests in base64 (grpc-web-text) are not supported");
       }
       if (!isFramedInBase64(bytes)) {
-        throw Statuses.invalid("request", "is not one whole message in base64, not compressed");
+        throw Statuses.invalid("request", "must be one complete, uncompressed message in base64");
       }
       return request;
     }

@@ -38,13 +38,13 @@ final class RequestBudget {
 
   private GrpcServiceException exceededByFunction() {
     return Statuses.busy(
-        "request: the requests of this function hold too many of the %d bytes that they may on this node %s; nothing was applied, retry later"
+        "request: this function's requests in flight would exceed their limit of %d bytes %s; the call was not applied, retry later"
             .formatted(ofFunction.most(), counts.refusedBy(Limit.REQUEST_BYTES_PER_FUNCTION)));
   }
 
   private GrpcServiceException exceeded() {
     return Statuses.busy(
-        "request: the requests under way on this node hold too many of the %d bytes that they may %s; nothing was applied, retry later"
+        "request: the requests in flight on this node would exceed their limit of %d bytes %s; the call was not applied, retry later"
             .formatted(bytes, counts.refusedBy(Limit.REQUEST_BYTES_IN_FLIGHT)));
   }
 

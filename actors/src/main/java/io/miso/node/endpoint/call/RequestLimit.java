@@ -4,9 +4,18 @@ import akka.grpc.GrpcServiceException;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import java.time.Duration;
+import java.util.function.Supplier;
 
-/** How much one request may be, and for how long it may come. */
-record RequestLimit(long bytes, Duration time, LimitCounts counts) {
+/**
+ * The maximum size of one request, and the time within which it must arrive.
+ *
+ * @param sizeRejection counts a rejection for size, and names the limit for its message
+ */
+record RequestLimit(long bytes, Supplier<String> sizeRejection, Duration time, LimitCounts counts) {
+
+  RequestLimit(long bytes, Duration time, LimitCounts counts) {
+    this(bytes, () -> counts.refusedBy(Limit.REQUEST_BYTES), time, counts);
+  }
 
   /** Whether so many bytes are too many for one message with what gRPC puts before it. */
   boolean isExceededBy(long framed) {
@@ -16,19 +25,18 @@ record RequestLimit(long bytes, Duration time, LimitCounts counts) {
   /**
    * The status of a request that is too large.
    *
-   * @param when it was: as it came, or after expansion
+   * @param when it was: as received, or after decompression
    */
   GrpcServiceException exceeded(String when) {
     return Statuses.tooLarge(
         "request",
-        "has more than %d bytes %s, the limit of this node %s"
-            .formatted(bytes, when, counts.refusedBy(Limit.REQUEST_BYTES)));
+        "exceeds the limit of %d bytes %s %s".formatted(bytes, when, sizeRejection.get()));
   }
 
   GrpcServiceException late() {
     return Statuses.tooLarge(
         "request",
-        "was not whole within %d ms, the limit of this node %s"
+        "did not arrive completely within the limit of %d ms %s"
             .formatted(time.toMillis(), counts.refusedBy(Limit.REQUEST_TIME)));
   }
 }

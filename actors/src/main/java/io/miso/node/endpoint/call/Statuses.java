@@ -87,7 +87,7 @@ public final class Statuses {
 
   static GrpcServiceException late() {
     return new GrpcServiceException(
-        Status.DEADLINE_EXCEEDED.withDescription("not done by the deadline of the call"));
+        Status.DEADLINE_EXCEEDED.withDescription("the call's deadline passed before it completed"));
   }
 
   public static GrpcServiceException tooLarge(String field, String message) {
@@ -145,7 +145,7 @@ public final class Statuses {
     return error -> {
       Throwable cause = unwrapped(error);
       if (cause instanceof IOException) { // of the message's bytes
-        String message = "these bytes are no message of this method";
+        String message = "is not a valid protobuf message for this method";
         return ErrorDetails.trailers(
             Status.INVALID_ARGUMENT.withDescription("request: " + message),
             ErrorDetails.badField("request", message));
@@ -179,9 +179,8 @@ public final class Statuses {
       if (!(cause instanceof GrpcServiceException
           || cause instanceof StatusException
           || cause instanceof StatusRuntimeException)) {
-        log.error("a request failed by a bug", cause);
-        return new Trailers(
-            Status.INTERNAL.withDescription("a fault of the node; its log says more"));
+        log.error("a request failed because of an internal error", cause);
+        return new Trailers(Status.INTERNAL.withDescription("internal error; see the node's log"));
       }
       return others.apply(cause);
     };

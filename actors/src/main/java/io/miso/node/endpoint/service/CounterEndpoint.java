@@ -58,7 +58,7 @@ record CounterEndpoint(CrdtCalls crdts, Requests requests, CrdtType type)
       throw Statuses.outOfRange(
           key,
           "the value of '" + key.name()
-              + "' does not fit 64 bits; what was added is kept and replicated");
+              + "' does not fit in 64 bits; the increments are still stored and replicated");
     }
   }
 }

@@ -40,7 +40,7 @@ final class ElementReply {
   /** The reply to a change, which is applied also where no reply can carry what came of it. */
   static SetOrRegisterValueResponse afterChange(
       CrdtKey key, StatefulObjectBaseInformation object, Crdt<?> state, SetGenericType asked) {
-    return of(key, object, state, asked, "the change is applied, but ");
+    return of(key, object, state, asked, "the change was applied, but ");
   }
 
   private static SetOrRegisterValueResponse of(
@@ -88,13 +88,13 @@ final class ElementReply {
 
   private static GrpcServiceException unfit(String outcome, CrdtKey key, Set<Value.Kind> kinds) {
     String held = kinds.stream().map(Value.Kind::label).collect(Collectors.joining(" and "));
-    String lack = kinds.size() > 1 ? "one type" : "string, number or object";
+    String lack = kinds.size() > 1 ? "only one type" : "only strings, numbers or objects";
     String advice = switch (key.type()) {
-      case MV_REGISTER -> "assign it again to settle on one";
-      case OR_SET -> "remove elements until those of one type are left, or delete it";
+      case MV_REGISTER -> "assign a new value to replace them";
+      case OR_SET -> "remove elements until one type remains, or delete the set";
       default -> "delete it";
     };
-    String message = "%s'%s' holds values of type %s, and a reply carries %s; %s"
+    String message = "%s'%s' holds values of type %s, but a response can carry %s; %s"
         .formatted(outcome, key.name(), held, lack, advice);
     return Statuses.notThisKind(key, message);
   }
@@ -140,7 +140,7 @@ final class ElementReply {
         json.setListValue(list);
       }
       case BYTES ->
-        throw Statuses.notThisKind("a stored object holds bytes, which a reply cannot carry");
+        throw Statuses.notThisKind("a stored object holds bytes, which a response cannot carry");
     }
     return json.build();
   }

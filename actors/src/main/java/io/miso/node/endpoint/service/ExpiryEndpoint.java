@@ -40,7 +40,7 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperation
   public CompletionStage<ExpireResponse> expire(ExpireRequest request) {
     CrdtKey key = requests.crdt(request.getFunction(), request.getCrdt());
     if (key.type() == CrdtType.BOUNDED_COUNTER) {
-      throw Statuses.invalid("crdt.type", "a BoundedCounter does not expire");
+      throw Statuses.invalid("crdt.type", "a BoundedCounter cannot have a TTL");
     }
     Update.Expire end =
         end(request.hasAfterMs(), request.getAfterMs(), request.hasAtMs(), request.getAtMs());

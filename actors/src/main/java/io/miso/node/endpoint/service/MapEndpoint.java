@@ -81,7 +81,7 @@ record MapEndpoint(CrdtCalls crdts, Requests requests) implements ORMapService {
     CrdtKey map = map(request.getFunctionBase(), request.getStatefulObjectBase());
     SetGenericType kind = requests.kind("keyType", request.getKeyType());
     if (kind == SetGenericType.OBJECT) {
-      throw Statuses.invalid("keyType", "must be string or number: no object is a key");
+      throw Statuses.invalid("keyType", "must be string or number: an object cannot be a map key");
     }
     return crdts.read(map, state -> {
       MapGetKeysResponse.Builder response =

@@ -72,19 +72,18 @@ final class Requests {
   Field field(CrdtKey map, FieldSelector field) {
     if (map.type() != CrdtType.OR_MAP) {
       throw Statuses.invalid(
-          "crdt.type",
-          "must be OR_MAP where there is a field, not " + map.type().name());
+          "crdt.type", "must be OR_MAP if a field is given, not " + map.type().name());
     }
     CrdtType type =
         field.getType().isEmpty() ? CrdtType.OR_MAP : typeNamed("field.type", field.getType());
     if (!type.isMapValue()) {
-      throw Statuses.invalid("field.type", "a map holds no " + type.label());
+      throw Statuses.invalid("field.type", "a map cannot contain a " + type.label());
     }
     if (field.hasKeyString()) {
       return new Field(Value.of(field.getKeyString()), type);
     }
     if (!field.hasKeyNumber()) {
-      throw Statuses.invalid("field.key_string", "must be set, or else key_number");
+      throw Statuses.invalid("field.key_string", "must be set if key_number is not");
     }
     if (Double.isNaN(field.getKeyNumber())) {
       throw Statuses.invalid("field.key_number", "must be a number, not NaN");
@@ -97,7 +96,7 @@ final class Requests {
         .filter(type -> type.name().equals(name))
         .findFirst()
         .orElseThrow(() -> Statuses.invalid(
-            field, "must be a type's name, for example PNCOUNTER, not '" + name + "'"));
+            field, "must be the name of a type, for example PNCOUNTER, not '" + name + "'"));
   }
 
   ObjectKey object(String function, String functionField, String objectId, String objectField) {
@@ -162,7 +161,7 @@ final class Requests {
   /** The type of what a map names. */
   CrdtType namedType(int number) {
     if (type(number) == CRDTSetType.UNRECOGNIZED) {
-      throw Statuses.invalid("valueCrdtType", number + " stands for no type");
+      throw Statuses.invalid("valueCrdtType", number + " is not a known type");
     }
     return CrdtType.ofNumber(number);
   }
@@ -173,10 +172,10 @@ final class Requests {
       return Value.of(text.isEmpty() ? text : checked("keyString", text));
     }
     if (!hasNumber) {
-      throw Statuses.invalid("keyString", "must be set, or else keyNumber");
+      throw Statuses.invalid("keyString", "must be set if keyNumber is not");
     }
     if (Double.isNaN(number)) {
-      throw Statuses.invalid("keyNumber", "must be a number where there is no keyString, not NaN");
+      throw Statuses.invalid("keyNumber", "must not be NaN if keyString is not set");
     }
     return Value.of(number);
   }
@@ -187,14 +186,14 @@ final class Requests {
 
   private static GrpcServiceException otherType(int number, String expected) {
     String name = type(number) == CRDTSetType.UNRECOGNIZED
-        ? number + ", which stands for no type"
+        ? number + ", which is not a known type"
         : CrdtType.ofNumber(number).label();
     return Statuses.invalid("crdtType", "must be " + expected + ", not " + name);
   }
 
   SetGenericType kind(String field, SetGenericType kind) {
     if (kind == SetGenericType.UNRECOGNIZED) {
-      throw Statuses.invalid(field, "is none of the types string, number, object");
+      throw Statuses.invalid(field, "must be string, number or object");
     }
     return kind;
   }
@@ -203,7 +202,7 @@ final class Requests {
     if (text.length() > limits.valueBytes()) {
       throw Statuses.tooLarge(
           "value",
-          "has %d characters, the limit is %d bytes %s"
+          "has %d characters, which exceeds the limit of %d bytes %s"
               .formatted(text.length(), limits.valueBytes(), counts.refusedBy(Limit.VALUE_BYTES)));
     }
     String type = kind("setValueType", kind).name().toLowerCase(Locale.ROOT);

@@ -69,7 +69,7 @@ final class MessageFrameTest {
       refused(
           () -> MessageFrame.expanded(frame(bytes), LIMIT, share),
           Status.Code.INVALID_ARGUMENT,
-          "request: is flagged as compressed, and its bytes are not gzip");
+          "request: is flagged as compressed, but is not valid gzip");
     }
   }
 
@@ -93,7 +93,7 @@ final class MessageFrameTest {
       assertThat(MessageFrame.isWhole(frame.take(length))).isFalse();
     }
     assertThat(MessageFrame.broken(frame.take(7)))
-        .hasMessageContaining("announces one message of 3 bytes, and 2 came");
+        .hasMessageContaining("declares a message of 3 bytes, but 2 bytes arrived");
   }
 
   private static void refused(ThrowingCallable call, Status.Code code, String text) {

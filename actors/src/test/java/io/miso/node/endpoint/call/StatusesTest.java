@@ -67,7 +67,7 @@ final class StatusesTest {
         .isEqualTo(Status.Code.INVALID_ARGUMENT);
     ExpectedLog.of(
         () -> assertThat(code(new IllegalStateException("a bug"))).isEqualTo(Status.Code.INTERNAL),
-        "a request failed by a bug");
+        "a request failed because of an internal error");
   }
 
   @Test
@@ -91,7 +91,7 @@ final class StatusesTest {
     ExpectedLog.of(
         () -> assertThat(code(new UnsupportedOperationException("of a list")))
             .isEqualTo(Status.Code.INTERNAL),
-        "a request failed by a bug");
+        "a request failed because of an internal error");
   }
 
   private static Status status(Throwable failure) throws Exception {

@@ -67,7 +67,7 @@ final class ElementReplyTest {
   void typesThatTheContractLacks_areAPrecondition() {
     for (Value value :
         List.of(Value.of(true), Value.of(new byte[] {1}), Value.array(List.of(Value.of(1))))) {
-      unfit(set(value), "'name' holds values of type " + value.kind().label() + ", and a reply");
+      unfit(set(value), "'name' holds values of type " + value.kind().label() + ", but a response");
     }
     unfit(
         set(Value.object(Map.of("bytes", Value.of(new byte[] {1})))),
@@ -83,8 +83,8 @@ final class ElementReplyTest {
 
     unfit(
         both,
-        "'name' holds values of type number and string, and a reply carries one type;"
-            + " assign it again to settle on one");
+        "'name' holds values of type number and string, but a response can carry only one type;"
+            + " assign a new value to replace them");
     assertThat(ElementReply.of(
                 KEY, OBJECT, both.assign(REPLICA, Value.of("y")).state(), SetGenericType.NUMBER)
             .getValuesString()
@@ -96,7 +96,7 @@ final class ElementReplyTest {
   void setOfTwoTypes_isAPrecondition_whicheverIsAskedFor() {
     ORSet both = set(Value.of(1), Value.of("x"));
 
-    unfit(both, "remove elements until those of one type are left, or delete it");
+    unfit(both, "remove elements until one type remains, or delete the set");
     unfit(
         GSet.empty()
             .add(REPLICA, Value.of(1))
@@ -108,7 +108,7 @@ final class ElementReplyTest {
         GrpcServiceException.class,
         () -> ElementReply.afterChange(key(both), OBJECT, both, SetGenericType.STRING));
     assertThat(afterChange.getStatus().getDescription())
-        .startsWith("the change is applied, but 'name'");
+        .startsWith("the change was applied, but 'name'");
   }
 
   private static void unfit(Crdt<?> state, String text) {

@@ -81,7 +81,7 @@ final class RequestsTest {
             "crdtType"))
         .endsWith("must be ORSet or GSet, not PNCounter");
     assertThat(refused(() -> requests.setType(99), Status.Code.INVALID_ARGUMENT, "crdtType"))
-        .endsWith("must be ORSet or GSet, not 99, which stands for no type");
+        .endsWith("must be ORSet or GSet, not 99, which is not a known type");
     refused(
         () -> requests.value("x", SetGenericType.UNRECOGNIZED),
         Status.Code.INVALID_ARGUMENT,

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -43,6 +46,23 @@ record TestCertificate(X509Certificate certificate, KeyPair keys) {
         sequence(Arrays.stream(names)
             .map(name -> der(name.contains(":") ? 0x86 : 0x82, name.getBytes(US_ASCII)))
             .toArray(byte[][]::new)));
+  }
+
+  /** Signs a node's certificate and writes a security directory for it. */
+  Path node(Path directory, int from, int until) throws GeneralSecurityException, IOException {
+    TestCertificate node =
+        sign(directory.getFileName().toString(), from, until, names("spiffe://edge/miso-node"));
+    Files.createDirectory(directory);
+    Files.writeString(directory.resolve("ca.crt"), pem());
+    Files.writeString(directory.resolve("tls.crt"), node.pem());
+    PrivateFile.create(
+        directory.resolve("tls.key"),
+        PemFile.write("PRIVATE KEY", node.keys.getPrivate().getEncoded()));
+    KeyPair tokens = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+    Files.writeString(
+        directory.resolve("functions.pem"),
+        PemFile.write("PUBLIC KEY", tokens.getPublic().getEncoded()));
+    return directory;
   }
 
   String serial() {

@@ -1,0 +1,406 @@
+package io.miso.node.transport;
+
+import akka.http.javadsl.ConnectionContext;
+import akka.http.javadsl.HttpsConnectionContext;
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpRequest;
+import akka.io.Inet;
+import io.miso.node.security.NodeTls;
+import io.miso.node.settings.Limit;
+import io.miso.node.settings.LimitCounts;
+import io.miso.node.settings.NodeSettings.Connections;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the heap that the connections of one gRPC port hold before their requests reach a handler.
+ * Bind the port with this object as a socket option and with its {@link #context()}. Thread-safe.
+ *
+ * <p>Unauthenticated and authenticated connections have separate budgets, so that the former cannot
+ * displace the latter. If the first budget is full, its oldest connection is closed, which lets a
+ * new client authenticate during a flood. If the second is full, its largest connection is closed.
+ */
+public final class ConnectionGuard extends Inet.AbstractSocketOption {
+  private static final Logger log = LoggerFactory.getLogger(ConnectionGuard.class);
+
+  /** The buffers of Akka's TLS stage (92 KB) and the state of an idle HTTP/2 connection. */
+  private static final long HEAP_PER_CONNECTION = 160 << 10;
+
+  private static final long MIN_BUDGET_BYTES = 16 << 20;
+  private static final long MIN_BLOCK_BYTES = 1 << 20;
+
+  /** Estimates are rounded down to this, so that ordinary traffic takes no lock. */
+  private static final long STEP_BYTES = 32 << 10;
+
+  private static final int PAIRING_SECONDS = 5;
+  private static final int SWEEP_MARGIN = 64;
+  private static final int DRAIN_MILLIS = 500;
+
+  private final Supplier<SSLEngine> engines;
+  private final boolean isPlaintext;
+  private final boolean needsAuthentication;
+  private final int maxConnections;
+  private final long maxBlockBytes;
+  private final long budgetBytes;
+  private final LimitCounts rejections;
+  private final Budget unauthenticated = new Budget();
+  private final Budget authenticated = new Budget();
+  private final Map<InetSocketAddress, Connection> byAddress = new ConcurrentHashMap<>();
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<@Nullable Connection> unpaired = new AtomicReference<>();
+  private int sweepAt = SWEEP_MARGIN;
+
+  private ConnectionGuard(
+      @Nullable NodeTls tls,
+      boolean needsAuthentication,
+      Connections settings,
+      long heapBytes,
+      LimitCounts rejections) {
+    this.engines = tls == null ? PlaintextEngine::new : tls::ofCaller;
+    this.isPlaintext = tls == null;
+    this.needsAuthentication = needsAuthentication;
+    this.maxConnections = (int) Math.min(settings.most(), heapBytes / 2 / HEAP_PER_CONNECTION);
+    this.maxBlockBytes = Math.max(MIN_BLOCK_BYTES, 2 * settings.headerBytes());
+    this.budgetBytes = Math.max(MIN_BUDGET_BYTES, heapBytes / 8);
+    this.rejections = rejections;
+  }
+
+  /**
+   * Guards the port for functions.
+   *
+   * @param needsTokens if false, every connection counts as authenticated
+   * @param heapBytes the maximum heap size, from which the budgets are derived
+   */
+  public static ConnectionGuard plaintext(
+      boolean needsTokens, Connections settings, long heapBytes, LimitCounts rejections) {
+    return new ConnectionGuard(null, needsTokens, settings, heapBytes, rejections);
+  }
+
+  /** Guards the peer port, where the TLS handshake authenticates a connection. */
+  public static ConnectionGuard tls(
+      NodeTls tls, Connections settings, long heapBytes, LimitCounts rejections) {
+    return new ConnectionGuard(tls, true, settings, heapBytes, rejections);
+  }
+
+  /** Returns {@code connections.max}, or fewer if that many would fill more than half of the heap. */
+  public int maxConnections() {
+    return maxConnections;
+  }
+
+  public HttpsConnectionContext context() {
+    return ConnectionContext.httpsServer(this::newEngine);
+  }
+
+  /** Records that a request had valid credentials, which authenticates its connection. */
+  public void authenticate(HttpRequest request) {
+    if (needsAuthentication && unauthenticated.size > 0) {
+      connectionOf(request).ifPresent(Connection::authenticate);
+    }
+  }
+
+  /**
+   * Adds heap that a handler holds for a request to its connection, until that is closed.
+   *
+   * @return false if the connection is closed, so that the handler must stop
+   */
+  public boolean charge(HttpRequest request, long bytes) {
+    Optional<Connection> connection = connectionOf(request);
+    connection.ifPresent(open -> open.charge(bytes));
+    return connection.filter(open -> !open.isClosed()).isPresent();
+  }
+
+  /**
+   * Completes when Akka has released all connections, after the port was terminated. Stopping the
+   * actor system earlier would log a warning for each, and could drop their last responses.
+   */
+  public synchronized CompletionStage<Void> drain() {
+    sweep();
+    List<Connection> open = Stream.of(unauthenticated, authenticated)
+        .flatMap(budget -> budget.connections.stream())
+        .toList();
+    CompletableFuture<Void> released = CompletableFuture.allOf(
+        open.stream().map(each -> each.released).toArray(CompletableFuture<?>[]::new));
+    return within(released).thenCompose(done -> {
+      // Akka does not terminate a connection that has sent nothing yet.
+      open.stream().filter(each -> !each.released.isDone()).forEach(Connection::shutDown);
+      return within(released);
+    });
+  }
+
+  private static CompletableFuture<Void> within(CompletableFuture<Void> released) {
+    return released.copy().completeOnTimeout(null, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private Optional<Connection> connectionOf(HttpRequest request) {
+    return request
+        .getAttribute(AttributeKeys.remoteAddress)
+        .flatMap(
+            remote -> remote.getAddress().map(ip -> new InetSocketAddress(ip, remote.getPort())))
+        .map(byAddress::get);
+  }
+
+  /**
+   * Registers an accepted socket for the next engine. Akka does not tell an engine its socket. It
+   * accepts one socket at a time and then creates the engine asynchronously, so waiting for the
+   * previous engine pairs them correctly. That engine nearly always exists already.
+   */
+  @Override
+  public void afterConnect(Socket socket) {
+    @Nullable Connection previous = unpaired.get();
+    if (previous != null && !previous.awaitEngine()) {
+      previous.close(Http2Frames.ENHANCE_YOUR_CALM, "the node is overloaded");
+    }
+    Connection connection = new Connection(socket);
+    add(connection);
+    unpaired.set(connection);
+  }
+
+  SSLEngine newEngine() {
+    @Nullable Connection connection = unpaired.getAndSet(null);
+    if (connection == null) {
+      throw new IllegalStateException("the connection was closed because the node is overloaded");
+    }
+    connection.paired.complete(true);
+    return new GuardedEngine(engines.get(), new TrafficMeter(maxBlockBytes), connection);
+  }
+
+  private synchronized void add(Connection connection) {
+    if (unauthenticated.size + authenticated.size >= sweepAt) {
+      sweep();
+    }
+    if (connection.address != null) {
+      byAddress.put(connection.address, connection);
+    }
+    connection.budget().add(connection);
+    enforce();
+  }
+
+  /** Forgets closed sockets. Akka reports no close to a socket option or, on a reset, to an engine. */
+  private void sweep() {
+    for (Budget budget : List.of(unauthenticated, authenticated)) {
+      budget.connections.stream()
+          .filter(each -> each.socket.isClosed())
+          .toList()
+          .forEach(this::remove);
+    }
+    sweepAt = 2 * (unauthenticated.size + authenticated.size) + SWEEP_MARGIN;
+  }
+
+  private void remove(Connection connection) {
+    connection.budget().remove(connection);
+    if (connection.address != null) {
+      byAddress.remove(connection.address, connection);
+    }
+  }
+
+  private boolean hasTooManyUnauthenticated() {
+    return unauthenticated.bytes > budgetBytes
+        || unauthenticated.size > Math.max(1, maxConnections / 2);
+  }
+
+  private void enforce() {
+    if (hasTooManyUnauthenticated() || authenticated.bytes > budgetBytes) {
+      sweep();
+    }
+    while (hasTooManyUnauthenticated()) {
+      var unused = rejections.refusedBy(Limit.CONNECTIONS);
+      unauthenticated
+          .connections
+          .iterator()
+          .next()
+          .close(
+              Http2Frames.ENHANCE_YOUR_CALM,
+              "unauthenticated connections use too many resources, and this one is the oldest;"
+                  + " reconnect and send a token");
+    }
+    while (authenticated.bytes > budgetBytes) {
+      var unused = rejections.refusedBy(Limit.HEAP);
+      authenticated.connections.stream()
+          .max(Comparator.comparingLong(each -> each.bytes))
+          .orElseThrow()
+          .close(
+              Http2Frames.ENHANCE_YOUR_CALM,
+              "incomplete requests use more than " + budgetBytes
+                  + " bytes of heap; send smaller headers or raise the node's -Xmx");
+    }
+  }
+
+  /** Connections in the order of their arrival, and the sum of their estimates. */
+  private static final class Budget {
+    private final Set<Connection> connections = new LinkedHashSet<>();
+    private volatile int size;
+    private long bytes;
+
+    void add(Connection connection) {
+      connections.add(connection);
+      bytes += connection.bytes;
+      size = connections.size();
+    }
+
+    boolean remove(Connection connection) {
+      boolean wasPresent = connections.remove(connection);
+      bytes -= wasPresent ? connection.bytes : 0;
+      size = connections.size();
+      return wasPresent;
+    }
+  }
+
+  /** One connection. The guard's lock protects its estimates. */
+  final class Connection {
+    private final Socket socket;
+    private final @Nullable InetSocketAddress address;
+    private final CompletableFuture<Boolean> paired = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private volatile boolean isAuthenticated = !needsAuthentication;
+    private volatile boolean isClosed;
+    private volatile long trafficBytes;
+    private long handlerBytes;
+    private long bytes = needsAuthentication ? HEAP_PER_CONNECTION : 0;
+
+    private Connection(Socket socket) {
+      this.socket = socket;
+      this.address = (InetSocketAddress) socket.getRemoteSocketAddress();
+    }
+
+    boolean isAuthenticated() {
+      return isAuthenticated;
+    }
+
+    boolean isClosed() {
+      return isClosed;
+    }
+
+    /** Records that Akka has closed the engine. */
+    void release() {
+      released.complete(true);
+    }
+
+    private Budget budget() {
+      return isAuthenticated ? authenticated : unauthenticated;
+    }
+
+    void authenticate() {
+      if (isAuthenticated) {
+        return;
+      }
+      synchronized (ConnectionGuard.this) {
+        if (unauthenticated.remove(this)) {
+          isAuthenticated = true;
+          trafficBytes = 0;
+          bytes = handlerBytes;
+          authenticated.add(this);
+        }
+      }
+    }
+
+    /** Takes the meter's current estimates. Closes connections if a budget is then exceeded. */
+    void report(long ifUnauthenticated, long ifAuthenticated) {
+      if (applicable(ifUnauthenticated, ifAuthenticated) != trafficBytes) {
+        synchronized (ConnectionGuard.this) {
+          long estimate = applicable(ifUnauthenticated, ifAuthenticated);
+          long change = estimate - trafficBytes;
+          trafficBytes = estimate;
+          adjust(change);
+        }
+      }
+    }
+
+    private long applicable(long ifUnauthenticated, long ifAuthenticated) {
+      return (isAuthenticated ? ifAuthenticated : ifUnauthenticated) / STEP_BYTES * STEP_BYTES;
+    }
+
+    private void charge(long more) {
+      synchronized (ConnectionGuard.this) {
+        handlerBytes += more;
+        adjust(more);
+      }
+    }
+
+    private void adjust(long change) {
+      if (budget().connections.contains(this)) {
+        bytes += change;
+        budget().bytes += change;
+        enforce();
+      }
+    }
+
+    void reject(TrafficMeter.Violation violation) {
+      if (isClosed) {
+        return;
+      }
+      int error = violation == TrafficMeter.Violation.FRAME_TOO_LARGE
+          ? Http2Frames.FRAME_SIZE_ERROR
+          : Http2Frames.ENHANCE_YOUR_CALM;
+      close(
+          error,
+          switch (violation) {
+            case FRAME_TOO_LARGE ->
+              "an HTTP/2 frame is larger than " + Http2Frames.MAX_PAYLOAD_BYTES + " bytes";
+            case HEADERS_TOO_LARGE ->
+              "the headers of a call are larger than " + maxBlockBytes + " bytes "
+                  + rejections.refusedBy(Limit.HEADER_BYTES);
+            case EARLY_UPGRADE -> "the client sent HTTP/2 before the upgrade was accepted";
+          });
+    }
+
+    /** Calls in flight may have been applied, so the GOAWAY frame excludes no stream. */
+    private void close(int error, String reason) {
+      synchronized (ConnectionGuard.this) {
+        isClosed = true;
+        remove(this);
+      }
+      if (logged.add(reason)) {
+        log.warn("closed the connection from {}: {}. This is logged only once.", address, reason);
+      }
+      if (isPlaintext) {
+        try {
+          socket.getChannel().write(Http2Frames.rejection(Integer.MAX_VALUE, error, reason));
+        } catch (IOException e) {
+          log.debug("cannot send GOAWAY to {}: {}", address, e.toString());
+        }
+      }
+      shutDown();
+    }
+
+    /** Shuts down both directions, so that Akka notices whether it is reading or blocked in a write. */
+    private void shutDown() {
+      try {
+        socket.shutdownInput();
+        socket.shutdownOutput();
+      } catch (IOException e) {
+        log.debug("the connection from {} was already closed: {}", address, e.toString());
+      }
+    }
+
+    private boolean awaitEngine() {
+      try {
+        return paired.get(PAIRING_SECONDS, TimeUnit.SECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      } catch (ExecutionException | TimeoutException e) {
+        return false;
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.miso.node.transport;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.function.BiFunction;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An engine that copies bytes unchanged and encrypts nothing. It lets the plaintext port use {@link
+ * GuardedEngine}. In place of ALPN, it selects HTTP/2 if the client starts with that preface.
+ */
+final class PlaintextEngine extends ForwardingEngine {
+  private static final ByteBuffer HTTP2 =
+      ByteBuffer.wrap("PRI ".getBytes(StandardCharsets.US_ASCII));
+
+  /** Answers the calls about TLS parameters and the session. It never starts a handshake. */
+  private static final SSLEngine UNUSED = unusedEngine();
+
+  private BiFunction<SSLEngine, List<String>, String> selector = (engine, offered) -> "";
+  private boolean isSelected;
+  private boolean isClosed;
+
+  PlaintextEngine() {
+    super(UNUSED);
+  }
+
+  private static SSLEngine unusedEngine() {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[0], new TrustManager[0], null);
+      return context.createSSLEngine();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM does not support TLS", e);
+    }
+  }
+
+  @Override
+  public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length) {
+    if (isSelected || isClosed) {
+      return copy(source, targets[offset], HandshakeStatus.NOT_HANDSHAKING);
+    }
+    if (source.remaining() < HTTP2.limit()) {
+      return new SSLEngineResult(Status.BUFFER_UNDERFLOW, HandshakeStatus.NEED_UNWRAP, 0, 0);
+    }
+    boolean isHttp2 = source.slice(source.position(), HTTP2.limit()).equals(HTTP2);
+    var unused = selector.apply(this, List.of(isHttp2 ? "h2" : "http/1.1"));
+    isSelected = true;
+    return copy(source, targets[offset], HandshakeStatus.FINISHED);
+  }
+
+  @Override
+  public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer target) {
+    return copy(sources[offset], target, getHandshakeStatus());
+  }
+
+  private SSLEngineResult copy(ByteBuffer source, ByteBuffer target, HandshakeStatus handshake) {
+    if (isClosed) {
+      return new SSLEngineResult(Status.CLOSED, HandshakeStatus.NOT_HANDSHAKING, 0, 0);
+    }
+    int bytes = source.remaining();
+    if (bytes > target.remaining()) {
+      return new SSLEngineResult(Status.BUFFER_OVERFLOW, handshake, 0, 0);
+    }
+    target.put(source);
+    return new SSLEngineResult(Status.OK, handshake, bytes, bytes);
+  }
+
+  @Override
+  public void setHandshakeApplicationProtocolSelector(
+      BiFunction<SSLEngine, List<String>, String> selector) {
+    this.selector = selector;
+  }
+
+  @Override
+  public void beginHandshake() {}
+
+  @Override
+  public HandshakeStatus getHandshakeStatus() {
+    return isSelected || isClosed ? HandshakeStatus.NOT_HANDSHAKING : HandshakeStatus.NEED_UNWRAP;
+  }
+
+  @Override
+  public @Nullable Runnable getDelegatedTask() {
+    return null;
+  }
+
+  @Override
+  public void closeInbound() {
+    isClosed = true;
+  }
+
+  @Override
+  public void closeOutbound() {
+    isClosed = true;
+  }
+
+  @Override
+  public boolean isInboundDone() {
+    return isClosed;
+  }
+
+  @Override
+  public boolean isOutboundDone() {
+    return isClosed;
+  }
+}
