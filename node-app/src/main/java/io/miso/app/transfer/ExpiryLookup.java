@@ -3,85 +3,127 @@ package io.miso.app.transfer;
 import io.miso.app.export.Content;
 import io.miso.app.value.TypedPlace;
 import io.miso.sdk.Batch;
+import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
+import io.miso.sdk.MisoException;
+import io.miso.sdk.ORMap;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
-/** Reads the expiry times of many CRDTs or map fields of one object, in batches. */
+/**
+ * Reads the expiry times of many CRDTs or map fields of one object, in batches.
+ *
+ * <p>A node returns no expiry time both for permanent data and for data that has expired. Each lookup therefore checks in the same batch whether the
+ * data exists. A result has an entry only for existing data, and an empty time means that the data is permanent.
+ */
 record ExpiryLookup(StatefulObject object) {
   private static final long MAX_BATCH_BYTES = 1 << 20;
 
-  /** Returns the expiry times of the CRDTs that have one. */
-  Map<String, Instant> ofCrdts(Map<String, CrdtKind> kinds) {
-    List<Map.Entry<String, CrdtKind>> expirable = kinds.entrySet().stream()
-        .filter(crdt -> crdt.getValue() != CrdtKind.BOUNDED_COUNTER)
-        .toList();
-    Map<String, Instant> times = new HashMap<>();
-    ask(
-            expirable,
-            crdt -> Weight.of(crdt.getKey()),
-            (batch, crdt) -> new TypedPlace<>(batch, crdt.getKey(), crdt.getValue(), crdt.getKey())
-                .expiring()
-                .expiresAtAsync())
-        .forEach((crdt, time) -> times.put(crdt.getKey(), time));
+  /** Each subject takes two operations: one for its expiry time and one for its existence. */
+  private static final int MAX_SUBJECTS = ObjectSnapshot.MAX_CRDTS / 2;
+
+  /** Returns the expiry times of the CRDTs that exist. */
+  Map<String, Optional<Instant>> ofCrdts(Map<String, CrdtKind> kinds) {
+    Map<String, Optional<Instant>> times = ofCrdtsWithValueOrTtl(kinds);
+    // Only the list distinguishes a permanent counter at 0 from one that does not exist. The list
+    // cannot be part of a batch, so the CRDT must be listed both before and after a second lookup.
+    Map<String, CrdtKind> blank = listed(kinds, times.keySet());
+    times.putAll(ofCrdtsWithValueOrTtl(blank));
+    listed(blank, times.keySet()).keySet().forEach(name -> times.put(name, Optional.empty()));
     return times;
   }
 
-  /** Returns the expiry times of the fields that have their own. */
-  Map<Content.Field, Instant> ofFields(String map, Collection<Content.Field> fields) {
-    return ask(
-        fields,
-        field -> Weight.of(map) + Weight.of(field),
-        (batch, field) -> new TypedPlace<>(
-                batch.getORMap(map, ElementType.ELEMENT), field.key(), field.kind(), map)
-            .expiring()
-            .expiresAtAsync());
+  /** Returns the CRDTs that the node lists, except those already found. */
+  private Map<String, CrdtKind> listed(Map<String, CrdtKind> kinds, Set<String> found) {
+    Map<String, CrdtKind> rest = new HashMap<>(kinds);
+    rest.keySet().removeAll(found);
+    if (!rest.isEmpty()) {
+      rest.keySet().retainAll(ObjectSnapshot.kinds(object, new ArrayList<>()).keySet());
+    }
+    return rest;
   }
 
-  /** Returns the fields whose key is no longer in the map. */
-  Set<Content.Field> missing(String map, Collection<Content.Field> fields) {
-    return ask(
-            fields,
-            field -> Weight.of(map) + Weight.of(field),
-            (batch, field) -> batch
-                .getORMap(map, ElementType.ELEMENT)
-                .containsAsync(field.key())
-                .thenApply(contains -> contains ? Optional.empty() : Optional.of(field)))
-        .keySet();
+  private Map<String, Optional<Instant>> ofCrdtsWithValueOrTtl(Map<String, CrdtKind> kinds) {
+    return ask(kinds.keySet(), name -> 2 * Weight.of(name), (batch, name) -> {
+      TypedPlace<String> place =
+          new TypedPlace<>(batch, name, Objects.requireNonNull(kinds.get(name)), name);
+      CompletionStage<Optional<Instant>> time = place.kind() == CrdtKind.BOUNDED_COUNTER
+          ? CompletableFuture.completedFuture(Optional.empty())
+          : place.expiring().expiresAtAsync();
+      return new Pending(time, hasValue(place));
+    });
   }
 
-  /** Performs one read for each subject, and returns the results that are not empty. */
-  private <S, R> Map<S, R> ask(
-      Collection<S> subjects,
-      ToLongFunction<S> weight,
-      BiFunction<Batch, S, CompletionStage<Optional<R>>> read) {
-    Map<S, R> results = new HashMap<>();
+  private static CompletionStage<Boolean> hasValue(TypedPlace<String> place) {
+    return switch (place.kind()) {
+      case GSET, OR_SET, RW_SET -> place.set().sizeAsync().thenApply(size -> size > 0);
+      case OR_MAP ->
+        place
+            .around()
+            .getORMap(place.key(), ElementType.ELEMENT)
+            .sizeAsync()
+            .thenApply(size -> size > 0);
+      default ->
+        place
+            .readAsync()
+            .thenApply(value -> !ObjectSnapshot.isBlank(ObjectSnapshot.content(value)));
+    };
+  }
+
+  /** Returns the own expiry times of the fields whose key is in the map. */
+  Map<Content.Field, Optional<Instant>> ofFields(String name, Collection<Content.Field> fields) {
+    return ask(fields, field -> 2 * (Weight.of(name) + Weight.of(field)), (batch, field) -> {
+      ORMap<Element> map = batch.getORMap(name, ElementType.ELEMENT);
+      return new Pending(
+          new TypedPlace<>(map, field.key(), field.kind(), name).expiring().expiresAtAsync(),
+          map.containsAsync(field.key()));
+    });
+  }
+
+  /** The two reads of one subject. The time is read first, so data that expires between them does not look permanent. */
+  private record Pending(
+      CompletionStage<Optional<Instant>> time, CompletionStage<Boolean> hasValue) {
+    boolean exists() {
+      try {
+        return TypedPlace.awaited(time).isPresent() || TypedPlace.awaited(hasValue);
+      } catch (MisoException.LimitExceeded | MisoException.OutOfRange valueTooLarge) {
+        return true;
+      }
+    }
+  }
+
+  private <S> Map<S, Optional<Instant>> ask(
+      Collection<S> subjects, ToLongFunction<S> weight, BiFunction<Batch, S, Pending> read) {
+    Map<S, Optional<Instant>> results = new HashMap<>();
     Iterator<S> remaining = subjects.iterator();
     while (remaining.hasNext()) {
       Batch batch = object.batch();
-      Map<S, CompletionStage<Optional<R>>> pending = new HashMap<>();
+      Map<S, Pending> pending = new HashMap<>();
       long bytes = 0;
-      while (remaining.hasNext()
-          && pending.size() < ObjectSnapshot.MAX_CRDTS
-          && bytes < MAX_BATCH_BYTES) {
+      while (remaining.hasNext() && pending.size() < MAX_SUBJECTS && bytes < MAX_BATCH_BYTES) {
         S subject = remaining.next();
         pending.put(subject, read.apply(batch, subject));
         bytes += weight.applyAsLong(subject);
       }
       batch.apply();
-      pending.forEach((subject, result) ->
-          TypedPlace.awaited(result).ifPresent(value -> results.put(subject, value)));
+      pending.forEach((subject, result) -> {
+        if (result.exists()) {
+          results.put(subject, TypedPlace.awaited(result.time()));
+        }
+      });
     }
     return results;
   }

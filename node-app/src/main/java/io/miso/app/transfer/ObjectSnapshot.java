@@ -2,6 +2,7 @@ package io.miso.app.transfer;
 
 import io.miso.app.export.Content;
 import io.miso.app.export.Expiry;
+import io.miso.app.process.Stopwatch;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueLines;
 import io.miso.sdk.Batch;
@@ -14,7 +15,6 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** Reads CRDTs of an object together, so that what others change in one batch is read as a whole. */
 final class ObjectSnapshot {
@@ -77,48 +76,58 @@ final class ObjectSnapshot {
   /**
    * Reads CRDTs with their expiry times. CRDTs that no longer exist are skipped.
    *
-   * <p>A node returns no expiry time for data that has just expired, so a single lookup could make such data look permanent. Expiry times are
-   * therefore read both before and after the values.
+   * <p>The expiry times do not fit into the batch that reads the values, so they are read before and after it; see {@link ExpiryWindow}.
    *
    * @param kinds at most {@link #MAX_CRDTS}
    */
   static void read(StatefulObject object, Map<String, CrdtKind> kinds, Receiver receiver)
       throws IOException {
+    read(object, kinds, receiver, true);
+  }
+
+  private static void read(
+      StatefulObject object, Map<String, CrdtKind> kinds, Receiver receiver, boolean mayRepeat)
+      throws IOException {
     ExpiryLookup lookup = new ExpiryLookup(object);
-    Map<String, Map<Content.Field, Instant>> earlierFieldTimes = fieldTimes(lookup, kinds);
-    Map<String, Instant> times = lookup.ofCrdts(kinds);
+    Map<String, Map<Content.Field, Optional<Instant>>> fieldsBefore = fieldTimes(lookup, kinds);
+    Map<String, Optional<Instant>> before = lookup.ofCrdts(kinds);
     Map<String, CompletionStage<Content>> contents = readTogether(object, kinds);
-    times.putAll(lookup.ofCrdts(kinds));
-    @Nullable Set<String> existing = null;
+    Map<String, Optional<Instant>> after = lookup.ofCrdts(kinds);
     for (Map.Entry<String, CompletionStage<Content>> each : contents.entrySet()) {
       String name = each.getKey();
       CrdtKind kind = Objects.requireNonNull(kinds.get(name));
       Reading reading = reading(object, name, kind, each.getValue());
-      if (reading instanceof Reading.Shown shown) {
-        if (isBlank(shown.content())) {
-          if (existing == null) {
-            existing = kinds(object, new ArrayList<>()).keySet();
-          }
-          if (!existing.contains(name)) {
-            continue;
-          }
-        }
-        reading = withExpiry(
-            lookup,
-            name,
-            shown,
-            Optional.ofNullable(times.get(name)),
-            earlierFieldTimes.getOrDefault(name, Map.of()));
+      if (!(reading instanceof Reading.Shown shown)) {
+        receiver.take(name, kind, reading);
+        continue;
       }
-      receiver.take(name, kind, reading);
+      // A value that was read alone is newer than the second lookup.
+      ExpiryWindow<String> crdts = shown.isAlone()
+          ? new ExpiryWindow<>(after, lookup.ofCrdts(Map.of(name, kind)))
+          : new ExpiryWindow<>(before, after);
+      if (!crdts.knows(name) || (isBlank(shown.content()) && !crdts.after().containsKey(name))) {
+        continue;
+      }
+      Set<Content.Field> keys =
+          shown.content() instanceof Content.Entries entries ? entries.all().keySet() : Set.of();
+      ExpiryWindow<Content.Field> fields = new ExpiryWindow<>(
+          fieldsBefore.getOrDefault(name, Map.of()), lookup.ofFields(name, keys));
+      Instant now = Stopwatch.now();
+      if (mayRepeat
+          && (crdts.mayBeRecreated(name, now)
+              || keys.stream().anyMatch(field -> fields.mayBeRecreated(field, now)))) {
+        read(object, Map.of(name, kind), receiver, false);
+      } else {
+        receiver.take(name, kind, withExpiry(shown, crdts.time(name), fields));
+      }
     }
   }
 
-  private static Map<String, Map<Content.Field, Instant>> fieldTimes(
+  private static Map<String, Map<Content.Field, Optional<Instant>>> fieldTimes(
       ExpiryLookup lookup, Map<String, CrdtKind> kinds) {
     Map<String, CrdtKind> maps = new HashMap<>(kinds);
     maps.values().removeIf(kind -> kind != CrdtKind.OR_MAP);
-    Map<String, Map<Content.Field, Instant>> times = new HashMap<>();
+    Map<String, Map<Content.Field, Optional<Instant>>> times = new HashMap<>();
     readTogether(lookup.object(), maps).forEach((name, content) -> {
       if (reading(lookup.object(), name, CrdtKind.OR_MAP, content) instanceof Reading.Shown shown
           && shown.content() instanceof Content.Entries entries) {
@@ -129,30 +138,20 @@ final class ObjectSnapshot {
   }
 
   private static Reading withExpiry(
-      ExpiryLookup lookup,
-      String name,
-      Reading.Shown shown,
-      Optional<Instant> time,
-      Map<Content.Field, Instant> earlierFieldTimes) {
+      Reading.Shown shown, Optional<Instant> time, ExpiryWindow<Content.Field> window) {
     if (!(shown.content() instanceof Content.Entries entries)) {
       return new Reading.Shown(shown.content(), new Expiry(time, Map.of(), true), shown.isAlone());
     }
     Map<Content.Field, Content> fields = new LinkedHashMap<>(entries.all());
-    Map<Content.Field, Instant> times = new HashMap<>(earlierFieldTimes);
-    times.putAll(lookup.ofFields(name, fields.keySet()));
-    if (!times.isEmpty()) {
-      // A field with a short TTL may have been written and have expired between the two lookups.
-      List<Content.Field> untimed =
-          fields.keySet().stream().filter(field -> !times.containsKey(field)).toList();
-      fields.keySet().removeAll(lookup.missing(name, untimed));
-    }
-    times.keySet().retainAll(fields.keySet());
+    fields.keySet().removeIf(field -> !window.knows(field));
+    Map<Content.Field, Instant> times = new HashMap<>();
+    fields.keySet().forEach(field -> window.time(field).ifPresent(own -> times.put(field, own)));
     return new Reading.Shown(
         new Content.Entries(fields), new Expiry(time, times, true), shown.isAlone());
   }
 
   /** Returns whether an expired or deleted CRDT would read the same. */
-  private static boolean isBlank(Content content) {
+  static boolean isBlank(Content content) {
     return BLANK.contains(content);
   }
 
@@ -193,7 +192,7 @@ final class ObjectSnapshot {
 
   /** Of what {@link TypedPlace#read} answers. */
   @SuppressWarnings("unchecked")
-  private static Content content(Object value) {
+  static Content content(Object value) {
     if (value instanceof Long count) {
       return new Content.Count(count);
     }
