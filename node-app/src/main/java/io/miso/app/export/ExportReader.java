@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,8 @@ public final class ExportReader implements AutoCloseable {
 
   /** Whether the reader is between a start line and its end line. Exports of release 0.2.0 have neither. */
   private boolean awaitsEndLine;
+
+  private OptionalLong incompleteLine = OptionalLong.empty();
 
   /**
    * Begins to read.
@@ -109,8 +112,17 @@ public final class ExportReader implements AutoCloseable {
     }
   }
 
+  /** Returns the number of the last line read so far that marks an export as incomplete. */
+  OptionalLong incompleteLine() {
+    return incompleteLine;
+  }
+
   private void readMarker(long line, @Nullable Object marker) throws Malformed {
-    boolean isEnd = ExportWriter.END.equals(marker);
+    boolean isIncomplete = ExportWriter.INCOMPLETE.equals(marker);
+    if (isIncomplete) {
+      incompleteLine = OptionalLong.of(line);
+    }
+    boolean isEnd = isIncomplete || ExportWriter.END.equals(marker);
     if (awaitsEndLine && !isEnd) { // another export was appended to a truncated one
       throw truncated(line);
     }
@@ -121,7 +133,7 @@ public final class ExportReader implements AutoCloseable {
     return new Malformed(
         line,
         "the export is truncated: its end line is missing. Use a complete copy, or, to import this part, add the line"
-            + " {\"format\":\"miso-export\",\"version\":1,\"marker\":\"end\"} here");
+            + " {\"format\":\"miso-export\",\"version\":1,\"marker\":\"incomplete\"} here");
   }
 
   private static void requireFormat(long line, Map<String, @Nullable Object> members)

@@ -29,6 +29,7 @@ public final class ExportWriter implements AutoCloseable {
   static final String MARKER = "marker";
   static final String START = "start";
   static final String END = "end";
+  static final String INCOMPLETE = "incomplete";
   static final String EXPIRES_AT = "expiresAt";
   static final String BYTES = "base64";
   static final String NUMBER = "number";
@@ -51,6 +52,12 @@ public final class ExportWriter implements AutoCloseable {
   /** Writes the end line and closes the stream. An export that is only closed reads as truncated. */
   public void finish() throws IOException {
     marker(END);
+    close();
+  }
+
+  /** Writes the end line of an export that omits data, and closes the stream. */
+  public void finishAsIncomplete() throws IOException {
+    marker(INCOMPLETE);
     close();
   }
 

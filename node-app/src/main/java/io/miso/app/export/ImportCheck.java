@@ -34,6 +34,12 @@ public final class ImportCheck {
       check.look(crdt);
       crdt = reader.next();
     }
+    if (isExact && reader.incompleteLine().isPresent()) {
+      throw new Malformed(
+          reader.incompleteLine().getAsLong(),
+          "the export is incomplete, so --exact could delete the data that it omits. Nothing was changed."
+              + " Import it without --exact, or use a complete export");
+    }
     return check.count;
   }
 

@@ -111,9 +111,11 @@ final class Difference {
       boolean isRecorded,
       Consumer<Difference> findContent) {
     Optional<Instant> present = exists ? onNode : Optional.empty();
-    boolean isRenewed =
-        present.isPresent() && inFile.filter(present.get()::isAfter).isPresent();
-    boolean keepsPresent = inFile.isEmpty() ? !isRecorded : isRenewed && !isExact;
+    // No expiry time on an existing value counts as the latest one.
+    boolean outlivesFile = exists
+        && inFile.isPresent()
+        && present.map(time -> time.isAfter(inFile.get())).orElse(true);
+    boolean keepsPresent = inFile.isEmpty() ? !isRecorded : outlivesFile && !isExact;
     Optional<Instant> target = keepsPresent ? present : inFile;
     if (target.isEmpty() && present.isEmpty()) {
       findContent.accept(this);

@@ -60,10 +60,11 @@ public final class ExportCommand implements Callable<Integer> {
           ExportWriter writer = new ExportWriter(target.stream())) {
         Exporter exporter = new Exporter(address, connection, inventory, writer, progress);
         boolean isComplete = exporter.exportAll(functions);
-        writer.finish();
         if (!isComplete) {
+          writer.finishAsIncomplete();
           return keepPreviousFile(target, name, exporter.written);
         }
+        writer.finish();
         if (exporter.written == 0 && target.wouldShrinkFile()) {
           throw new UserFailure("the node at " + address + " has no data, so " + name
               + " was not replaced. To write an empty export, delete that file first");

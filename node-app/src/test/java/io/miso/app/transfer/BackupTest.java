@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.Expiry;
+import io.miso.app.export.ExportReader;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.value.TypedPlace;
@@ -14,6 +15,8 @@ import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.sdk.Element;
 import io.miso.sdk.Miso;
+import io.miso.sdk.ORMap;
+import io.miso.sdk.ORSet;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.surroundings.Address;
@@ -25,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -44,6 +48,7 @@ import picocli.CommandLine;
 final class BackupTest {
   private static final String START = json("{'format':'miso-export','version':1,'marker':'start'}");
   private static final String END = json("{'format':'miso-export','version':1,'marker':'end'}");
+  private static final String INCOMPLETE = END.replace("end", "incomplete");
   private static final String RELEASED_HEADER = json("{'format':'miso-export','version':1}");
   private static final Instant LATER = Instant.parse("2200-01-01T00:00:00.123Z");
 
@@ -129,7 +134,26 @@ final class BackupTest {
         .hasMessageEndingWith("backup.incomplete");
 
     assertThat(file).hasContent("old");
-    assertThat(Files.readAllLines(directory.resolve("backup.incomplete"))).isEqualTo(lines);
+    assertThat(Files.readAllLines(directory.resolve("backup.incomplete")))
+        .containsExactly(START, lines.get(1), INCOMPLETE);
+  }
+
+  @Test
+  void incompleteExport_isRefusedWithExact_andMergedWithout() throws Exception {
+    String omitted = line("omits", "'name':'a','type':'GCounter','value':1");
+    String saved = line("omits", "'name':'b','type':'GCounter','value':2");
+    restore(List.of(START, omitted, END));
+
+    for (List<String> lines :
+        List.of(List.of(START, saved, INCOMPLETE), List.of(START, saved, INCOMPLETE, START, END))) {
+      assertThatThrownBy(() -> restore(lines, "--exact"))
+          .isInstanceOf(UserFailure.class)
+          .hasMessageContaining("line 3: the export is incomplete, so --exact could delete");
+    }
+    assertThat(backUp("omits")).containsExactly(START, omitted, END);
+
+    restore(List.of(START, saved, INCOMPLETE));
+    assertThat(backUp("omits")).containsExactly(START, omitted, saved, END);
   }
 
   @Test
@@ -152,7 +176,8 @@ final class BackupTest {
   void truncatedExport_changesNothing() {
     assertThatThrownBy(() ->
             restore(List.of(START, line("truncated", "'name':'n','type':'GCounter','value':1"))))
-        .hasMessageContaining("the export is truncated");
+        .hasMessageContaining("the export is truncated")
+        .hasMessageContaining(INCOMPLETE);
     try (Miso miso = open("truncated")) {
       assertThat(miso.statefulObject("o").list()).isEmpty();
     }
@@ -253,7 +278,8 @@ final class BackupTest {
   /** The columns are years. An empty one means no expiry time. */
   @ParameterizedTest
   @CsvSource({
-    "current, --max-line-size=1,     , 2200, 2200",
+    "current, --max-line-size=1,     , 2200,     ",
+    "current, --exact,               , 2200, 2200",
     "current, --max-line-size=1, 2100, 2200, 2200",
     "current, --max-line-size=1, 2300, 2200, 2300",
     "current, --exact,           2300, 2200, 2200",
@@ -261,7 +287,7 @@ final class BackupTest {
     "0.2.0,   --longest-line=1,  2100,     , 2100",
     "0.2.0,   --exact,           2100,     , 2100"
   })
-  void existingValue_getsTheExpiryTimeOfTheFile_unlessItWasRenewed(
+  void existingValue_getsTheExpiryTimeOfTheFile_unlessItExpiresLaterOrNever(
       String format, String option, String onNode, String inFile, String expected)
       throws Exception {
     String function = String.join("-", format, option, onNode, inFile);
@@ -274,6 +300,70 @@ final class BackupTest {
         option);
 
     assertThat(String.join("\n", backUp(function))).contains(counterAndField(function, expected));
+  }
+
+  @Test
+  void mergingImport_keepsPersistedData_andGivesNewDataItsTtl() throws Exception {
+    try (Miso miso = open("persisted")) {
+      StatefulObject object = miso.statefulObject("o");
+      ORSet<String> cart = object.getORSet("cart");
+      ORMap<String> map = object.getORMap("map");
+      cart.add("milk");
+      cart.expireAt(LATER);
+      for (String key : List.of("kept", "removed")) {
+        map.getORSet(key).add("milk");
+        map.getORSet(key).expireAt(LATER);
+      }
+      object.getORSet("emptied").add("milk");
+      object.getORSet("emptied").expireAt(LATER);
+      List<String> backup = backUp("persisted");
+      for (ORSet<String> set : List.of(cart, map.getORSet("kept"))) {
+        set.persist();
+        set.add("tea");
+        set.remove("milk");
+      }
+      map.remove("removed");
+      object.getORSet("emptied").remove("milk");
+
+      restore(backup);
+
+      for (ORSet<String> set : List.of(cart, map.getORSet("kept"))) {
+        assertThat(set.getValue()).containsExactlyInAnyOrder("milk", "tea");
+        assertThat(set.expiresAt()).isEmpty();
+      }
+      assertThat(map.getORSet("removed").expiresAt()).contains(LATER);
+      assertThat(object.getORSet("emptied").expiresAt()).contains(LATER);
+    }
+  }
+
+  @Test
+  void interruptedImport_thatIsRepeated_setsEveryExpiryTime() throws Exception {
+    String ttl = ",'expiresAt':'" + LATER + "'";
+    String fields = IntStream.range(0, 400)
+        .mapToObj(key -> "{'key':" + key + ",'type':'GSet','value':[1,2]" + ttl + "}")
+        .collect(Collectors.joining(","));
+    List<String> lines = List.of(
+        START,
+        line("repeated", "'name':'m','type':'ORMap','value':[" + fields + "]" + ttl),
+        line("repeated", "'name':'n','type':'PNCounter','value':0" + ttl),
+        END);
+    Path file = Files.write(directory.resolve("whole"), lines);
+    try (Miso miso = open("repeated");
+        ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
+      StatefulObject object = miso.statefulObject("o");
+      ExportedCrdt map = Objects.requireNonNull(reader.next());
+      List<Object> problems = new ArrayList<>();
+      Changes changes = new Changes(object, (refused, reason) -> problems.add(reason));
+      // The last batch is never applied.
+      new Difference(false, change -> changes.add(map, change), problems::add)
+          .of(map, null, Expiry.NONE);
+      assertThat(problems).isEmpty();
+      assertThat(object.getORMap("m").size()).isBetween(1, 399);
+    }
+
+    restore(lines);
+
+    assertThat(backUp("repeated")).isEqualTo(lines);
   }
 
   private static String counterAndField(String function, String year) {
