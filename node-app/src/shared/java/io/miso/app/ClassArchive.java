@@ -1,11 +1,14 @@
 package io.miso.app;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.app.daemon.WarmUp;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +53,9 @@ final class ClassArchive {
     List<Long> times = JARS.stream().map(jar -> new File(jar).lastModified()).toList();
     int build = List.of(Runtime.version().toString(), JARS, times).hashCode();
     Path archive = Path.of("target", "test-classes-%08x.jsa".formatted(build)).toAbsolutePath();
-    try {
+    // The lock lets a second test JVM wait for the archive of the first.
+    try (FileChannel lock = FileChannel.open(Path.of(archive + ".lock"), CREATE, WRITE)) {
+      lock.lock();
       if (!Files.exists(archive)) {
         create(java, archive);
       }
@@ -60,9 +65,9 @@ final class ClassArchive {
     }
   }
 
-  /** Writes under another name first, because a second test JVM may be doing the same. */
+  /** Writes under another name first, so that an interrupted run leaves no partial archive. */
   private static void create(List<String> java, Path archive) throws IOException {
-    Path partial = Path.of(archive + "." + ProcessHandle.current().pid());
+    Path partial = Path.of(archive + ".partial");
     List<String> command = new ArrayList<>(java);
     command.add("-XX:ArchiveClassesAtExit=" + partial);
     command.addAll(List.of("-cp", String.join(File.pathSeparator, JARS), WarmUp.class.getName()));

@@ -9,6 +9,7 @@ import io.miso.crdt.Expiries;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
+import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.copy.CrdtCommand;
 import io.miso.node.copy.CrdtCommand.JoinReceipt;
@@ -348,7 +349,7 @@ final class ExpiryCoreTest {
   @Test
   void nameUsedEachMinuteAnew_doesNotGrow() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    for (int i = 0; i < 600; i++) {
+    for (int i = 0; i < Effort.of(250, 600); i++) {
       update(lasting(5, MINUTE / 2));
       copy().share();
       time.passes(MINUTE);
@@ -381,7 +382,7 @@ final class ExpiryCoreTest {
   @Test
   void nameUsedEachMinuteAnew_doesNotGrow_whereItsEndIsSetLater() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    for (int i = 0; i < 600; i++) {
+    for (int i = 0; i < Effort.of(250, 600); i++) {
       update(new Update.CounterAdd(5));
       copy().share();
       update(new Update.Expire(MINUTE / 2, true));

@@ -221,7 +221,8 @@ final class LineReading {
     try {
       return ElementWord.element(exact);
     } catch (MisoException.InvalidRequest e) {
-      throw new Malformed(line, where + ": " + e.getMessage());
+      String reason = String.valueOf(e.getMessage());
+      throw new Malformed(line, reason.startsWith(where + ": ") ? reason : where + ": " + reason);
     }
   }
 

@@ -96,7 +96,7 @@ final class ExportReaderTest {
         "GSet|[null]|value must not be null",
         "GSet|[{\"base64\":\"!\"}]|value: {\"base64\":...} is not valid Base64",
         "GSet|[{\"number\":\"5\"}]|value: {\"number\":...} must hold",
-        "LWWRegister|\"\\ud800\"|contains a lone surrogate",
+        "LWWRegister|\"\\ud800\"|3: value: contains a lone surrogate",
         "Set|[]|unknown type 'Set'; use one of MVRegister, ORSet,",
         "ORMap|[{\"key\":1,\"type\":\"BoundedCounter\",\"value\":1}]|value[0]: a map cannot hold a BoundedCounter",
         "ORMap|[{\"key\":1,\"type\":\"EWFlag\"}]|value is missing",

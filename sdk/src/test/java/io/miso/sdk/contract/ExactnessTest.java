@@ -3,6 +3,7 @@ package io.miso.sdk.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.miso.node.Effort;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.sdk.Miso;
@@ -37,7 +38,7 @@ final class ExactnessTest {
   @Test
   void connectionThatIsCutAHundredTimes_leavesTheCounterExact_andNothingUnconfirmed()
       throws Exception {
-    int calls = 100_000;
+    int calls = Effort.of(20_000, 100_000);
     int cuts = 100;
     try (MisoNode node = start(0);
         Relay relay = new Relay(node.port());

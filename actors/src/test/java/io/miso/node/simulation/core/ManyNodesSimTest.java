@@ -2,6 +2,7 @@ package io.miso.node.simulation.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.settings.NodeSettings;
 import java.util.Random;
@@ -12,7 +13,7 @@ final class ManyNodesSimTest {
   private static final NodeSettings SETTINGS = TestNodes.settings("");
 
   /** The time of a run grows with its square. */
-  private static final int NODES = Integer.getInteger("miso.nodes", 16);
+  private static final int NODES = Effort.of("miso.nodes", 12, 16);
 
   private static final long REST_MS = 30_000;
 
