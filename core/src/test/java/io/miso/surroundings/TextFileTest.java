@@ -44,7 +44,7 @@ class TextFileTest {
 
   @Test
   void blankLines_andLinesThatStartWithOtherLetters_keepTheEncoding() {
-    String text = "a\n\n日本\n\nédge";
+    String text = "a\n\n日本\n\u3000a1\nb2\n\nédge\n\u3000c3";
     for (Charset encoding : ENCODINGS) {
       assertThat(TextFile.decode(text.getBytes(encoding))).as(encoding.name()).isEqualTo(text);
     }

@@ -64,8 +64,12 @@ public final class TextFile {
 
   private static Charset encodingOfLine(byte[] bytes, int start, Charset previous) {
     for (Charset encoding : WIDE) {
-      if (startsWithAscii(bytes, start, encoding) || startsWithMark(bytes, start, encoding)) {
+      if (startsWithMark(bytes, start, encoding)) {
         return encoding;
+      }
+      if (startsWithAscii(bytes, start, encoding)) {
+        // U+3000 in one byte order looks like "0" in the other, so the line end must agree too.
+        return previous.equals(UTF_8) || hasLineEnd(bytes, start, encoding) ? encoding : previous;
       }
     }
     if (startsWithMark(bytes, start, UTF_8)) {
@@ -91,6 +95,11 @@ public final class TextFile {
     int length = Math.min("a".getBytes(encoding).length, bytes.length - start);
     String first = new String(bytes, start, length, encoding);
     return first.length() == 1 && first.charAt(0) > 0 && first.charAt(0) < 0x80;
+  }
+
+  private static boolean hasLineEnd(byte[] bytes, int start, Charset encoding) {
+    return new String(bytes, start, endOfLine(bytes, start, encoding) - start, encoding)
+        .endsWith("\n");
   }
 
   private static int endOfLine(byte[] bytes, int start, Charset encoding) {

@@ -5,6 +5,7 @@ import static io.miso.node.security.CertificateNames.describe;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,11 @@ final class PeerRule {
   /** Extended key usages that allow TLS: serverAuth, clientAuth and anyExtendedKeyUsage. */
   private static final Set<String> TLS_USAGES =
       Set.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
+
+  private static final String REVOKED_CA =
+      ". It is a CA, so this revokes every certificate below it. If the entry in 'revoked' means"
+          + " a node with the same serial number, reissue the CA's certificate with the same key and"
+          + " a new serial number";
 
   private final Credentials own;
 
@@ -39,10 +45,31 @@ final class PeerRule {
       throw new CertificateException(
           describe(certificate) + " is a trusted CA's certificate, not a node's");
     }
-    TrustPath path = TrustPath.of(presented, own);
+    requireValidPath(presented, now);
+    requireTlsUsage(certificate);
+    requireSharedName(certificate);
+  }
+
+  /** One valid path is enough. Otherwise the reason is that of the most promising path. */
+  private void requireValidPath(List<X509Certificate> presented, Instant now)
+      throws CertificateException {
+    List<CertificateException> failures = new ArrayList<>();
+    for (TrustPath path : TrustPath.candidates(presented, own)) {
+      try {
+        requireValid(path, now);
+        return;
+      } catch (CertificateException e) {
+        failures.add(e);
+      }
+    }
+    throw failures.get(0);
+  }
+
+  private void requireValid(TrustPath path, Instant now) throws CertificateException {
     for (X509Certificate each : path.all()) {
       if (own.revoked().contains(each)) {
-        throw new CertificateException(describe(each) + " is revoked");
+        throw new CertificateException(
+            describe(each) + " is revoked" + (each.equals(path.chain().get(0)) ? "" : REVOKED_CA));
       }
     }
     if (path.expiry().isBefore(now)) {
@@ -50,8 +77,6 @@ final class PeerRule {
           + RejectionLog.clock(now));
     }
     path.validate(now);
-    requireTlsUsage(certificate);
-    requireSharedName(certificate);
   }
 
   private static void requireTlsUsage(X509Certificate certificate) throws CertificateException {

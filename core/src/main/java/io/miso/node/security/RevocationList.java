@@ -21,6 +21,9 @@ record RevocationList(Set<String> ids) {
   /** What OpenSSL and {@code miso ca show} print before a serial number. */
   private static final Pattern LABEL = Pattern.compile("(?i)^serial( number)?[=:\\s]+");
 
+  /** {@code openssl x509 -text} prints a short serial number as {@code 4096 (0x1000)}. */
+  private static final Pattern DECIMAL_THEN_HEX = Pattern.compile("\\d+ \\(0x(\\p{XDigit}+)\\)");
+
   /** Windows separates the bytes of a serial number with spaces. */
   private static final Pattern SPACED_BYTES =
       Pattern.compile("\\p{XDigit}{2}( \\p{XDigit}{2}(?!\\S)){3,64}");
@@ -53,6 +56,10 @@ record RevocationList(Set<String> ids) {
   private static String id(String line) {
     String visible = line.replaceAll("\\p{Cf}", "").replaceAll("\\h", " ").strip();
     String text = LABEL.matcher(visible).replaceFirst("");
+    Matcher both = DECIMAL_THEN_HEX.matcher(text);
+    if (both.lookingAt()) {
+      return both.group(1);
+    }
     Matcher bytes = SPACED_BYTES.matcher(text);
     return bytes.lookingAt()
         ? bytes.group().replace(" ", "")

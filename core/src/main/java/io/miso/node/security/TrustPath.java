@@ -30,31 +30,48 @@ import java.util.stream.Stream;
 record TrustPath(List<X509Certificate> chain, List<X509Certificate> authorities) {
 
   /**
-   * Orders the certificates that a node presented, ignoring those that are not on the path.
+   * Finds the paths through the certificates that a node presented. There are several if a CA was
+   * reissued with the same key. Paths without a revoked certificate come first, then those that
+   * stay valid longest.
    *
    * @param presented the node's certificate, then others in any order
    * @throws CertificateException if they lead to no trusted CA
    */
-  static TrustPath of(List<X509Certificate> presented, Credentials own)
+  static List<TrustPath> candidates(List<X509Certificate> presented, Credentials own)
       throws CertificateException {
-    List<X509Certificate> chain = new ArrayList<>(presented.subList(0, 1));
-    while (true) {
-      X509Certificate last = chain.get(chain.size() - 1);
-      List<X509Certificate> authorities = authoritiesAbove(last, own);
-      if (!authorities.isEmpty()) {
-        return new TrustPath(List.copyOf(chain), authorities);
+    List<TrustPath> paths = new ArrayList<>();
+    List<X509Certificate> chain = new ArrayList<>();
+    Optional<X509Certificate> next = Optional.of(presented.get(0));
+    while (next.isPresent()) {
+      X509Certificate last = next.get();
+      chain.add(last);
+      for (X509Certificate authority : own.authorities()) {
+        if (!chain.contains(authority) && isIssuedBy(last, authority)) {
+          paths.add(new TrustPath(List.copyOf(chain), withIssuers(authority, own)));
+        }
       }
-      chain.add(issuer(last, presented, chain, own)
-          .orElseThrow(() -> new CertificateException(CertificateNames.describe(chain.get(0))
-              + " is not signed by a CA in " + Credentials.AUTHORITIES
-              + "; add its CA there, or its intermediate certificates to "
-              + Credentials.CERTIFICATE)));
+      next = issuer(last, presented, chain, own);
     }
+    if (paths.isEmpty()) {
+      throw new CertificateException(CertificateNames.describe(presented.get(0))
+          + " is not signed by a CA in " + Credentials.AUTHORITIES
+          + "; add its CA there, or its intermediate certificates to " + Credentials.CERTIFICATE);
+    }
+    paths.sort(Comparator.comparing(
+            (TrustPath path) -> path.all().stream().anyMatch(own.revoked()::contains))
+        .thenComparing(TrustPath::expiry, Comparator.reverseOrder()));
+    return paths;
   }
 
-  private static List<X509Certificate> authoritiesAbove(X509Certificate start, Credentials own) {
+  /** Returns the first of the {@link #candidates}. */
+  static TrustPath of(List<X509Certificate> presented, Credentials own)
+      throws CertificateException {
+    return candidates(presented, own).get(0);
+  }
+
+  private static List<X509Certificate> withIssuers(X509Certificate start, Credentials own) {
     List<X509Certificate> found = new ArrayList<>();
-    Optional<X509Certificate> next = issuer(start, own.authorities(), found, own);
+    Optional<X509Certificate> next = Optional.of(start);
     while (next.isPresent()) {
       X509Certificate authority = next.get();
       found.add(authority);

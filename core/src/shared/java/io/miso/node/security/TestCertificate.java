@@ -65,6 +65,22 @@ record TestCertificate(X509Certificate certificate, KeyPair keys) {
     return directory;
   }
 
+  /** Signs a new certificate for a CA's name and key. */
+  TestCertificate reissue(TestCertificate authority, int from, int until)
+      throws GeneralSecurityException {
+    return issue(
+        this, authority.certificate.getSubjectX500Principal(), authority.keys, from, until, CA);
+  }
+
+  /** Returns the extension by which a certificate names this one as its issuer, by serial number. */
+  byte[] authorityKeyIdentifier() {
+    return extension(
+        "551d23",
+        sequence(
+            der(0xa1, der(0xa4, certificate.getIssuerX500Principal().getEncoded())),
+            der(0x82, certificate.getSerialNumber().toByteArray())));
+  }
+
   String serial() {
     return certificate.getSerialNumber().toString(16);
   }
@@ -77,7 +93,17 @@ record TestCertificate(X509Certificate certificate, KeyPair keys) {
       @Nullable TestCertificate issuer, String name, int from, int until, byte[]... extensions)
       throws GeneralSecurityException {
     KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
-    X500Principal subject = new X500Principal("CN=" + name);
+    return issue(issuer, new X500Principal("CN=" + name), keys, from, until, extensions);
+  }
+
+  private static TestCertificate issue(
+      @Nullable TestCertificate issuer,
+      X500Principal subject,
+      KeyPair keys,
+      int from,
+      int until,
+      byte[]... extensions)
+      throws GeneralSecurityException {
     byte[] content = sequence(
         der(0xa0, der(2, new byte[] {2})),
         der(2, BigInteger.valueOf(SERIALS.incrementAndGet()).toByteArray()),

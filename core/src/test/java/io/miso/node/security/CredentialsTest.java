@@ -100,6 +100,7 @@ class CredentialsTest {
       "serial=00" + serial.toUpperCase(java.util.Locale.ROOT),
       "\ufeff0x" + serial + "\r",
       "  serial   " + serial,
+      "Serial Number: " + new java.math.BigInteger(serial, 16) + " (0x" + serial + ")",
       '"' + serial + "\",",
       "\u200e" + ("0".repeat(serial.length() % 2) + serial).replaceAll("(..)", "$1 "),
       ("0".repeat(serial.length() % 2) + serial).replaceAll("(..)(?=.)", "$1:")

@@ -119,10 +119,32 @@ class PeerRuleTest {
       for (TestCertificate revoked : List.of(leaf, middle, otherRoot)) {
         write("revoked", revoked.serial());
         assertThatThrownBy(() -> check(NOW, leaf, middle))
-            .hasMessageEndingWith("(serial " + revoked.serial() + ") is revoked");
+            .hasMessageContaining("(serial " + revoked.serial() + ") is revoked")
+            .hasMessageEndingWith(revoked.equals(leaf) ? "revoked" : "a new serial number");
         check(NOW, peer, intermediate);
       }
     }
+  }
+
+  @Test
+  void renewedIntermediate_replacesATrustedOneThatExpiredOrIsRevoked() throws Exception {
+    TestCertificate expired = root.reissue(intermediate, 2020, 2030);
+    write("ca.crt", root.pem() + expired.pem());
+    check(NOW, peer, intermediate);
+    assertThatThrownBy(() -> check(NOW, peer)).hasMessageContaining("expired");
+
+    TestCertificate revoked = root.reissue(intermediate, 2020, 2045);
+    write("ca.crt", root.pem() + revoked.pem());
+    write("revoked", revoked.serial());
+    check(NOW, peer, intermediate);
+    assertThatThrownBy(() -> check(NOW, peer, revoked)).hasMessageContaining("is revoked");
+  }
+
+  @Test
+  void certificateThatNamesTheSerialOfItsCa_isAccepted_afterThatCaWasReissued() throws Exception {
+    write("ca.crt", root.pem() + root.reissue(root, 2030, 2060).pem());
+
+    check(NOW, root.sign("pinned", 2025, 2035, NAME, root.authorityKeyIdentifier()));
   }
 
   @Test
