@@ -88,7 +88,7 @@
 
     <!-- Tests tagged "system" need root or system packages; the profile of that name runs them alone. -->
     <test.groups/>
-    <test.processes>2</test.processes>
+    <test.processes>4</test.processes>
     <test.excluded.groups>system</test.excluded.groups>
     <shared.tests>${project.basedir}/../core/src/shared</shared.tests>
     <!-- Overridden by modules that hold generated sources alone. -->
@@ -377,7 +377,7 @@
             <argLine>@{jacoco.args} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
-            <!-- Simulations keep one core busy, and tests with real nodes mostly wait. -->
+            <!-- More than the cores of a small machine, because tests with real nodes mostly wait. -->
             <forkCount>${test.processes}</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

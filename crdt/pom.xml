@@ -11,8 +11,8 @@
   <description>Delta-state CRDTs as immutable values</description>
 
   <properties>
-    <!-- A second one makes it no faster: nothing here waits. -->
-    <test.processes>1</test.processes>
+    <!-- No test here waits, so more processes than cores gain nothing. -->
+    <test.processes>2</test.processes>
   </properties>
 
   <dependencies>
