@@ -124,6 +124,8 @@ final class Requests implements HttpHandler {
     exchange.sendResponseHeaders(response.getStatusCode(), bare ? -1 : body.length);
     if (!bare) {
       exchange.getResponseBody().write(body);
+      // Newer JDKs hold the response back until the rest of the request has arrived.
+      exchange.getResponseBody().flush();
     }
   }
 
