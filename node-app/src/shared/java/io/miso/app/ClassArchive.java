@@ -45,6 +45,8 @@ final class ClassArchive {
         .getPath()
         .endsWith(".jar")) {
       options.add("-XX:SharedArchiveFile=" + archive(java));
+      // As in the launcher: the JVM prints remarks about the archive on standard output.
+      options.add(Runtime.version().feature() < 25 ? "-Xlog:cds*=off" : "-Xlog:cds*=off,aot*=off");
     }
     return options;
   }
