@@ -88,8 +88,9 @@
 
     <!-- Tests tagged "system" need root or system packages; the profile of that name runs them alone. -->
     <test.groups/>
-    <test.processes>4</test.processes>
-    <test.excluded.groups>system</test.excluded.groups>
+    <test.processes>2</test.processes>
+    <it.processes>3</it.processes>
+    <test.excluded.groups>system,long</test.excluded.groups>
     <shared.tests>${project.basedir}/../core/src/shared</shared.tests>
     <!-- Overridden by modules that hold generated sources alone. -->
     <skip.lint>false</skip.lint>
@@ -377,8 +378,9 @@
             <argLine>@{jacoco.args} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
-            <!-- More than the cores of a small machine, because tests with real nodes mostly wait. -->
             <forkCount>${test.processes}</forkCount>
+            <!-- A fixed order, which happens to start the slowest classes first. -->
+            <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -390,7 +392,10 @@
             <argLine>@{jacoco.args} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${surefire.jvm.args}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
-            <forkCount>${test.processes}</forkCount>
+            <!-- More than the cores of a small machine, because these tests often wait. -->
+            <forkCount>${it.processes}</forkCount>
+            <!-- A fixed order, which happens to start the slowest classes first. -->
+            <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
           <executions>
@@ -710,12 +715,25 @@
       </build>
     </profile>
     <profile>
+      <!-- Adds the tests tagged "long". The tests read the same property for their seeds and repetitions. -->
+      <id>thorough</id>
+      <activation>
+        <property>
+          <name>miso.thorough</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.groups>system</test.excluded.groups>
+      </properties>
+    </profile>
+    <profile>
       <id>system</id>
       <properties>
         <test.groups>system</test.groups>
         <test.excluded.groups/>
         <!-- These tests have time limits, and each starts up to five nodes. -->
         <test.processes>1</test.processes>
+        <it.processes>1</it.processes>
       </properties>
     </profile>
   </profiles>

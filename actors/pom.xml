@@ -10,6 +10,11 @@
   <name>MISO node</name>
   <description>Actors of a node: objects, data types, discovery, replication, restore, gRPC endpoints</description>
 
+  <properties>
+    <!-- More than the cores of a small machine, because tests with real nodes often wait. -->
+    <test.processes>3</test.processes>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.miso</groupId>

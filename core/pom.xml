@@ -10,11 +10,6 @@
   <name>MISO core</name>
   <description>The rules of a node, without actors and servers: inputs and effects are values</description>
 
-  <properties>
-    <!-- No test here waits, so more processes than cores gain nothing. -->
-    <test.processes>2</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.miso</groupId>

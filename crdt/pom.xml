@@ -10,11 +10,6 @@
   <name>MISO data types</name>
   <description>Delta-state CRDTs as immutable values</description>
 
-  <properties>
-    <!-- No test here waits, so more processes than cores gain nothing. -->
-    <test.processes>2</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- The hash under digests and value indexes: docs/adr/0009-dot-stores-and-digests.md. It has no dependencies of its own. -->

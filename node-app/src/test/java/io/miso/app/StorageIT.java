@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +87,7 @@ final class StorageIT {
 
   /** What each of them wrote is on its disk alone: changes go out after an hour, unless the nodes compare what they hold. */
   @Test
+  @Tag("long") // StorageClusterSimTest covers this in the quick run
   void nodesThatWereAllKilledAtOnce_showWhatAnyOfThemHad() throws Exception {
     Map<String, String> variables = Map.of("MISO_MIDDLEWARE_REPLICATION_DELAY_MS", "3600000");
     try (DaemonCluster cluster = DaemonCluster.start(3, directory, variables)) {

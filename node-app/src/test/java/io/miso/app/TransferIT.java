@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ final class TransferIT {
   }
 
   @Test
+  @Tag("long") // BackupTest covers an interrupted import in the quick run
   void importThatWasKilledHalfWay_isDoneByTheNextOne_andCountsNothingTwice() throws Exception {
     String file = written().toString();
     String first = directory.resolve("first.jsonl").toString();

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +35,9 @@ final class ConformanceIT {
     }
   }
 
+  /** EmbeddedBindingTest covers the embedded binding in the quick run. */
   @Test
+  @Tag("long")
   void embedded_theJavaSdkPassesEveryScenario_butThoseAboutItsConnection() throws Exception {
     try (MisoProcess run = run("--embedded")) {
       run.awaitOutput(SUMS, LIMIT);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +32,9 @@ final class DemoIT {
     return output.lines().filter(line -> line.endsWith(" correct")).count();
   }
 
+  /** The quick run covers a demo with daemons through {@code --keep}. */
   @Test
+  @Tag("long")
   void daemons_agreeOnTheSumAndNothingIsLeft() throws Exception {
     try (MisoProcess demo = demo("--nodes", "2")) {
       assertThat(demo.awaitExit()).as(demo.output()).isZero();
@@ -65,10 +68,10 @@ final class DemoIT {
   @Test
   void killedDemo_leavesNoProcessesAndNoFiles() {
     try (MisoProcess demo = demo("--nodes", "2", "--embedded")) {
-      // One that is killed before it runs java has nobody to remove its files.
+      // A child that never starts its JVM cannot remove its log.
       MisoProcess.await(
           "two children",
-          () -> demo.children().stream().filter(DemoIT::runsJava).count() == 2);
+          () -> demo.children().stream().filter(DemoIT::runsOwnJvm).count() == 2);
       List<ProcessHandle> children = demo.children();
       demo.kill();
       MisoProcess.await("no children", () -> children.stream().noneMatch(ProcessHandle::isAlive));
@@ -105,8 +108,9 @@ final class DemoIT {
     }
   }
 
-  private static boolean runsJava(ProcessHandle process) {
-    return process.info().command().filter(command -> command.endsWith("java")).isPresent();
+  /** Between fork and exec a child shows its parent's command line, which sets no heap size. */
+  private static boolean runsOwnJvm(ProcessHandle process) {
+    return process.info().commandLine().filter(line -> line.contains(" -Xmx")).isPresent();
   }
 
   private static List<ProcessHandle> kept(String output) {

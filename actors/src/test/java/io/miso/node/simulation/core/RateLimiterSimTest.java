@@ -3,6 +3,7 @@ package io.miso.node.simulation.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class RateLimiterSimTest {
   private static final long HOURS = Long.getLong("miso.hours", 1);
   private static final int RATE = Integer.getInteger("miso.rate", 1);
-  private static final int NODES = Integer.getInteger("miso.nodes", 3);
+  private static final int NODES = Effort.of("miso.nodes", 2, 3);
   private static final long TICK_MS = 1_000;
   private static final long SAMPLE_MS = Duration.ofMinutes(10).toMillis();
   private static final Update ADDITION = new Update.Lasting(
