@@ -61,31 +61,17 @@ final class LargeResultsTest {
   void clientThatTakesParts_getsTheWholeValue_andOtherResultsBetween(TestInfo test) {
     try (SessionClient client = greeted(test, true)) {
       fill(client);
-      client.perform(1, ELEMENTS + 1, read(), read()).perform(0, 1, add(5));
-
-      List<Value> elements = new ArrayList<>();
-      boolean isCountedMeanwhile = false;
-      int whole = 0;
-      while (whole < 2 || !isCountedMeanwhile) {
-        ServerFrame frame = client.next();
-        assertThat(frame.getSerializedSize()).isLessThan(100 * 1024);
-        for (GroupResults part : frame.getResults().getGroupsList()) {
-          if (part.getCrdt() == 0) {
-            isCountedMeanwhile = whole < 2;
-          } else {
-            assertThat(part.getFirst()).isEqualTo(ELEMENTS + 1 + whole);
-            elements.addAll(part.getResults(0).getValues().getElementsList());
-            whole += part.getUnfinished() ? 0 : 1;
-          }
-        }
+      // The counter's actor races with the reads, so a single round can miss the interleaving.
+      boolean interleaved = false;
+      for (int round = 0; round < 50 && !interleaved; round++) {
+        interleaved = additionOvertakesTwoReads(client, round);
       }
-      assertThat(isCountedMeanwhile).isTrue();
-      assertThat(elements).hasSize(2 * ELEMENTS);
+      assertThat(interleaved).isTrue();
 
       client.watch(Watch.newBuilder()
           .setWatch(1)
           .setCrdt(CrdtName.newBuilder().setName("set").setType(CrdtType.OR_SET)));
-      elements.clear();
+      List<Value> elements = new ArrayList<>();
       Changes changes = client.next().getChanges();
       while (changes.getChanges(0).getUnfinished()) {
         elements.addAll(changes.getChanges(0).getValue().getValues().getElementsList());
@@ -96,6 +82,29 @@ final class LargeResultsTest {
       assertThat(elements).hasSize(ELEMENTS);
       assertThat(changes.getComplete()).isTrue();
     }
+  }
+
+  private static boolean additionOvertakesTwoReads(SessionClient client, int round) {
+    int firstRead = ELEMENTS + 1 + 2 * round;
+    client.perform(1, firstRead, read(), read()).perform(0, round + 1, add(5));
+    int elements = 0;
+    int reads = 0;
+    int readsBeforeAddition = -1;
+    while (reads < 2 || readsBeforeAddition < 0) {
+      ServerFrame frame = client.next();
+      assertThat(frame.getSerializedSize()).isLessThan(100 * 1024);
+      for (GroupResults part : frame.getResults().getGroupsList()) {
+        if (part.getCrdt() == 0) {
+          readsBeforeAddition = reads;
+        } else {
+          assertThat(part.getFirst()).isEqualTo(firstRead + reads);
+          elements += part.getResults(0).getValues().getElementsCount();
+          reads += part.getUnfinished() ? 0 : 1;
+        }
+      }
+    }
+    assertThat(elements).isEqualTo(2 * ELEMENTS);
+    return readsBeforeAddition < 2;
   }
 
   /** Each frame of a client shifts whose turn it is. */
