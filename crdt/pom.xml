@@ -10,6 +10,10 @@
   <name>MISO data types</name>
   <description>Delta-state CRDTs as immutable values</description>
 
+  <properties>
+    <shared.tests>${project.basedir}/src/shared</shared.tests>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- The hash under digests and value indexes: docs/adr/0009-dot-stores-and-digests.md. It has no dependencies of its own. -->
@@ -20,6 +24,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

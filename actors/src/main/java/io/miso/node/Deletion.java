@@ -1,6 +1,7 @@
 package io.miso.node;
 
 import io.miso.node.actor.Life;
+import io.miso.node.copy.Published;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.ObjectKey;
@@ -47,9 +48,10 @@ record Deletion(
         live++;
         continue;
       }
-      live += handle.hasContent() ? 1 : 0;
-      // Without either, it was deleted before.
-      if (handle.hasContent() || handle.isStarted()) {
+      Published now = handle.published().asOf(life.node().clock().millis());
+      live += now.isLive() ? 1 : 0;
+      // Otherwise it was already deleted or has expired.
+      if (now.isLive() || now.isEmptyWithDeadline() || handle.isStarted()) {
         change.add(handle.key(), new Update.Delete(), request);
       }
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -50,24 +51,60 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return causal.context();
   }
 
+  /** Returns the mutation by a delta of the same type. */
+  final Mutation<S> mutationBy(Crdt<?> delta) {
+    return Mutation.of(self(), cast(delta));
+  }
+
+  @SuppressWarnings("unchecked") // the caller knows that the type is the same
+  final S cast(Crdt<?> sameType) {
+    return (S) sameType;
+  }
+
+  final S emptyState() {
+    return cast(type().empty());
+  }
+
   @Override
   public final boolean expires() {
-    return causal.expires() || store().hasEnds();
+    return !deadlines().isEmpty() || store().hasExpiringFields();
   }
 
   @Override
-  public final Expiries expiries() {
-    return causal.expiries();
+  public final Deadlines deadlines() {
+    return causal.deadlines();
   }
 
   @Override
-  public final S expiring(Expiries expiries) {
-    return with(new Causal<>(emptyStore(), CausalContext.empty(), expiries));
+  public final WriteTimes writeTimes() {
+    return causal.times();
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // the same instances: nothing changes
+  public final S withMetadata(Deadlines deadlines, WriteTimes times) {
+    return deadlines == deadlines() && times == writeTimes()
+        ? self()
+        : with(new Causal<>(store(), context(), deadlines, times));
+  }
+
+  final S withDeadlines(Deadlines deadlines) {
+    return withMetadata(deadlines, writeTimes());
+  }
+
+  final Expiration<S, T> expiration() {
+    return new Expiration<>(self());
+  }
+
+  /** See {@link Store#stamped}. */
+  final S stamped(ReplicaId writer, long timeMs) {
+    return timeMs == WriteTimes.UNKNOWN ? self() : withStore(store().stamped(writer, timeMs));
   }
 
   @Override
   public final S at(long timeMs) {
-    return withoutOver(asOf(timeMs), timeMs);
+    S current = asOf(timeMs);
+    return deadlines().isEmpty() ? current : current.expiration().visibleAt(timeMs);
   }
 
   @Override
@@ -75,57 +112,79 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return withStore(store().at(timeMs));
   }
 
-  private static <S extends CausalCrdt<S, ?>> S withoutOver(S state, long timeMs) {
-    if (state.expiries().isEmpty()) {
-      return state;
-    }
-    Set<ReplicaId> over = state.expiries().overAt(timeMs);
-    over.retainAll(state.replicas());
-    return over.isEmpty() ? state : state.without(over);
-  }
-
-  /** As though nothing had ever been heard of some replicas. */
+  /** Forgets some replicas, as if they had never written. */
   final S without(Set<ReplicaId> replicas) {
-    return with(causal.without(replicas));
+    return replicas.isEmpty() ? self() : with(causal.without(replicas));
   }
 
-  @SuppressWarnings("ReferenceEquality") // the very same store: nothing changed
+  /** Returns only the content of some replicas, without deadlines and write times. */
+  final S only(Set<ReplicaId> replicas) {
+    if (replicas.isEmpty()) {
+      return emptyState();
+    }
+    Set<ReplicaId> others = replicas();
+    others.removeAll(replicas);
+    return without(others).withMetadata(Deadlines.NONE, WriteTimes.NONE);
+  }
+
+  /** Returns the delta that deletes the writes of some replicas. */
+  final S deletionOf(Set<ReplicaId> replicas) {
+    return with(causal.deleted()).only(replicas);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same store: nothing changed
   private S withStore(T store) {
-    return store == store() ? self() : with(new Causal<>(store, context(), expiries()));
+    return store == store() ? self() : with(causal.with(store, context()));
   }
 
   @Override
   public final long nextMs(long timeMs) {
-    return Math.min(causal.expiries().nextAfter(timeMs), store().nextMs());
-  }
-
-  @Override
-  public final long fieldsClearAtMs() {
-    return store().clearsAtMs();
+    return Math.min(deadlines().firstAfter(timeMs), store().nextMs());
   }
 
   @Override
   public final long endMs() {
-    return !causal.expires() || !isLive() ? Expiries.NEVER : expiries().endOf(writers());
+    return deadlines().isEmpty() ? Deadlines.NEVER : expiration().endMs();
+  }
+
+  @Override
+  public final boolean isEmptyWithDeadline() {
+    return !isLive() && (endMs() != Deadlines.NEVER || store().hasEmptiedFields());
   }
 
   @Override
   public final Set<ReplicaId> writers() {
-    Set<ReplicaId> writers = new HashSet<>(store().dots().replicas());
-    store().addCounted(writers);
-    if (store().hasEnds()) {
-      store().addApart(context().replicas(), writers);
+    Set<ReplicaId> writers = store().liveWriters();
+    if (store().hasExpiringFields()) {
+      store().addFieldWriters(context().replicas(), writers);
     }
     return writers;
   }
 
   @Override
+  public final long purgeDueMs(boolean inSync) {
+    long dueMs =
+        Math.min(store().purgeDueMs(), inSync ? store().syncedPurgeDueMs() : Deadlines.NEVER);
+    return deadlines().isEmpty() ? dueMs : Math.min(dueMs, purge().dueMs());
+  }
+
+  @Override
+  public final S purged(long nowMs, boolean inSync) {
+    return purged(new Purge.Scope(nowMs - Deadlines.RETENTION_MS, nowMs, inSync));
+  }
+
+  @Override
   public final S cleared(long timeMs) {
-    S left = withoutOver(withStore(store().cleared(timeMs)), timeMs);
-    Expiries needed = causal.expiries().neededAfter(timeMs);
-    return needed.equals(causal.expiries())
-        ? left
-        : with(new Causal<>(left.store(), left.context(), needed));
+    return purged(new Purge.Scope(timeMs, timeMs, true));
+  }
+
+  private S purged(Purge.Scope scope) {
+    S rest = withStore(store().purged(scope));
+    return deadlines().anyPassed(scope.nowMs()) ? rest.purge().apply(rest, scope, false) : rest;
+  }
+
+  final Purge<S, T> purge() {
+    return new Purge<>(self(), Set.of(), Set.of());
   }
 
   @Override
@@ -144,8 +203,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final Mutation<S> delete() {
-    Causal<T> deleted = causal.deleted();
-    return mutation(deleted.store(), deleted.context());
+    return mutationBy(with(causal.deleted()));
   }
 
   @Override
@@ -200,7 +258,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
             store().countersBeyond(peer),
             CausalContext.empty(),
             new Changes());
-    return with(new Causal<>(store, news.join(removedSince(peer)), causal.expiries()));
+    return with(causal.with(store, news.join(removedSince(peer))));
   }
 
   /** The dots that the peer may have live and that were removed here. */
@@ -247,11 +305,12 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     context().intersect(known).ranges().forEach(run -> addRemoved(run, runs));
     CausalContext removed = CausalContext.ofRanges(runs);
     return List.of(
-        with(new Causal<>(store(), context().minus(removed), causal.expiries())),
+        with(causal.with(store(), context().minus(removed))),
         with(
             removed.isEmpty()
                 ? new Causal<>(emptyStore(), removed)
-                : new Causal<>(emptyStore(), removed, causal.expiries())));
+                : new Causal<>(
+                    emptyStore(), removed, deadlines().withObserved(null), writeTimes())));
   }
 
   @SuppressWarnings("unchecked") // the type has one kind of store
@@ -279,7 +338,8 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final String toString() {
-    String expiring = !causal.expires() ? "" : ", expiring " + expiries();
+    String expiring =
+        deadlines().isEmpty() ? "" : ", expiring " + deadlines() + " written " + writeTimes();
     return type().label() + "(" + causal.store() + ", heard of " + causal.context() + expiring
         + ")";
   }
@@ -292,24 +352,28 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
    *
    * @param store what is live; all of its dots are in {@code context}
    * @param context the dots heard of
-   * @param expiries when some of it is over
+   * @param deadlines when the writes expire
+   * @param times when each replica last wrote; not part of equality
    */
-  record Causal<T extends Store<T>>(T store, CausalContext context, Expiries expiries) {
+  record Causal<T extends Store<T>>(
+      T store, CausalContext context, Deadlines deadlines, WriteTimes times) {
 
-    /** Of which nothing expires. */
     Causal(T store, CausalContext context) {
-      this(store, context, Expiries.NONE);
+      this(store, context, Deadlines.NONE, WriteTimes.NONE);
     }
 
-    @SuppressWarnings("ReferenceEquality") // there is one that is empty
-    boolean expires() {
-      return expiries != Expiries.NONE;
+    /** Replaces the content, and keeps the deadlines and write times. */
+    Causal<T> with(T otherStore, CausalContext otherContext) {
+      return new Causal<>(otherStore, otherContext, deadlines, times);
     }
 
-    /** As though nothing had ever been heard of some replicas. */
     Causal<T> without(Set<ReplicaId> replicas) {
       CausalContext rest = context.without(replicas);
-      return new Causal<>(store.without(replicas, rest), rest, expiries);
+      return new Causal<>(
+          store.without(replicas, rest),
+          rest,
+          deadlines,
+          times.filter(replica -> !replicas.contains(replica)));
     }
 
     /**
@@ -329,7 +393,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
     /** The delta of a deletion, which is also the state after it. Taking the whole context keeps it as small as the number of replicas. */
     Causal<T> deleted() {
-      return new Causal<>(store.deleted(), context);
+      return new Causal<>(store.deleted(), context, Deadlines.NONE, times);
     }
 
     /** Costs what the smaller side costs, with a logarithm of the larger one. Gives back the larger side itself when nothing changes. */
@@ -345,25 +409,42 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     private Causal<T> absorb(Causal<T> small) {
       T joined = store.join(context, small.store, small.context, new Changes());
       CausalContext heard = context.join(small.context);
-      Expiries both = expiries.join(small.expiries);
-      if (joined == store && heard == context && both == expiries) {
+      Deadlines both = deadlines.join(small.deadlines);
+      WriteTimes last = times.join(small.times);
+      if (joined == store && heard == context && both == deadlines && last == times) {
         return this;
       }
-      return joined == small.store && heard == small.context && both == small.expiries
+      return joined == small.store
+              && heard == small.context
+              && both == small.deadlines
+              && last == small.times
           ? small
-          : new Causal<>(joined, heard, both);
+          : new Causal<>(joined, heard, both, last);
     }
 
     boolean isEmpty() {
-      return store.breadth() == 0 && context.isEmpty() && !expires();
+      return store.breadth() == 0 && context.isEmpty() && deadlines.isEmpty();
     }
 
     long digest() {
-      return store.digest() + context.digest() + expiries.digest();
+      return store.digest() + context.digest() + deadlines.digest();
     }
 
     long weight() {
-      return store.weight() + context.weight() + expiries.weight();
+      return store.weight() + context.weight() + deadlines.weight();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Causal<?> that
+          && store.equals(that.store)
+          && context.equals(that.context)
+          && deadlines.equals(that.deadlines);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(store, context, deadlines);
     }
   }
 }

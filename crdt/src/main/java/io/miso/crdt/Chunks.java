@@ -2,12 +2,13 @@ package io.miso.crdt;
 
 import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts one immutable state into deltas: first along its dots, then what it counted. Made one at a time. */
+/** Splits a state into deltas on demand: first its dots, then its counters, then the writes that its deadlines have observed. */
 final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements Iterator<S> {
 
   private static final long RUN_WEIGHT = 32; // a run with its replica, at most
@@ -17,7 +18,8 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
   private final Iterator<DotRange> runs;
   private final Iterator<T> counters;
   private @Nullable DotRange rest; // of the run that the last chunk ended in
-  private boolean toldExpiries;
+  private final Iterator<? extends Crdt<?>> observed;
+  private boolean sentLifetimes;
 
   Chunks(CausalCrdt<S, T> state, long weight) {
     if (weight < 1) {
@@ -27,11 +29,17 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     this.weight = weight;
     this.runs = state.context().ranges().iterator();
     this.counters = state.store().counterParts(weight).iterator();
+    Crdt<?> writes = state.deadlines().observed().orElse(null);
+    this.observed = writes == null ? Collections.emptyIterator() : writes.chunks(weight);
   }
 
   @Override
   public boolean hasNext() {
-    return rest != null || runs.hasNext() || counters.hasNext() || isUntold();
+    return rest != null
+        || runs.hasNext()
+        || counters.hasNext()
+        || observed.hasNext()
+        || (!sentLifetimes && !state.deadlines().isEmpty());
   }
 
   @Override
@@ -40,18 +48,21 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
       throw new NoSuchElementException();
     }
     boolean hasDots = rest != null || runs.hasNext();
-    CausalContext part = hasDots ? CausalContext.ofRanges(nextRuns()) : CausalContext.empty();
-    T store = hasDots
-        ? state.store().within(part)
-        : counters.hasNext() ? counters.next() : state.emptyStore();
-    toldExpiries = true;
-    // With each part: nobody is to have any of it without its end.
-    return state.with(new Causal<>(store, part, state.expiries()));
-  }
-
-  /** Where nothing else is left. */
-  private boolean isUntold() {
-    return !toldExpiries && !state.expiries().isEmpty();
+    CausalContext part = CausalContext.empty();
+    T store = state.emptyStore();
+    Crdt<?> writes = null;
+    if (hasDots) {
+      part = CausalContext.ofRanges(nextRuns());
+      store = state.store().within(part);
+    } else if (counters.hasNext()) {
+      store = counters.next();
+    } else if (observed.hasNext()) {
+      writes = observed.next();
+    }
+    sentLifetimes = true;
+    // Every chunk has the lifetimes and write times, because it may arrive alone.
+    return state.with(
+        new Causal<>(store, part, state.deadlines().withObserved(writes), state.writeTimes()));
   }
 
   private List<DotRange> nextRuns() {

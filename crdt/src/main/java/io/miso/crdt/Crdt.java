@@ -52,18 +52,21 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
    */
   long digestOf(ReplicaId replica);
 
-  /** Returns true if any part of this state has or had an expiry time. */
+  /** Returns true if this state or one of its map fields has or had a deadline. */
   boolean expires();
 
-  /** Returns the expiry times of the replicas' writes. */
-  Expiries expiries();
+  /** Returns the deadlines of this state. Use a {@link TimedChange} to set them. */
+  Deadlines deadlines();
 
-  /** Returns a delta that contains only these expiry records. */
-  S expiring(Expiries expiries);
+  /** Returns the time of each replica's last write. */
+  WriteTimes writeTimes();
+
+  /** Returns the same content with other deadlines and write times, as a decoder needs. */
+  S withMetadata(Deadlines deadlines, WriteTimes times);
 
   /**
-   * Returns the state as seen at the given time, without the writes that have expired by then.
-   * Returns this instance if nothing has expired.
+   * Returns what a reader sees at the given time: the state without expired writes and passed
+   * deadlines. Returns this instance if nothing has expired.
    */
   S at(long timeMs);
 
@@ -75,24 +78,70 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
 
   /**
    * Returns the next time after {@code timeMs} at which something expires, or
-   * {@link Expiries#NEVER}. This state must be {@link #asOf} that time.
+   * {@link Deadlines#NEVER}. This state must be {@link #asOf} that time.
    */
   long nextMs(long timeMs);
 
   /**
-   * Returns the earliest time for which {@link #cleared} purges map fields, or
-   * {@link Expiries#NEVER}.
-   */
-  long fieldsClearAtMs();
-
-  /**
-   * Returns the time by which all content has expired. Returns {@link Expiries#NEVER} if some
-   * content never expires or there is no content.
+   * Returns the time by which all content has expired, or {@link Deadlines#NEVER}. Without content,
+   * returns the deadline that the next write would inherit; call it on the result of {@link #at}.
    */
   long endMs();
 
-  /** Returns this state after purging everything that had expired by {@code timeMs}. */
+  /**
+   * Returns true if the result of {@link #at} has no content, but it or one of its fields has a
+   * deadline that the next write would inherit.
+   */
+  boolean isEmptyWithDeadline();
+
+  /**
+   * Returns this state without the expired data that is no longer retained; see
+   * {@link Deadlines#RETENTION_MS} and {@link Deadlines#RETAINED_LIFETIMES}.
+   *
+   * @param inSync true if all peers have been reachable for long enough to exchange their changes.
+   *     Only then is it safe to purge a map field's tombstones, and its writes from before its first
+   *     deadline.
+   */
+  S purged(long nowMs, boolean inSync);
+
+  /** Returns the earliest time at which {@link #purged} removes something, or {@link Deadlines#NEVER}. */
+  long purgeDueMs(boolean inSync);
+
+  /** Like {@link #purged} with the peers in sync, but retains nothing that has expired by {@code timeMs}. */
   S cleared(long timeMs);
+
+  /**
+   * Returns the deadlines in the form of release 0.2.
+   *
+   * @deprecated use {@link #deadlines}
+   */
+  @Deprecated
+  default Expiries expiries() {
+    return new Expiries(deadlines());
+  }
+
+  /**
+   * Returns a delta that contains only these expiry records.
+   *
+   * @deprecated use {@link TimedChange}
+   */
+  @Deprecated
+  @SuppressWarnings("unchecked") // a type has one class
+  default S expiring(Expiries expiries) {
+    return ((S) type().empty()).withMetadata(expiries.deadlines, WriteTimes.NONE);
+  }
+
+  /**
+   * Returns the earliest time for which {@link #cleared} may purge map fields, or
+   * {@link Deadlines#NEVER}.
+   *
+   * @deprecated use {@link #purgeDueMs}
+   */
+  @Deprecated
+  default long fieldsClearAtMs() {
+    long dueMs = withMetadata(Deadlines.NONE, writeTimes()).purgeDueMs(true);
+    return dueMs == Deadlines.NEVER ? dueMs : dueMs - Deadlines.RETENTION_MS;
+  }
 
   /** Returns the replicas that still have writes in this state. */
   Set<ReplicaId> writers();

@@ -1,39 +1,64 @@
 package io.miso.crdt;
 
-import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to one map field by one replica. If the field has or gets an expiry time, its content is
- * stored separately from the rest of the map and is written under its own replica id. The caller
- * therefore mutates {@link #value} as {@link #replica}, and passes the resulting delta to this
- * class to get the map's mutation.
+ * One change to one map field by one replica. The caller mutates {@link #value} as {@link #replica}, and passes the resulting delta to this class to get the
+ * map's mutation.
+ *
+ * <p>If the field has, had or gets a deadline, the write goes to the field's own part, under a replica id that is derived from the caller's.
  */
 public final class FieldChange {
   private final ORMap map;
   private final Field field;
-  private final Dot next;
-  private final @Nullable EndedField<?, ?> ended; // null where nothing stands apart
+  private final long nowMs;
+  private final Dot nextDot;
   private final ReplicaId replica;
+  private final @Nullable Expiring expiring;
 
-  FieldChange(ORMap map, Field field, ReplicaId replica, long timeMs, boolean hasEnd) {
-    Store<?> store = map.store().get(field);
-    CausalCrdt<?, ?> own = Apart.own(store);
-    EndedField<?, ?> held = null;
-    if (hasEnd || own != null) {
-      held = EndedField.of(
-          Apart.common(store), own == null ? (CausalCrdt<?, ?>) field.type().empty() : own, timeMs);
-    }
+  /** A change to a field that has, had or gets a deadline. */
+  private record Expiring(ExpiringField store, TimedChange<?> change) {}
+
+  FieldChange(
+      ORMap map,
+      Field field,
+      ReplicaId replica,
+      TimedChange.Context context,
+      boolean setsDeadline) {
     this.map = map;
     this.field = field;
-    this.next = map.context().next(replica);
-    this.ended = held != null && (hasEnd || held.isApart()) ? held : null;
-    this.replica = ended == null ? replica : ended.writer(replica, next.sequence());
+    this.nowMs = context.nowMs();
+    this.nextDot = map.context().next(replica);
+    Store<?> stored = map.store().get(field);
+    if (setsDeadline || stored instanceof ExpiringField) {
+      ExpiringField store = ExpiringField.of(field.type(), stored);
+      this.expiring =
+          new Expiring(store, TimedChange.of(store.combined(), store.visible().at(nowMs), context));
+      this.replica = fieldId(replica, nextDot, expiring);
+    } else {
+      this.expiring = null;
+      this.replica = replica;
+    }
+  }
+
+  /** Returns the replica's latest id in the field if that is still usable, and otherwise a new one. */
+  private static ReplicaId fieldId(ReplicaId replica, Dot nextDot, Expiring expiring) {
+    // An id that only set a deadline has a write time. A purged id has none, and must not be
+    // continued.
+    Set<ReplicaId> known = new HashSet<>(expiring.store().combined().replicas());
+    known.addAll(expiring.store().combined().writeTimes().toMap().keySet());
+    return known.stream()
+        .filter(replica::createdFieldId)
+        .max(ReplicaId::compareTo)
+        .filter(expiring.change()::mayWriteAs)
+        .orElseGet(() -> replica.fieldId(nextDot.sequence()));
   }
 
   /** Returns the field's current value. */
   public Crdt<?> value() {
-    return ended == null ? map.common(field) : ended.value();
+    return expiring == null ? map.sharedValue(field) : expiring.change().visible();
   }
 
   /** Returns the replica id under which to write the value. */
@@ -41,61 +66,84 @@ public final class FieldChange {
     return replica;
   }
 
+  /** Returns true if the field has visible content that was written without knowledge of a deadline. Release 0.2 cannot apply a deadline from here to it. */
+  public boolean hasSharedContent() {
+    return expiring != null
+        && value().writers().stream().anyMatch(expiring.store().mapReplicas()::contains);
+  }
+
   /**
-   * Returns the map's mutation for a delta of the value. The write expires with the rest of the
-   * field.
+   * Returns the map's mutation for a delta of the value. A write expires with the rest of the field, and a removal keeps the deadline.
    *
    * @throws IllegalArgumentException if maps would be nested deeper than {@link ORMap#MAX_DEPTH}
    */
   public Mutation<ORMap> by(Crdt<?> delta) {
-    return ended == null
-        ? map.changed(field, delta, ORMap.MAX_DEPTH)
-        : apart(ended, ended.changed(flat(delta), replica));
+    boolean writes = Crdt.exceeds(delta, value(), replica);
+    if (expiring == null) {
+      Crdt<?> timed = writes ? ((CausalCrdt<?, ?>) delta).stamped(replica, nowMs) : delta;
+      return map.changed(field, timed, ORMap.MAX_DEPTH);
+    }
+    if (writes) {
+      expiring.change().write(mutation(delta), replica);
+    } else {
+      expiring.change().remove(mutation(delta));
+    }
+    return toMap(expiring);
+  }
+
+  /** Returns the map's mutation that deletes the value together with its deadline. */
+  public Mutation<ORMap> delete() {
+    Mutation<? extends Crdt<?>> deletion = value().delete();
+    if (expiring == null) {
+      return map.changed(field, deletion.delta(), ORMap.MAX_DEPTH);
+    }
+    expiring.change().delete(deletion);
+    return toMap(expiring);
   }
 
   /**
-   * Returns the map's mutation for a delta of the value, and sets the expiry time of the whole
-   * field. An empty field gets no expiry time. Requires a change that was created with
-   * {@code hasEnd} set.
+   * Returns the map's mutation for a delta of the value, and sets the deadline of the whole field. A field that does not exist gets no deadline.
    *
-   * @param atMs Unix time in milliseconds; {@link Expiries#NEVER} removes the expiry time
+   * @param deadlineMs Unix time in milliseconds; {@link Deadlines#NEVER} removes the deadline
    * @throws IllegalArgumentException if maps would be nested deeper than {@link ORMap#MAX_DEPTH}
+   * @throws IllegalStateException if this change was not created for setting a deadline
    */
-  public Mutation<ORMap> lasting(Crdt<?> delta, long atMs) {
-    if (ended == null) {
+  public Mutation<ORMap> withDeadline(Crdt<?> delta, long deadlineMs) {
+    if (expiring == null) {
       throw new IllegalStateException("the field has no expiry time");
     }
-    return apart(ended, ended.changed(flat(delta), replica, atMs));
+    expiring.change().write(mutation(delta), replica, deadlineMs);
+    return toMap(expiring);
   }
 
-  private static CausalCrdt<?, ?> flat(Crdt<?> delta) {
-    CausalCrdt<?, ?> change = (CausalCrdt<?, ?>) delta;
-    ORMap.requireFlatter(change.store(), ORMap.MAX_DEPTH);
-    return change;
+  /**
+   * The former name of {@link #withDeadline}.
+   *
+   * @deprecated use {@link #withDeadline}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public Mutation<ORMap> lasting(Crdt<?> delta, long atMs) {
+    return withDeadline(delta, atMs);
   }
 
-  /** The mutation by which what others wrote beside the first end is over with the rest. */
-  Mutation<ORMap> gathered() {
-    return ended == null
-        ? map.mutation(Fields.empty(), CausalContext.empty())
-        : apart(ended, ended.gathered());
+  private Mutation<? extends Crdt<?>> mutation(Crdt<?> delta) {
+    ORMap.requireFlatter(((CausalCrdt<?, ?>) delta).store(), ORMap.MAX_DEPTH);
+    return ((CausalCrdt<?, ?>) value()).mutationBy(delta);
   }
 
-  private Mutation<ORMap> apart(EndedField<?, ?> from, CausalCrdt<?, ?> told) {
-    if (told.isEmpty()) {
-      return map.mutation(Fields.empty(), CausalContext.empty());
+  /** Splits the value's delta into the field's shared and own parts. */
+  private Mutation<ORMap> toMap(Expiring changed) {
+    CausalCrdt<?, ?> delta = (CausalCrdt<?, ?>) changed.change().delta();
+    Set<ReplicaId> sharedReplicas = changed.store().mapReplicas();
+    CausalCrdt<?, ?> shared = delta.only(sharedReplicas);
+    CausalCrdt<?, ?> own = delta.without(sharedReplicas);
+    CausalContext context = shared.context();
+    // A new id uses up the dot that it is derived from, so it is never created again.
+    if (replica.birth() == nextDot.sequence()
+        && (own.deadlines().hasMember(replica) || own.replicas().contains(replica))) {
+      context = context.join(CausalContext.of(nextDot));
     }
-    Collection<Dot> left = from.left();
-    CausalContext heard = CausalContext.of(left);
-    if (isBeginning(told)) {
-      heard = heard.join(CausalContext.of(next));
-    }
-    return map.mutation(Fields.of(field, Apart.of(from.rest(), told, Long.MIN_VALUE)), heard);
-  }
-
-  /** Then the map has heard of the event after which the id is called: no other beginning has it. */
-  private boolean isBeginning(CausalCrdt<?, ?> told) {
-    return replica.birth() == next.sequence()
-        && (told.expiries().isAbout(replica) || told.replicas().contains(replica));
+    return map.mutation(Fields.of(field, new ExpiringField(shared.store(), own)), context);
   }
 }

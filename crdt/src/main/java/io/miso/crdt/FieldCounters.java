@@ -39,9 +39,9 @@ record FieldCounters(Fields all) {
 
   /** Without what has dots. */
   private static Store<?> alone(Store<?> store) {
-    if (store instanceof Apart apart) {
-      Store<?> common = Apart.common(apart);
-      return apart.withCommon(common.hasCounters() ? alone(common) : common.deleted());
+    if (store instanceof ExpiringField field) {
+      Store<?> shared = ExpiringField.sharedPart(field);
+      return field.withShared(shared.hasCounters() ? alone(shared) : shared.deleted());
     }
     if (!(store instanceof Fields inner)) {
       return store;

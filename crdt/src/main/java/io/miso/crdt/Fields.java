@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Fields extends Store<Fields> {
 
   private static final Fields EMPTY =
-      new Fields(FieldTable.EMPTY, Dots.empty(), 0, 0, 0, false, FieldEnds.NONE);
+      new Fields(FieldTable.EMPTY, Dots.empty(), 0, 0, 0, false, Set.of(), FieldSchedule.NONE);
 
   private final FieldTable table;
   private final Dots<Route> routes;
@@ -32,7 +32,8 @@ final class Fields extends Store<Fields> {
   private final int live; // how many fields hold content
   private final int shown; // how many of them show any: the keys of the map, by type
   private final boolean counting; // whether a field has counters, live or not: those never go
-  private final FieldEnds ends;
+  private final Set<ReplicaId> counterReplicas; // those with an entry in a counter of any field
+  private final FieldSchedule schedule;
 
   private Fields(
       FieldTable table,
@@ -41,14 +42,16 @@ final class Fields extends Store<Fields> {
       int live,
       int shown,
       boolean counting,
-      FieldEnds ends) {
+      Set<ReplicaId> counterReplicas,
+      FieldSchedule schedule) {
     this.table = table;
     this.routes = routes;
     this.weight = weight;
     this.live = live;
     this.shown = shown;
     this.counting = counting;
-    this.ends = ends;
+    this.counterReplicas = counterReplicas;
+    this.schedule = schedule;
   }
 
   static Fields empty() {
@@ -83,7 +86,8 @@ final class Fields extends Store<Fields> {
         fields.live,
         fields.shown,
         fields.counting,
-        fields.ends);
+        fields.counterReplicas,
+        fields.schedule);
   }
 
   static Fields of(Field field, Store<?> store) {
@@ -127,7 +131,9 @@ final class Fields extends Store<Fields> {
   }
 
   private static boolean shows(Field field, Store<?> store) {
-    return field.type().shows(Apart.shown(store));
+    return field
+        .type()
+        .shows(store instanceof ExpiringField expiring ? expiring.visible().store() : store);
   }
 
   /** All that is held, in order. */
@@ -146,7 +152,7 @@ final class Fields extends Store<Fields> {
 
   /** With another store in a field, given the dots that come and go by that; tells what that means for the dots of this store. */
   private Fields with(Field field, Store<?> before, Store<?> next, Changes inner, Changes outer) {
-    Store<?> after = Apart.plain(next);
+    Store<?> after = ExpiringField.normalize(next);
     long hash = field.hash();
     Dots<Route> routed = routes;
     for (Dot dot : inner.removed()) {
@@ -167,7 +173,21 @@ final class Fields extends Store<Fields> {
         live + one(after.isLive()) - one(before.isLive()),
         shown + one(shows(field, after)) - one(shows(field, before)),
         counting || after.hasCounters(),
-        ends.with(field, before, after));
+        counterReplicasWith(after),
+        schedule.with(field, before, after));
+  }
+
+  private Set<ReplicaId> counterReplicasWith(Store<?> store) {
+    if (!store.hasCounters()) {
+      return counterReplicas;
+    }
+    Set<ReplicaId> replicas = new HashSet<>();
+    store.addCounting(replicas);
+    if (counterReplicas.containsAll(replicas)) {
+      return counterReplicas;
+    }
+    replicas.addAll(counterReplicas);
+    return Set.copyOf(replicas);
   }
 
   private static int one(boolean counts) {
@@ -190,8 +210,14 @@ final class Fields extends Store<Fields> {
       Field field, CausalContext mine, Store<?> theirs, CausalContext theirContext, Changes outer) {
     Store<?> before = get(field);
     Changes inner = new Changes();
-    Store<?> after = before instanceof Apart || theirs instanceof Apart
-        ? Apart.join(before, mine, theirs, theirContext, inner, ends.timeMs())
+    Store<?> after = before instanceof ExpiringField || theirs instanceof ExpiringField
+        ? ExpiringField.normalize(ExpiringField.of(field.type(), before)
+            .join(
+                mine,
+                ExpiringField.of(field.type(), theirs),
+                theirContext,
+                inner,
+                schedule.timeMs()))
         : ((T) before).join(mine, (T) theirs, theirContext, inner);
     return after == before ? this : with(field, before, after, inner, outer);
   }
@@ -258,8 +284,8 @@ final class Fields extends Store<Fields> {
   int height() {
     int[] highest = {0};
     forEach((field, store) -> {
-      CausalCrdt<?, ?> own = Apart.own(store);
-      highest[0] = Math.max(highest[0], heightOf(Apart.common(store)));
+      CausalCrdt<?, ?> own = ExpiringField.ownPart(store);
+      highest[0] = Math.max(highest[0], heightOf(ExpiringField.sharedPart(store)));
       highest[0] = Math.max(highest[0], own == null ? 0 : heightOf(own.store()));
     });
     return highest[0] + 1;
@@ -271,64 +297,76 @@ final class Fields extends Store<Fields> {
 
   @Override
   Fields at(long timeMs) {
-    if (ends.isAt(timeMs)) {
+    if (schedule.isValidAt(timeMs)) {
       return this;
     }
-    Fields now = new Fields(table, routes, weight, live, shown, counting, ends.at(timeMs));
-    for (Field field : timeMs > ends.timeMs() ? ends.until(timeMs) : fieldsApart()) {
+    List<Field> stale =
+        timeMs > schedule.timeMs() ? schedule.expiries().until(timeMs) : expiringFields();
+    Fields now = new Fields(
+        table, routes, weight, live, shown, counting, counterReplicas, schedule.at(timeMs));
+    for (Field field : stale) {
       Store<?> store = get(field);
-      now = now.with(field, store, ((Apart) store).at(timeMs), new Changes(), new Changes());
+      now = now.with(field, store, store.at(timeMs), new Changes(), new Changes());
     }
     return now;
   }
 
-  private List<Field> fieldsApart() {
-    List<Field> apart = new ArrayList<>();
+  private List<Field> expiringFields() {
+    List<Field> expiring = new ArrayList<>();
     forEach((field, store) -> {
-      if (store instanceof Apart) {
-        apart.add(field);
+      if (store instanceof ExpiringField) {
+        expiring.add(field);
       }
     });
-    return apart;
+    return expiring;
   }
 
   @Override
-  Fields cleared(long timeMs) {
+  Fields purged(Purge.Scope scope) {
     Fields left = this;
-    for (Field field : ends.toClear(timeMs)) {
-      Store<?> store = get(field);
-      Store<?> rest = ((Apart) store).cleared(timeMs, ends.timeMs());
-      left =
-          rest.equals(store) ? left : left.with(field, store, rest, new Changes(), new Changes());
+    for (Field field : schedule.dueFor(scope)) {
+      ExpiringField store = (ExpiringField) get(field);
+      Changes changes = new Changes();
+      ExpiringField rest = store.purged(scope, changes);
+      left = rest.equals(store) ? left : left.with(field, store, rest, changes, new Changes());
     }
     return left;
   }
 
   @Override
   long nextMs() {
-    return ends.nextMs();
+    return schedule.expiries().first();
   }
 
   @Override
-  long clearsAtMs() {
-    return ends.clearsAtMs();
+  long purgeDueMs() {
+    return schedule.purges().first();
   }
 
   @Override
-  boolean hasEnds() {
-    return ends.fields() > 0;
+  long syncedPurgeDueMs() {
+    return schedule.syncedPurges().first();
   }
 
   @Override
-  void addApart(Collection<ReplicaId> heard, Set<ReplicaId> writers) {
-    List<ReplicaId> sought = new ArrayList<>(heard);
+  boolean hasExpiringFields() {
+    return schedule.fields() > 0;
+  }
+
+  @Override
+  boolean hasEmptiedFields() {
+    return schedule.emptied() > 0;
+  }
+
+  @Override
+  void addFieldWriters(Collection<ReplicaId> candidates, Set<ReplicaId> writers) {
+    List<ReplicaId> sought = new ArrayList<>(candidates);
     sought.removeAll(writers);
     forEach((field, store) -> {
-      CausalCrdt<?, ?> own = Apart.own(store);
-      if (own != null && !sought.isEmpty()) {
-        Set<ReplicaId> wrote = own.writers();
+      if (store instanceof ExpiringField expiring && !sought.isEmpty()) {
+        Set<ReplicaId> ids = expiring.combined().writers();
         writers.addAll(sought.stream()
-            .filter(each -> wrote.stream().anyMatch(each::wroteAs))
+            .filter(each -> ids.stream().anyMatch(each::ownsFieldId))
             .toList());
         sought.removeAll(writers);
       }
@@ -336,21 +374,17 @@ final class Fields extends Store<Fields> {
   }
 
   @Override
-  Fields moved(Fields known, UnaryOperator<ReplicaId> names) {
-    Map<Field, Store<?>> moved = new HashMap<>();
-    forEach((field, store) -> {
-      Store<?> part = moved(store, known.get(field), names);
-      if (part.breadth() > 0) {
-        moved.put(field, part);
-      }
-    });
-    return of(moved);
+  Fields stamped(ReplicaId writer, long timeMs) {
+    Map<Field, Store<?>> stamped = new HashMap<>();
+    forEach((field, store) -> stamped.put(field, store.stamped(writer, timeMs)));
+    return of(stamped);
   }
 
-  @SuppressWarnings("unchecked") // one field, one type
-  private static <T extends Store<T>> Store<?> moved(
-      Store<?> store, Store<?> known, UnaryOperator<ReplicaId> names) {
-    return ((T) store).moved((T) known, names);
+  @Override
+  WriteTimes lastWrites() {
+    WriteTimes[] last = {WriteTimes.NONE};
+    forEach((field, store) -> last[0] = last[0].join(store.lastWrites()));
+    return last[0];
   }
 
   @Override
@@ -370,14 +404,12 @@ final class Fields extends Store<Fields> {
         left.put(field, part);
       }
     });
-    return of(left).at(ends.timeMs());
+    return of(left).at(schedule.timeMs());
   }
 
   @Override
   void addCounting(Set<ReplicaId> replicas) {
-    for (Field field : counters().fields()) {
-      get(field).addCounting(replicas);
-    }
+    replicas.addAll(counterReplicas);
   }
 
   @Override
@@ -398,7 +430,12 @@ final class Fields extends Store<Fields> {
   }
 
   private boolean exceeds(Field field, Fields other, ReplicaId replica) {
-    return Apart.exceeds(get(field), other.get(field), replica);
+    Store<?> ours = get(field);
+    Store<?> theirs = other.get(field);
+    return (ours instanceof ExpiringField expiring && theirs instanceof ExpiringField second)
+        ? expiring.exceeds(second, replica)
+        : Store.fieldExceeds(
+            ExpiringField.sharedPart(ours), ExpiringField.sharedPart(theirs), replica);
   }
 
   @Override
@@ -409,6 +446,11 @@ final class Fields extends Store<Fields> {
       sum += counted == 0 ? 0 : Hash.of(field.hash(), counted);
     }
     return sum;
+  }
+
+  /** Returns the number of fields with unexpired content. */
+  int liveCount() {
+    return live;
   }
 
   /** How many fields a reader sees. */

@@ -3,11 +3,9 @@ package io.miso.crdt;
 import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,28 +56,26 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Like {@link #of(Map, CausalContext)}, with the expiring fields from {@link #apart}.
+   * Like {@link #of(Map, CausalContext)}, with the expiring fields from {@link #expiringFields}.
    *
    * @throws IllegalArgumentException in the same cases, and if a field of a nested map has its own
    *     expiry time
    */
   public static ORMap of(
       Map<Field, ? extends Crdt<?>> entries,
-      Map<Field, ? extends Crdt<?>> apart,
+      Map<Field, ? extends Crdt<?>> expiring,
       CausalContext context) {
     Map<Field, Store<?>> stores = new HashMap<>();
     entries.forEach((field, value) -> stores.put(field, storeOf(field, value)));
-    apart.forEach((field, value) -> {
+    expiring.forEach((field, value) -> {
       if (value.type() != field.type()
           || value.isEmpty()
-          || ((CausalCrdt<?, ?>) value).store().hasEnds()) {
+          || ((CausalCrdt<?, ?>) value).store().hasExpiringFields()) {
         throw new IllegalArgumentException(
             "an expiring " + field.type().label() + " field has an invalid value");
       }
-      stores.merge(
-          field,
-          Apart.of(field.type().emptyStore(), (CausalCrdt<?, ?>) value, Long.MIN_VALUE),
-          (common, own) -> ((Apart) own).withCommon(common));
+      Store<?> shared = stores.getOrDefault(field, field.type().emptyStore());
+      stores.put(field, new ExpiringField(shared, (CausalCrdt<?, ?>) value));
     });
     Fields fields = Fields.of(stores);
     if (fields.height() > MAX_DEPTH) {
@@ -90,7 +86,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
 
   private static Store<?> storeOf(Field field, Crdt<?> value) {
     Store<?> store = ((CausalCrdt<?, ?>) value).store();
-    if (value.type() != field.type() || store.breadth() == 0 || store.hasEnds()) {
+    if (value.type() != field.type() || store.breadth() == 0 || store.hasExpiringFields()) {
       throw new IllegalArgumentException(
           "a " + field.type().label() + " field has an invalid value");
     }
@@ -98,35 +94,39 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Returns all entries in field order, including counter tombstones but excluding {@link #apart}.
+   * Returns all entries in field order, including counter tombstones but excluding {@link #expiringFields}.
    */
   public Map<Field, Crdt<?>> entries() {
     Map<Field, Crdt<?>> entries = new TreeMap<>();
     store().forEach((field, store) -> {
-      Store<?> common = Apart.common(store);
-      if (common.breadth() > 0) {
-        entries.put(field, valueOf(field.type().empty(), common));
+      Store<?> shared = ExpiringField.sharedPart(store);
+      if (shared.breadth() > 0) {
+        entries.put(field, valueOf(field.type().empty(), shared));
       }
     });
     return entries;
   }
 
   /**
-   * Returns the expiring fields: content that has or had its own expiry time, including expired
-   * content, in field order. Each value is a separate state with its own context and
-   * {@link Crdt#expiries}.
+   * Returns the own parts of the fields that have or had a deadline, including expired content, in
+   * field order. Each is a separate state with its own context and {@link Crdt#deadlines}.
    */
-  public Map<Field, Crdt<?>> apart() {
-    Map<Field, Crdt<?>> apart = new TreeMap<>();
-    if (store().hasEnds()) {
+  public Map<Field, Crdt<?>> expiringFields() {
+    Map<Field, Crdt<?>> expiring = new TreeMap<>();
+    if (store().hasExpiringFields()) {
       store().forEach((field, store) -> {
-        CausalCrdt<?, ?> own = Apart.own(store);
+        CausalCrdt<?, ?> own = ExpiringField.ownPart(store);
         if (own != null) {
-          apart.put(field, own);
+          expiring.put(field, own);
         }
       });
     }
-    return apart;
+    return expiring;
+  }
+
+  /** Returns the number of fields with unexpired content, in constant time. */
+  public int liveFieldCount() {
+    return store().liveCount();
   }
 
   /** Returns the number of stored fields, including counter tombstones, in constant time. */
@@ -189,23 +189,22 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Returns the field's value with the map's causal context. It is not live if the field is absent.
+   * Returns the field's value, which is not live if the field is absent. It has the map's causal
+   * context unless the field has or had a deadline.
    */
   public Crdt<?> get(Field field) {
     Store<?> store = store().get(field);
-    return store instanceof Apart apart && apart.ended().isApart()
-        ? apart.ended().value()
-        : common(field);
+    return store instanceof ExpiringField expiring ? expiring.visible() : sharedValue(field);
   }
 
-  /** What is in a field and does not stand apart. */
-  Crdt<?> common(Field field) {
-    return valueOf(field.type().empty(), Apart.common(store().get(field)));
+  /** Returns the part of a field's value that belongs to the map's causal context. */
+  Crdt<?> sharedValue(Field field) {
+    return valueOf(field.type().empty(), ExpiringField.sharedPart(store().get(field)));
   }
 
   /**
-   * Returns the field's expiry time. Returns {@link Expiries#NEVER} if some of its content lasts as
-   * long as the map, or it has no content.
+   * Returns the field's expiry time. Returns {@link Deadlines#NEVER} if some of its content lasts as
+   * long as the map, or it does not exist.
    */
   public long endMs(Field field) {
     return get(field).endMs();
@@ -219,7 +218,13 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
    *     now
    */
   public FieldChange change(Field field, ReplicaId replica, long timeMs, boolean hasEnd) {
-    return new FieldChange(this, field, replica, timeMs, hasEnd);
+    return change(field, replica, TimedChange.Context.at(timeMs), hasEnd);
+  }
+
+  /** Like {@link #change(Field, ReplicaId, long, boolean)}, in the given context. */
+  public FieldChange change(
+      Field field, ReplicaId replica, TimedChange.Context context, boolean setsDeadline) {
+    return new FieldChange(this, field, replica, context, setsDeadline);
   }
 
   @SuppressWarnings("unchecked") // a field holds the store of its type
@@ -258,10 +263,10 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
           "map depth must be from 1 to " + MAX_DEPTH + ", not " + depth);
     }
     Field field = new Field(key, empty.type());
-    return changed(field, change.apply((S) common(field)).delta(), depth);
+    return changed(field, change.apply((S) sharedValue(field)).delta(), depth);
   }
 
-  /** The mutation by the delta of what is in a field, and stands not apart. */
+  /** Returns the mutation by a delta of a field's shared value. */
   Mutation<ORMap> changed(Field field, Crdt<?> delta, int depth) {
     Store<?> changed = ((CausalCrdt<?, ?>) delta).store();
     requireFlatter(changed, depth);
@@ -306,41 +311,25 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   /**
-   * Returns the delta that makes a replica's writes expire with their fields, if another replica
-   * concurrently gave those fields their first expiry time. The delta is empty if there are no such
-   * writes.
+   * The former name of {@link #expiringFields}.
    *
-   * @param before this map before the join
-   * @param others the state that was joined
+   * @deprecated use {@link #expiringFields}
    */
-  public ORMap gathered(ORMap before, ORMap others, ReplicaId replica, long timeMs) {
-    ORMap[] gathered = {EMPTY};
-    others.apart().forEach((field, theirs) -> {
-      if (store().get(field) instanceof Apart apart
-          && wrote(Apart.common(apart), replica)
-          && before.knowsNotAll(theirs.expiries())) {
-        gathered[0] =
-            gathered[0].join(change(field, replica, timeMs, true).gathered().delta());
-      }
-    });
-    return gathered[0];
-  }
-
-  private static boolean wrote(Store<?> store, ReplicaId replica) {
-    Set<ReplicaId> writers = new HashSet<>(store.dots().replicas());
-    store.addCounted(writers);
-    return writers.contains(replica);
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public Map<Field, Crdt<?>> apart() {
+    return expiringFields();
   }
 
   /**
-   * Whether some of the ends of a field are set by who began to write there without this map having heard of it. Who wrote beside an end that he knew of began anew, and is not over with that: also
-   * where the end was cleared since.
+   * Returns an empty delta.
+   *
+   * @deprecated writes that are concurrent with a field's first deadline now expire without a
+   *     further delta
    */
-  private boolean knowsNotAll(Expiries theirs) {
-    return theirs.all().stream()
-        .anyMatch(each -> context().replicas().stream()
-            .noneMatch(replica -> replica.writesAs(each.id())
-                && context().contains(new Dot(replica, each.id().birth()))));
+  @Deprecated
+  public ORMap gathered(ORMap before, ORMap others, ReplicaId replica, long timeMs) {
+    return EMPTY;
   }
 
   /**
@@ -351,11 +340,11 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
    * @param before this map before the join
    */
   public boolean bringsBack(ORMap before, ORMap others, ReplicaId replica) {
-    for (Map.Entry<Field, Crdt<?>> theirs : others.apart().entrySet()) {
-      CausalCrdt<?, ?> known = Apart.own(before.store().get(theirs.getKey()));
-      CausalCrdt<?, ?> own = Apart.own(store().get(theirs.getKey()));
+    for (Map.Entry<Field, Crdt<?>> theirs : others.expiringFields().entrySet()) {
+      CausalCrdt<?, ?> known = ExpiringField.ownPart(before.store().get(theirs.getKey()));
+      CausalCrdt<?, ?> own = ExpiringField.ownPart(store().get(theirs.getKey()));
       for (ReplicaId writer : theirs.getValue().replicas()) {
-        if (replica.writesAs(writer)
+        if (replica.createdFieldId(writer)
             && (known == null || !known.replicas().contains(writer))
             && own != null
             && own.replicas().contains(writer)) {

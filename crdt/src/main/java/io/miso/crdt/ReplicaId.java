@@ -24,28 +24,20 @@ public record ReplicaId(long nodeHigh, long nodeLow, long birth) implements Comp
     }
   }
 
-  /**
-   * The id under which this replica writes in a field of a map that has an end, from one of its events in the map on. No two beginnings have one, so that what it wrote there before can go.
-   */
-  ReplicaId from(long sequence) {
+  /** Derives the id under which this replica writes in an expiring map field. The sequence number is that of an otherwise unused dot, so each id is unique. */
+  ReplicaId fieldId(long sequence) {
     return new ReplicaId(nodeHigh, Hash.of(nodeLow, birth), sequence);
   }
 
-  /** The id of what this replica had written in a field before that had an end; the same wherever somebody sets one. */
-  ReplicaId before(int end) {
-    return new ReplicaId(nodeHigh, Hash.of(nodeLow, birth, 1), end);
+  /** Returns true if the other id is a {@link #fieldId} of this replica. */
+  boolean createdFieldId(ReplicaId other) {
+    return other.nodeHigh == nodeHigh && other.nodeLow == Hash.of(nodeLow, birth);
   }
 
-  /** Whether it writes in a field under an id {@link #from} some event on. */
-  boolean writesAs(ReplicaId writer) {
-    return writer.nodeHigh == nodeHigh && writer.nodeLow == Hash.of(nodeLow, birth);
-  }
-
-  /** Whether what stands under an id in a field that has an end is of this replica. */
-  boolean wroteAs(ReplicaId writer) {
-    return writer.nodeHigh == nodeHigh
-        && (writer.nodeLow == Hash.of(nodeLow, birth)
-            || writer.nodeLow == Hash.of(nodeLow, birth, 1));
+  /** Like {@link #createdFieldId}, but also true for the ids to which release 0.2 moved this replica's writes when a field got its first deadline. */
+  boolean ownsFieldId(ReplicaId other) {
+    return createdFieldId(other)
+        || (other.nodeHigh == nodeHigh && other.nodeLow == Hash.of(nodeLow, birth, 1));
   }
 
   @Override

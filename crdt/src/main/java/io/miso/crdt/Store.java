@@ -3,9 +3,9 @@ package io.miso.crdt;
 import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /**
  * What a state holds beside its causal context; immutable. Stores are the dot stores of Almeida, Shoker and Baquero 2018 ({@link
@@ -14,7 +14,8 @@ import java.util.function.UnaryOperator;
  *
  * @param <T> the store itself
  */
-abstract sealed class Store<T extends Store<T>> permits Writes, Fields, Tallies, Escrow, Apart {
+abstract sealed class Store<T extends Store<T>>
+    permits Writes, Fields, Tallies, Escrow, ExpiringField {
 
   /**
    * The join with another store, given the contexts of both. Costs what the other store and its context cost, plus O(log n) for each
@@ -37,48 +38,73 @@ abstract sealed class Store<T extends Store<T>> permits Writes, Fields, Tallies,
    */
   abstract T without(Set<ReplicaId> replicas, CausalContext rest);
 
-  /**
-   * What this holds, as other replicas would have written it: to stand elsewhere, where this is deleted.
-   *
-   * @param known what moved there before and may have grown since
-   * @param names of the replicas there
-   */
-  T moved(T known, UnaryOperator<ReplicaId> names) {
-    throw new IllegalStateException("this type cannot be a map value");
+  /** Records the time of a replica's writes in the delta of a map value. */
+  T stamped(ReplicaId writer, long timeMs) {
+    return self();
   }
 
-  /** As a reader sees it at a time; equal to this. */
+  /** See {@link WriteTimes#ofMapValue}. */
+  long[] entryTimes() {
+    return new long[0];
+  }
+
+  T withEntryTimes(long[] times) {
+    return self();
+  }
+
+  /** Returns the time of each replica's last remaining write in a map value. */
+  WriteTimes lastWrites() {
+    return WriteTimes.NONE;
+  }
+
+  /** Returns an equal store whose expiring fields show their values at the given time. */
   T at(long timeMs) {
     return self();
   }
 
-  /** Without what was over at a time. */
-  T cleared(long timeMs) {
+  /** Purges the expiring fields. */
+  T purged(Purge.Scope scope) {
     return self();
   }
 
-  @SuppressWarnings("unchecked") // a store is one of its own kind
+  @SuppressWarnings("unchecked") // a store is an instance of its own type parameter
   private T self() {
     return (T) this;
   }
 
-  /** When a reader sees less of it than at the time that it was looked {@link #at} last; {@link Expiries#NEVER} where that does not come. */
+  /** Returns the first deadline of a field after the time of {@link #at}, or {@link Deadlines#NEVER}. */
   long nextMs() {
-    return Expiries.NEVER;
+    return Deadlines.NEVER;
   }
 
-  /** From when on {@link #cleared} leaves less; {@link Expiries#NEVER} where it does not. */
-  long clearsAtMs() {
-    return Expiries.NEVER;
+  /** Returns the earliest time at which {@link #purged} removes something, or {@link Deadlines#NEVER}. */
+  long purgeDueMs() {
+    return Deadlines.NEVER;
   }
 
-  /** Whether some of it has an end of its own. */
-  boolean hasEnds() {
+  /** Like {@link #purgeDueMs}, for the data that is purged only if the peers are in sync. */
+  long syncedPurgeDueMs() {
+    return Deadlines.NEVER;
+  }
+
+  boolean hasExpiringFields() {
     return false;
   }
 
-  /** Adds those of the replicas that wrote something that has an end of its own, and is left. */
-  void addApart(Collection<ReplicaId> heard, Set<ReplicaId> writers) {}
+  /** Returns true if a field is empty but still has a deadline. */
+  boolean hasEmptiedFields() {
+    return false;
+  }
+
+  /** Adds those of the candidates that have writes in the own part of an expiring field. */
+  void addFieldWriters(Collection<ReplicaId> candidates, Set<ReplicaId> writers) {}
+
+  /** Returns the replicas that have a live dot or a count that was not removed. */
+  final Set<ReplicaId> liveWriters() {
+    Set<ReplicaId> writers = new HashSet<>(dots().replicas());
+    addCounted(writers);
+    return writers;
+  }
 
   /** Adds the replicas that counted here, which are in no context. */
   void addCounting(Set<ReplicaId> replicas) {}
@@ -124,6 +150,13 @@ abstract sealed class Store<T extends Store<T>> permits Writes, Fields, Tallies,
   /** Whether this has counted something for the replica that the other has not. */
   boolean exceeds(T other, ReplicaId replica) {
     return false;
+  }
+
+  /** Calls {@link #exceeds(Store, ReplicaId)} on two stores of the same map field. */
+  @SuppressWarnings("unchecked") // both stores have the field's type
+  static <T extends Store<T>> boolean fieldExceeds(
+      Store<?> ours, Store<?> theirs, ReplicaId replica) {
+    return ((T) ours).exceeds((T) theirs, replica);
   }
 
   /** A hash of what this has counted for the replica, removed or not; 0 where that is nothing. */

@@ -7,9 +7,11 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -24,7 +26,15 @@ final class Tallies extends Store<Tallies> {
   private final Tally added;
   private final Tally subtracted;
 
+  /** Recorded only for a counter in a map; not part of equality. */
+  private final WriteTimes times;
+
   Tallies(Tally added, Tally subtracted) {
+    this(added, subtracted, WriteTimes.NONE);
+  }
+
+  private Tallies(Tally added, Tally subtracted, WriteTimes times) {
+    this.times = times;
     this.added = added;
     this.subtracted = subtracted;
   }
@@ -40,12 +50,16 @@ final class Tallies extends Store<Tallies> {
   Tallies join(Tallies other) {
     Tally up = added.join(other.added);
     Tally down = subtracted.join(other.subtracted);
-    return has(up, down) ? this : other.has(up, down) ? other : new Tallies(up, down);
+    WriteTimes last = times.join(other.times);
+    if (has(up, down, last)) {
+      return this;
+    }
+    return other.has(up, down, last) ? other : new Tallies(up, down, last);
   }
 
-  @SuppressWarnings("ReferenceEquality") // the very same parts: nothing changed
-  private boolean has(Tally up, Tally down) {
-    return up == added && down == subtracted;
+  @SuppressWarnings("ReferenceEquality") // the same instances: nothing changed
+  private boolean has(Tally up, Tally down, WriteTimes last) {
+    return up == added && down == subtracted && last == times;
   }
 
   @Override
@@ -68,8 +82,8 @@ final class Tallies extends Store<Tallies> {
   List<Tallies> counterParts(long partWeight) {
     int entries = (int) Math.max(1, Math.min(Integer.MAX_VALUE, partWeight / Tally.ENTRY_WEIGHT));
     List<Tallies> parts = new ArrayList<>();
-    added.cut(entries).forEach(part -> parts.add(new Tallies(part, Tally.EMPTY)));
-    subtracted.cut(entries).forEach(part -> parts.add(new Tallies(Tally.EMPTY, part)));
+    added.cut(entries).forEach(part -> parts.add(new Tallies(part, Tally.EMPTY, times)));
+    subtracted.cut(entries).forEach(part -> parts.add(new Tallies(Tally.EMPTY, part, times)));
     return parts;
   }
 
@@ -81,7 +95,7 @@ final class Tallies extends Store<Tallies> {
 
   @Override
   Tallies deleted() {
-    return new Tallies(added.deleted(), subtracted.deleted());
+    return new Tallies(added.deleted(), subtracted.deleted(), times);
   }
 
   @Override
@@ -91,12 +105,40 @@ final class Tallies extends Store<Tallies> {
 
   @Override
   Tallies without(Set<ReplicaId> replicas, CausalContext rest) {
-    return new Tallies(added.without(replicas), subtracted.without(replicas));
+    return new Tallies(
+        added.without(replicas),
+        subtracted.without(replicas),
+        times.filter(replica -> !replicas.contains(replica)));
   }
 
   @Override
-  Tallies moved(Tallies known, UnaryOperator<ReplicaId> names) {
-    return new Tallies(added.moved(known.added, names), subtracted.moved(known.subtracted, names));
+  Tallies stamped(ReplicaId writer, long timeMs) {
+    return added.total(writer) == 0 && subtracted.total(writer) == 0
+        ? this
+        : new Tallies(added, subtracted, times.with(writer, timeMs));
+  }
+
+  @Override
+  long[] entryTimes() {
+    return replicas().stream().mapToLong(times::get).toArray();
+  }
+
+  @Override
+  Tallies withEntryTimes(long[] entryTimes) {
+    Map<ReplicaId, Long> byReplica = new HashMap<>();
+    replicas().forEach(replica -> byReplica.put(replica, entryTimes[byReplica.size()]));
+    return new Tallies(added, subtracted, WriteTimes.of(byReplica));
+  }
+
+  @Override
+  WriteTimes lastWrites() {
+    return times;
+  }
+
+  private Set<ReplicaId> replicas() {
+    Set<ReplicaId> sorted = new TreeSet<>();
+    addCounting(sorted);
+    return sorted;
   }
 
   @Override
@@ -305,20 +347,6 @@ final class Tallies extends Store<Tallies> {
           counted.add(replicas[i]);
         }
       }
-    }
-
-    /** What was moved before is removed here, and goes on there: two who move it at once have one entry, and nothing counts twice. */
-    private Tally moved(Tally known, UnaryOperator<ReplicaId> names) {
-      List<CounterEntry> moved = new ArrayList<>();
-      for (CounterEntry entry : entries()) {
-        if (entry.total() > entry.removed()) {
-          ReplicaId name = names.apply(entry.replica());
-          int before = Arrays.binarySearch(known.replicas, name);
-          long gone = before < 0 ? entry.removed() : known.removed[before];
-          moved.add(new CounterEntry(name, entry.total(), Math.min(gone, entry.total())));
-        }
-      }
-      return of(moved);
     }
 
     private Tally without(Set<ReplicaId> gone) {

@@ -4,7 +4,6 @@ import io.miso.crdt.Store.Changes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,18 +26,18 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   private static final long DOT_WEIGHT = 6;
 
   private final Dots<Live<W>> dots;
-  private final Trie<Term> terms;
+  private final Trie<IndexedValue> terms;
   private final long weight;
   private final int away; // how many terms a live dot takes away
-  private final @Nullable Ordering<Term, Value> ordering;
+  private final @Nullable Ordering<IndexedValue, Value> ordering;
 
   /** @param before of what this comes of */
   private Writes(
       Dots<Live<W>> dots,
-      Trie<Term> terms,
+      Trie<IndexedValue> terms,
       long weight,
       int away,
-      @Nullable Ordering<Term, Value> before) {
+      @Nullable Ordering<IndexedValue, Value> before) {
     this.dots = dots;
     this.terms = terms;
     this.weight = weight;
@@ -65,24 +63,24 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   /** Builds both trees once, which is cheaper than adding one write after the other. */
   private static <W extends Write<W>> Writes<W> ofAscending(List<Live<W>> live) {
-    List<Term> terms = new ArrayList<>(live.size());
+    List<IndexedValue> terms = new ArrayList<>(live.size());
     Set<Value> away = new HashSet<>();
     long weight = 0;
     for (Live<W> each : live) {
       Value value = each.write().term();
-      terms.add(Term.of(each.termHash(), value, each.dot()));
+      terms.add(IndexedValue.of(each.termHash(), value, each.dot()));
       weight += each.write().weight() + DOT_WEIGHT;
       if (each.write().takesAway()) {
         away.add(value);
       }
     }
     terms.sort((one, other) -> Long.compareUnsigned(one.key(), other.key())); // stable
-    List<Term> merged = new ArrayList<>(terms.size());
+    List<IndexedValue> merged = new ArrayList<>(terms.size());
     for (int from = 0, to = 0; from < terms.size(); from = to) {
       while (to < terms.size() && terms.get(to).key() == terms.get(from).key()) {
         to++;
       }
-      merged.add(to == from + 1 ? terms.get(from) : Term.merged(terms.subList(from, to)));
+      merged.add(to == from + 1 ? terms.get(from) : IndexedValue.merged(terms.subList(from, to)));
     }
     return new Writes<>(
         Dots.ofAscending(live), Trie.ofAscending(merged), weight, away.size(), null);
@@ -93,7 +91,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     long key = live.termHash();
     return new Writes<>(
         dots.plus(live),
-        terms.plus(Term.with(terms.get(key), key, value, live.dot())),
+        terms.plus(IndexedValue.with(terms.get(key), key, value, live.dot())),
         weight + live.write().weight() + DOT_WEIGHT,
         away + (live.write().takesAway() && !isAway(value) ? 1 : 0),
         ordering);
@@ -106,7 +104,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     }
     Value value = live.write().term();
     long key = live.termHash();
-    Term rest = Term.without(terms.get(key), key, value, dot);
+    IndexedValue rest = IndexedValue.without(terms.get(key), key, value, dot);
     Writes<W> left = new Writes<>(
         dots.minus(dot),
         rest == null ? terms.minus(key) : terms.plus(rest),
@@ -222,17 +220,46 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   }
 
   @Override
-  Writes<W> moved(Writes<W> known, UnaryOperator<ReplicaId> names) {
-    Map<Dot, W> moved = new HashMap<>();
+  Writes<W> stamped(ReplicaId writer, long timeMs) {
+    long[] times = new long[dots.size()];
+    int index = 0;
     for (Live<W> live : dots) {
-      moved.put(new Dot(names.apply(live.dot().replica()), live.dot().sequence()), live.write());
+      times[index++] = live.dot().replica().equals(writer) ? timeMs : live.timeMs();
     }
-    return of(moved);
+    return withEntryTimes(times);
+  }
+
+  @Override
+  long[] entryTimes() {
+    long[] times = new long[dots.size()];
+    int index = 0;
+    for (Live<W> live : dots) {
+      times[index++] = live.timeMs();
+    }
+    return times;
+  }
+
+  @Override
+  Writes<W> withEntryTimes(long[] times) {
+    List<Live<W>> timed = new ArrayList<>(times.length);
+    for (Live<W> live : dots) {
+      timed.add(live.at(times[timed.size()]));
+    }
+    return new Writes<>(Dots.ofAscending(timed), terms, weight, away, ordering);
+  }
+
+  @Override
+  WriteTimes lastWrites() {
+    WriteTimes last = WriteTimes.NONE;
+    for (Live<W> live : dots) {
+      last = last.with(live.dot().replica(), live.timeMs());
+    }
+    return last;
   }
 
   /** The dots that wrote a value, in order; none if it is not in here. */
   Collection<Dot> dotsOf(Value value) {
-    return Term.dots(terms.get(value.hash()), value);
+    return IndexedValue.dots(terms.get(value.hash()), value);
   }
 
   @Nullable
@@ -253,14 +280,14 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   /** One of the values. */
   Optional<Value> anyTerm() {
-    Iterator<Term> first = terms.iterator();
+    Iterator<IndexedValue> first = terms.iterator();
     return first.hasNext() ? Optional.of(first.next().value()) : Optional.empty();
   }
 
   /** The different values, in no order that means anything. */
   List<Value> terms() {
     List<Value> values = new ArrayList<>(terms.count());
-    for (Term first : terms) {
+    for (IndexedValue first : terms) {
       Collisions.forEach(first, term -> values.add(term.value()));
     }
     return values;

@@ -88,7 +88,7 @@ class CostTest {
   }
 
   @Test
-  void oneOfManyFieldsWithEnds_costsItselfAlone() {
+  void oneOfManyExpiringFields_costsOnlyItself() {
     ORMap map = ORMap.empty().asOf(0);
     for (int key = 0; key < MANY; key++) {
       map = counted(map, key, 1_000 + key, 0);
@@ -108,7 +108,7 @@ class CostTest {
     Field field = new Field(Value.of(key), CrdtType.PNCOUNTER);
     FieldChange change = map.change(field, A, nowMs, true);
     PNCounter counter = (PNCounter) change.value();
-    return change.lasting(counter.add(change.replica(), 1).delta(), endMs).state();
+    return change.withDeadline(counter.add(change.replica(), 1).delta(), endMs).state();
   }
 
   private static Dot dot(int replica) {

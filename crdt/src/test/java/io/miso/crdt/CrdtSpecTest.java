@@ -1,15 +1,20 @@
 package io.miso.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.crdt.TimedHistory.Place;
+import io.miso.crdt.spec.ExpirySpec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every type reads what its sentence over the history says; the sentences are in {@link Subjects}. */
+/** Every type reads what its sentence over the history says. The sentences are in {@link Subjects}, and those for expiry in {@link ExpirySpec}. */
 class CrdtSpecTest {
 
   /** How long the histories are that are tried one by one; each more takes ten times as long. */
@@ -102,6 +107,81 @@ class CrdtSpecTest {
           next.receiveState(replica, from);
           explore(subject, next, steps - 1, replicas);
         }
+      }
+    }
+  }
+
+  static List<Place<?>> places() {
+    return Place.all();
+  }
+
+  @ParameterizedTest
+  @MethodSource("places")
+  <S extends Crdt<S>> void randomSchedulesWithDeadlines_meetTheExpirySpec(Place<S> place) {
+    Cases.forAll(getClass(), "randomSchedulesWithDeadlines_meetTheExpirySpec", random -> {
+      int skewMs = random.nextInt(3);
+      TimedHistory<S> history = new TimedHistory<>(place, false, 0, skewMs, -skewMs);
+      for (int step = 0; step < 24; step++) {
+        history.check(history.step(random));
+      }
+      history.checkMerged();
+    });
+  }
+
+  @ParameterizedTest
+  @MethodSource("places")
+  <S extends Crdt<S>> void everySmallScheduleWithDeadlines_meetsTheExpirySpec(Place<S> place) {
+    exploreDeadlines(place, afterFirstWrite(place, false), STEPS);
+  }
+
+  /** Nodes follow those rules while a peer runs release 0.2. */
+  @Test
+  void expirySpec_rejectsTheRulesOfRelease02() {
+    Place<ORSet> place = new Place<>(new Subjects.OrSet(), false);
+    TimedHistory<ORSet> lateWrite = afterFirstWrite(place, true);
+    lateWrite.expireAt(1, lateWrite.clock(1) + 10);
+    lateWrite.pass(10);
+    lateWrite.perform(0, new Action("add", 2));
+    assertThatThrownBy(lateWrite::checkMerged).hasMessageStartingWith("write 2 must be KEPT");
+
+    TimedHistory<ORSet> earlyWrite = afterFirstWrite(place, true);
+    earlyWrite.expireAt(0, earlyWrite.clock(0) + 10);
+    earlyWrite.perform(1, new Action("add", 2));
+    assertThatThrownBy(earlyWrite::checkMerged).hasMessageStartingWith("write 2 must be EXPIRED");
+  }
+
+  /** Node 0 has written, and node 1 has received the write. */
+  private static <S extends Crdt<S>> TimedHistory<S> afterFirstWrite(
+      Place<S> place, boolean legacyRules) {
+    TimedHistory<S> history = new TimedHistory<>(place, legacyRules);
+    history.perform(0, place.subject().actions().get(0));
+    history.receive(1, 0);
+    return history;
+  }
+
+  private static <S extends Crdt<S>> void exploreDeadlines(
+      Place<S> place, TimedHistory<S> history, int steps) {
+    history.checkMerged();
+    if (steps == 0) {
+      return;
+    }
+    List<Predicate<TimedHistory<S>>> moves = new ArrayList<>();
+    moves.add(next -> {
+      next.pass(10);
+      return true;
+    });
+    for (int node : List.of(0, 1)) {
+      for (Action action : place.subject().actions().subList(0, 2)) {
+        moves.add(next -> next.perform(node, action));
+      }
+      moves.add(next -> next.perform(node, Action.DELETE));
+      moves.add(next -> next.expireAt(node, next.clock(node) + 10L * (node + 1)));
+      moves.add(next -> next.receive(node, 1 - node));
+    }
+    for (Predicate<TimedHistory<S>> move : moves) {
+      TimedHistory<S> next = history.copy();
+      if (move.test(next)) {
+        exploreDeadlines(place, next, steps - 1);
       }
     }
   }

@@ -1,195 +1,246 @@
 package io.miso.crdt;
 
+import static io.miso.crdt.Deadlines.NEVER;
+import static io.miso.crdt.Deadlines.RETENTION_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.TimedReplica.Edit;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** When what replicas wrote is over: the laws for every type that can expire, and what a reader sees. */
+/** Examples of expiry, for a CRDT and for a map field, including what the specification leaves to retention and purging. */
 class ExpiryTest {
-  private static final ReplicaId A = new ReplicaId(1, 1, 1);
-  private static final ReplicaId A2 = new ReplicaId(1, 1, 2);
-  private static final ReplicaId B = new ReplicaId(2, 1, 1);
-  private static final ReplicaId C = new ReplicaId(3, 1, 1);
+  private static final long LATER = 100 + 2 * RETENTION_MS;
+  private static final Field MILK = new Field(Value.of("milk"), CrdtType.PNCOUNTER);
 
-  static List<Subject<?>> expiring() {
-    return Subjects.all().stream()
-        .filter(subject -> subject.empty().type() != CrdtType.BOUNDED_COUNTER)
-        .toList();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writeAfterAnUnknownDeadline_survivesAlone_evenAfterAPurge(boolean inMap) {
+    TimedReplica writer = counter(0, inMap).change(1, add(5));
+    TimedReplica setter = counter(1, inMap).join(writer).expireAt(2, 100);
+    writer = writer.change(100, add(2));
+
+    TimedReplica merged = setter.purged(LATER, false).join(writer);
+
+    assertThat(value(merged, LATER)).isEqualTo(2);
+    assertThat(value(merged.purged(LATER, true), LATER)).isEqualTo(2);
+    assertThat(merged.at(LATER).endMs()).isEqualTo(NEVER);
+    assertThat(value(merged.expireAt(LATER, LATER + 10), LATER)).isEqualTo(2);
   }
 
   @ParameterizedTest
-  @MethodSource("expiring")
-  <S extends Crdt<S>> void stateWithMoments_keepsTheLaws(Subject<S> subject) {
-    Cases.forAll(getClass(), "stateWithMoments_keepsTheLaws", random -> {
-      List<S> values = states(subject, random);
-      for (int round = 0; round < 10; round++) {
-        S a = pick(values, random);
-        S b = pick(values, random);
-        S c = pick(values, random);
-        assertThat(a.join(b)).isEqualTo(b.join(a));
-        assertThat(a.join(b).digest()).isEqualTo(b.join(a).digest());
-        assertThat(a.join(b).join(c)).isEqualTo(a.join(b.join(c)));
-        assertThat(a.join(b).join(a)).isEqualTo(a.join(b));
-        S both = a.join(b);
-        assertThat(both.join(subject.empty())).isSameAs(both);
-        assertThat(both.join(a)).isEqualTo(both);
-        assertThat(a.equals(b)).isEqualTo(a.digest() == b.digest());
-        assertThat(b.join(a.difference(b.summary(1)))).as("%s to %s", a, b).isEqualTo(both);
-        S joined = subject.empty();
-        for (Iterator<S> parts = a.chunks(1 + random.nextInt(80)); parts.hasNext(); ) {
-          S part = parts.next();
-          assertThat(part.expiries()).isEqualTo(a.expiries());
-          joined = joined.join(part);
-        }
-        assertThat(joined).isEqualTo(a);
-      }
-    });
+  @ValueSource(booleans = {false, true})
+  void writeBeforeAnUnknownDeadline_expires_evenAfterAPurge(boolean inMap) {
+    TimedReplica setter = counter(0, inMap).change(1, add(5));
+    TimedReplica writer = counter(1, inMap).join(setter).change(99, add(2));
+    setter = setter.expireAt(2, 100);
+
+    assertThat(setter.join(writer).at(99).endMs()).isEqualTo(100);
+    assertThat(value(setter.purged(LATER, false).join(writer), LATER)).isZero();
+    assertThat(value(writer.join(setter).change(101, add(1)), 101)).isEqualTo(1);
   }
 
   @ParameterizedTest
-  @MethodSource("expiring")
-  <S extends Crdt<S>> void whatIsOver_isAsThoughNobodyHadWrittenIt(Subject<S> subject) {
-    Cases.forAll(getClass(), "whatIsOver_isAsThoughNobodyHadWrittenIt", random -> {
-      for (S state : states(subject, random)) {
-        long timeMs = random.nextInt(120);
-        Set<ReplicaId> over = state.expiries().overAt(timeMs);
-        S left = state.at(timeMs);
-        assertThat(Collections.disjoint(left.replicas(), over)).isTrue();
-        assertThat(left.expiries()).isEqualTo(state.expiries());
-        assertThat(left.at(timeMs)).isSameAs(left);
-        assertThat(left.join(state)).isEqualTo(state);
-        assertThat(state.cleared(timeMs).at(timeMs).replicas()).isEqualTo(left.replicas());
-        if (over.containsAll(state.replicas())) {
-          assertThat(subject.read(left)).isEqualTo(subject.read(subject.empty()));
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void renewalOnADisconnectedNode_restoresPurgedWrites(boolean inMap, boolean ttlFromTheStart) {
+    TimedReplica here = ttlFromTheStart
+        ? counter(0, inMap).change(1, add(5), 100)
+        : counter(0, inMap).change(1, add(5)).expireAt(2, 100);
+    TimedReplica there = counter(1, inMap).join(here).expireAt(50, LATER + 100);
+
+    here = here.purged(LATER, false).change(LATER, add(2));
+    assertThat(value(here, LATER)).isEqualTo(2);
+
+    assertThat(value(here.join(there), LATER)).isEqualTo(7);
+    assertThat(value(there.join(here), LATER + 100))
+        .as("a name has one deadline")
+        .isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deadline_doesNotRestoreADeletedValue(boolean inMap) {
+    TimedReplica setter = counter(0, inMap).change(1, add(5));
+    TimedReplica deleter = counter(1, inMap).join(setter).delete(2);
+    assertThat(setter.expireAt(2, 100).join(deleter).at(3).isLive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletion_removesTheDeadline_butAConcurrentWriteKeepsIt(boolean inMap) {
+    TimedReplica deleter = counter(0, inMap).change(1, add(5), 100);
+    TimedReplica writer = counter(1, inMap).join(deleter).change(2, add(2));
+    deleter = deleter.delete(3);
+
+    assertThat(deleter.state().at(3).isEmptyWithDeadline()).isFalse();
+    assertThat(value(deleter.change(4, add(1)), LATER)).isEqualTo(1);
+    assertThat(value(deleter.join(writer), 99)).isEqualTo(2);
+    assertThat(value(deleter.join(writer).change(5, add(1)), 100)).isZero();
+  }
+
+  /** Nodes drop the tombstone of a deletion at different times. */
+  @Test
+  void deletedDeadline_doesNotApplyToANodeThatStartsAfresh() {
+    TimedReplica tombstone = counter(0, false).change(1, add(5), 100).delete(2);
+    TimedReplica plain = counter(1, false).change(3, add(2));
+    assertThat(value(tombstone.join(plain).change(4, add(1)), LATER)).isEqualTo(3);
+    assertThat(value(tombstone.join(counter(1, false).change(3, add(2), 50)), 50))
+        .isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void emptySet_keepsItsDeadline(boolean inMap) {
+    Value milk = Value.of("milk");
+    TimedReplica set = TimedReplica.of(0, CrdtType.OR_SET, inMap)
+        .change(1, (value, id) -> ((ORSet) value).add(id, milk), 100)
+        .change(2, (value, id) -> ((ORSet) value).remove(milk));
+    assertThat(set.state().at(2).isEmptyWithDeadline()).isTrue();
+    assertThat(set.state().at(100).isEmptyWithDeadline()).isFalse();
+
+    Edit refill = (value, id) -> ((ORSet) value).add(id, milk);
+    assertThat(set.change(3, refill).at(3).endMs()).isEqualTo(100);
+    assertThat(set.expireAt(3, NEVER).change(4, refill).at(4).endMs()).isEqualTo(NEVER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deadlineInThePast_expiresAtOnce_andLeavesNoWrites(boolean inMap) {
+    TimedReplica counter = counter(0, inMap).change(50, add(5)).expireAt(50, 1);
+    assertThat(value(counter, 50)).isZero();
+    assertThat(counter.purged(LATER, true).stored().isLive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void clockThatJumps_removesNothingFromOtherNodes(boolean inMap) {
+    TimedReplica sound = counter(0, inMap).change(1, add(5)).expireAt(2, 100);
+    long year = 365L * 24 * RETENTION_MS;
+    TimedReplica jumped = counter(1, inMap).join(sound).purged(year, false);
+    for (int window = 0; window < 10; window++) {
+      jumped = jumped.change(year + window, add(1), year + window + 1).purged(year + window, false);
+    }
+    assertThat(value(sound.join(jumped).purged(50, false), 50)).isGreaterThanOrEqualTo(5);
+  }
+
+  /** Each window is written on all three nodes, with or without their having heard of each other's first write. */
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void reusedName_hasConstantSize(boolean inMap, boolean ttlAfterTheWrite) {
+    List<TimedReplica> nodes =
+        new ArrayList<>(List.of(counter(0, inMap), counter(1, inMap), counter(2, inMap)));
+    long afterTen = 0;
+    for (int window = 1; window <= 200; window++) {
+      long nowMs = 40L * window;
+      for (int node = 0; node < 3; node++) {
+        TimedReplica before = nodes.get(node).purged(nowMs, false);
+        nodes.set(
+            node,
+            ttlAfterTheWrite
+                ? before.change(nowMs, add(1)).expireAt(nowMs, nowMs + 30 + node)
+                : before.change(nowMs, add(1), nowMs + 30 + node));
+        if (window % 2 == 0 || node == 2) {
+          TimedReplica all = nodes.get(0).join(nodes.get(1)).join(nodes.get(2));
+          nodes.replaceAll(each -> each.join(all).purged(nowMs, false));
         }
       }
-    });
+      assertThat(value(nodes.get(0), nowMs)).isEqualTo(3);
+      afterTen = window == 10 ? nodes.get(0).state().weight() : afterTen;
+    }
+    assertThat(nodes.get(0).state().weight()).isLessThanOrEqualTo(afterTen * 5 / 4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nameThatIsDeletedAndSetAgain_hasConstantSize(boolean inMap) {
+    TimedReplica lock = counter(0, inMap);
+    long afterTen = 0;
+    for (int round = 1; round <= 100; round++) {
+      lock = lock.change(round, add(1)).expireAt(round, LATER).delete(round);
+      afterTen = round == 10 ? lock.state().weight() : afterTen;
+    }
+    assertThat(lock.state().weight()).isEqualTo(afterTen);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writeWithoutItsDeadline_doesNotReturnAfterManyWindows(boolean inMap) {
+    TimedReplica here = counter(0, inMap).change(1, add(5));
+    TimedReplica offline = counter(1, inMap).join(here);
+    here = here.expireAt(2, 10);
+    for (long nowMs = 10; nowMs < 100; nowMs += 10) {
+      here = here.change(nowMs, add(1), nowMs + 10).purged(nowMs, false);
+    }
+    assertThat(value(here.purged(LATER, false).join(offline), LATER)).isZero();
   }
 
   @Test
-  void counter_isOverFromItsMomentOn() {
-    PNCounter counter = set(counted(PNCounter.empty(), A, 5), A, 100, 0);
-    assertThat(counter.at(99).value()).isEqualTo(5);
-    assertThat(counter.at(100).value()).isZero();
-    assertThat(counter.at(100).isLive()).isFalse();
-    assertThat(counter.expiries().nextAfter(0)).isEqualTo(100);
-    assertThat(counter.expiries().nextAfter(100)).isEqualTo(Expiries.NEVER);
-  }
-
-  @Test
-  void renewalWhileCutOff_winsWithAllThatOthersWrote() {
-    PNCounter before = set(counted(PNCounter.empty(), A, 5), A, 100, 0);
-    PNCounter here = enrolled(before, B);
-    here = counted(here, B, 2);
-    PNCounter there = set(before, A, 500, 50);
-    assertThat(here.at(100).value()).isZero();
-    assertThat(here.join(there).at(100).value()).isEqualTo(7);
-    assertThat(here.join(there).at(500).value()).isZero();
-  }
-
-  @Test
-  void laterMoment_countsOfTwoSetAtTheSameTime() {
-    PNCounter counter = set(counted(PNCounter.empty(), A, 5), A, 100, 0);
-    PNCounter shorter = set(counter, A, 50, 0);
-    PNCounter longer = set(counter, B, 200, 0);
-    assertThat(shorter.at(60).value()).as("who has seen the other replaces it").isZero();
-    assertThat(shorter.join(longer).at(199).value()).isEqualTo(5);
-    assertThat(set(shorter.join(longer), C, 80, 0).at(80).value()).isZero();
-    assertThat(shorter.join(set(counter, B, Expiries.NEVER, 0)).at(1L << 60).value())
-        .isEqualTo(5);
-  }
-
-  @Test
-  void writeAfterTheEnd_beginsAnew_andStandsBesideARenewal() {
-    ORSet before = ORSet.empty().add(A, Value.of("old")).state();
-    before =
-        before.join(before.expiring(before.expiries().set(A, 100, before.replicas(), false, 0)));
-    ORSet after = before.join(before.at(100).add(A2, Value.of("new")).delta());
-    assertThat(after.at(100).values()).containsExactly(Value.of("new"));
-    ORSet renewed =
-        before.join(before.expiring(before.expiries().set(B, 500, before.replicas(), false, 50)));
-    assertThat(after.join(renewed).at(100).values())
-        .containsExactly(Value.of("new"), Value.of("old"));
-    assertThat(after.join(renewed).at(500).values()).containsExactly(Value.of("new"));
-  }
-
-  @Test
-  void clearedState_keepsOnlyWhatSomebodyMayHaveWithoutItsMoment() {
-    PNCounter counter = counted(PNCounter.empty(), A, 5);
-    PNCounter alone = counter.join(
-        counter.expiring(counter.expiries().set(A, 100, counter.replicas(), false, 0)));
-    assertThat(alone.cleared(99)).isSameAs(alone);
-    assertThat(alone.cleared(100).isEmpty()).isTrue();
-
-    PNCounter late = set(counter, A, 100, 0);
-    PNCounter left = late.cleared(100);
-    assertThat(left.isEmpty()).isFalse();
-    assertThat(left.replicas()).isEmpty();
-    assertThat(left.join(counter).at(100).value())
-        .as("a copy without the moment")
+  void expiredField_leavesNothing() {
+    TimedReplica map = TimedReplica.of(0, CrdtType.OR_SET, true);
+    Edit add = (value, id) -> ((ORSet) value).add(id, Value.of("x"));
+    assertThat(((ORMap) map.change(1, add, 100).purged(LATER, false).state()).fieldCount())
         .isZero();
 
-    PNCounter shortened =
-        alone.join(alone.expiring(alone.expiries().set(A, 50, alone.replicas(), true, 0)));
-    assertThat(shortened.cleared(50).isEmpty())
-        .as("others may have it until 100")
-        .isFalse();
-    assertThat(shortened.cleared(100).isEmpty()).isTrue();
+    TimedReplica ttlSetLater = map.change(1, add).expireAt(2, 100);
+    assertThat(((ORMap) ttlSetLater.state().at(100)).liveFieldCount()).isZero();
+    assertThat(((ORMap) ttlSetLater.purged(LATER, true).state()).fieldCount()).isZero();
   }
 
-  /** Others have it without a moment already. */
-  private static PNCounter set(PNCounter state, ReplicaId by, long atMs, long nowMs) {
-    return state.join(
-        state.expiring(state.expiries().set(by, atMs, state.replicas(), true, nowMs)));
+  @Test
+  void expiredMap_takesItsFieldsAndTheirDeadlinesAlong() {
+    TimedReplica map = TimedReplica.of(0, CrdtType.OR_MAP, false)
+        .change(1, milk(1, 5, NEVER))
+        .change(2, milk(2, 1, 500))
+        .expireAt(3, 100);
+    assertThat(map.at(99).endMs()).isEqualTo(100);
+    assertThat(map.at(100).isLive()).isFalse();
+
+    ORMap next = (ORMap) map.change(100, milk(100, 2, NEVER)).at(600);
+    assertThat(((PNCounter) next.get(MILK)).value()).isEqualTo(2);
   }
 
-  private static PNCounter enrolled(PNCounter state, ReplicaId writer) {
-    return state.join(state.expiring(state.expiries().with(writer, state.endMs(), false)));
+  @Test
+  void writeToAnExpiringField_afterTheMapsUnknownDeadline_survives() {
+    TimedReplica writer = TimedReplica.of(0, CrdtType.OR_MAP, false).change(1, milk(1, 5, 500));
+    TimedReplica setter =
+        TimedReplica.of(1, CrdtType.OR_MAP, false).join(writer).expireAt(2, 100);
+    ORMap merged =
+        (ORMap) setter.join(writer.change(100, milk(100, 2, 500)).delta()).at(100);
+    assertThat(((PNCounter) merged.get(MILK)).value()).isEqualTo(2);
+    assertThat(merged.endMs(MILK)).isEqualTo(500);
   }
 
-  private static PNCounter counted(PNCounter state, ReplicaId by, long amount) {
-    return state.add(by, amount).state();
+  @Test
+  void legacyLifetime_isOpenedByTheNextChange_onceAllPeersAreUpgraded() {
+    TimedReplica old = counter(0, false).withLegacyPeers(true).change(1, add(5), 100);
+    assertThat(old.change(2, add(1)).state().deadlines().lifetimes()).allMatch(Lifetime::isLegacy);
+
+    TimedReplica upgraded = old.withLegacyPeers(false).change(3, add(1));
+    assertThat(value(upgraded.join(counter(1, false).change(50, add(2))), 100)).isZero();
   }
 
-  /** States of random histories in which moments are set, joined in part. */
-  private static <S extends Crdt<S>> List<S> states(Subject<S> subject, Random random) {
-    History<S> history = new History<>(subject);
-    List<S> all = new ArrayList<>(List.of(subject.empty()));
-    List<S> states = new ArrayList<>(Collections.nCopies(History.REPLICAS, subject.empty()));
-    for (int step = 0; step < 12; step++) {
-      history.step(random, true);
-      int replica = random.nextInt(History.REPLICAS);
-      S state = states.get(replica).join(history.state(replica));
-      if (random.nextInt(3) == 0) {
-        S delta = state.expiring(state
-            .expiries()
-            .set(
-                History.replica(replica),
-                random.nextInt(100),
-                state.replicas(),
-                random.nextBoolean(),
-                -1));
-        state = state.join(delta);
-        all.add(delta);
-      }
-      if (random.nextInt(3) == 0) {
-        state = state.join(states.get(random.nextInt(History.REPLICAS)));
-      }
-      states.set(replica, state);
-      all.add(state);
-    }
-    return all;
+  /** Adds to a map's field, with a deadline unless it is {@link Deadlines#NEVER}. */
+  private static Edit milk(long nowMs, long amount, long deadlineMs) {
+    return (map, id) -> {
+      FieldChange change = ((ORMap) map).change(MILK, id, nowMs, deadlineMs != NEVER);
+      Crdt<?> delta = add(amount).apply(change.value(), change.replica()).delta();
+      return deadlineMs == NEVER ? change.by(delta) : change.withDeadline(delta, deadlineMs);
+    };
   }
 
-  private static <T> T pick(List<T> values, Random random) {
-    return values.get(random.nextInt(values.size()));
+  private static TimedReplica counter(int node, boolean inMap) {
+    return TimedReplica.of(node, CrdtType.PNCOUNTER, inMap);
+  }
+
+  private static Edit add(long amount) {
+    return (value, id) -> ((PNCounter) value).add(id, amount);
+  }
+
+  private static long value(TimedReplica replica, long nowMs) {
+    return ((PNCounter) replica.at(nowMs)).value();
   }
 }

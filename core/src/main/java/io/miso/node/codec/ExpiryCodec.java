@@ -1,60 +1,87 @@
 package io.miso.node.codec;
 
 import io.miso.crdt.CausalContext;
-import io.miso.crdt.Expiries;
-import io.miso.crdt.Expiries.Expiry;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
+import io.miso.crdt.Lifetime;
 import io.miso.crdt.MVRegister;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.Expiries;
+import io.miso.grpc.replication.v1.Expiry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** When a state is over, with replicas of its own: those of the state are none but its writers. */
+/** Encodes {@link Deadlines}. They have their own replica table, because a replica can set a deadline without writing. */
 final class ExpiryCodec {
   private ExpiryCodec() {}
 
-  static io.miso.grpc.replication.v1.Expiries encode(Expiries expiries) {
+  static Expiries encode(Deadlines deadlines) {
     Set<ReplicaId> replicas = new HashSet<>();
-    for (Expiry each : expiries.all()) {
+    for (Lifetime each : deadlines.lifetimes()) {
       replicas.add(each.id());
-      replicas.addAll(each.replicas());
-      replicas.addAll(each.moment().context().replicas());
+      replicas.addAll(each.members());
+      replicas.addAll(each.deadline().context().replicas());
     }
     ReplicaTable table = ReplicaTable.of(replicas);
-    io.miso.grpc.replication.v1.Expiries.Builder all =
-        io.miso.grpc.replication.v1.Expiries.newBuilder().addAllReplicas(table.encode());
-    for (Expiry each : expiries.all()) {
-      all.addAll(io.miso.grpc.replication.v1.Expiry.newBuilder()
+    Expiries.Builder encoded = Expiries.newBuilder().addAllReplicas(table.encode());
+    for (Lifetime each : deadlines.lifetimes()) {
+      encoded.addAll(Expiry.newBuilder()
           .setId(table.indexOf(each.id()))
-          .addAllReplicas(each.replicas().stream().map(table::indexOf).toList())
-          .addAllContext(CausalCodec.encode(each.moment().context(), table))
-          .addAllMoments(CausalCodec.encode(each.moment().liveDots(), table, Forms.PLAIN))
-          .setUntilMs(each.untilMs()));
+          .addAllReplicas(each.members().stream().map(table::indexOf).toList())
+          .addAllContext(CausalCodec.encode(each.deadline().context(), table))
+          .addAllMoments(CausalCodec.encode(each.deadline().liveDots(), table, Forms.PLAIN))
+          .setUntilMs(each.keepUntilMs())
+          .setStartMs(each.startMs())
+          .setDeletions(each.deletions()));
     }
-    return all.build();
+    deadlines.observed().ifPresent(writes -> encoded.setObserved(StateCodec.encode(writes)));
+    return encoded.build();
   }
 
-  static Expiries decode(io.miso.grpc.replication.v1.Expiries encoded) {
+  /** @param type the type of the state that has these deadlines */
+  static Deadlines decode(Expiries encoded, CrdtType type) throws MalformedStateException {
     ReplicaTable table = ReplicaTable.decode(encoded.getReplicasList());
-    List<Expiry> all = new ArrayList<>();
-    for (io.miso.grpc.replication.v1.Expiry each : encoded.getAllList()) {
-      CausalContext context = CausalCodec.decodeContext(each.getContextList(), table, true);
-      MVRegister moment =
-          MVRegister.of(CausalCodec.decode(each.getMomentsList(), table, Forms.PLAIN), context);
-      if (!moment.values().stream().allMatch(Value.Whole.class::isInstance)) {
-        throw new IllegalArgumentException("an expiry time is not an integer");
-      }
-      List<ReplicaId> replicas = each.getReplicasList().stream().map(table::get).toList();
-      ReplicaTable.requireAscending(replicas, "replicas of an expiry record");
-      all.add(new Expiry(table.get(each.getId()), replicas, moment, each.getUntilMs()));
+    List<Lifetime> lifetimes = new ArrayList<>();
+    for (Expiry each : encoded.getAllList()) {
+      lifetimes.add(lifetime(each, table));
     }
-    ReplicaTable.requireAscending(all.stream().map(Expiry::id).toList(), "expiries");
-    if (all.isEmpty()) {
+    ReplicaTable.requireAscending(lifetimes.stream().map(Lifetime::id).toList(), "expiries");
+    if (lifetimes.isEmpty()) {
       throw new IllegalArgumentException("the list of expiry records is empty");
     }
     table.requireAllUsed();
-    return Expiries.of(all);
+    if (!encoded.hasObserved()) {
+      return Deadlines.of(lifetimes, null);
+    }
+    Crdt<?> observed = StateCodec.decode(encoded.getObserved());
+    if (observed.type() != type || observed.isEmpty() || !observed.deadlines().isEmpty()) {
+      throw new IllegalArgumentException("the observed writes of an expiry record are invalid");
+    }
+    return Deadlines.of(lifetimes, observed);
+  }
+
+  private static Lifetime lifetime(Expiry encoded, ReplicaTable table) {
+    CausalContext context = CausalCodec.decodeContext(encoded.getContextList(), table, true);
+    MVRegister deadline =
+        MVRegister.of(CausalCodec.decode(encoded.getMomentsList(), table, Forms.PLAIN), context);
+    if (!deadline.values().stream().allMatch(Value.Whole.class::isInstance)) {
+      throw new IllegalArgumentException("an expiry time is not an integer");
+    }
+    if (encoded.getStartMs() < 0 || encoded.getDeletions() < 0) {
+      throw new IllegalArgumentException("an expiry record has a number above 2^63 - 1");
+    }
+    List<ReplicaId> members = encoded.getReplicasList().stream().map(table::get).toList();
+    ReplicaTable.requireAscending(members, "replicas of an expiry record");
+    return new Lifetime(
+        table.get(encoded.getId()),
+        members,
+        deadline,
+        encoded.getUntilMs(),
+        encoded.getStartMs(),
+        encoded.getDeletions());
   }
 }

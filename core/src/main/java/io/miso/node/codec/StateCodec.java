@@ -4,9 +4,9 @@ import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CausalContext;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DWFlag;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Dot;
 import io.miso.crdt.EWFlag;
-import io.miso.crdt.Expiries;
 import io.miso.crdt.Field;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
@@ -54,9 +54,10 @@ public final class StateCodec {
     ReplicaTable table = ReplicaTable.of(replicas(crdt));
     CrdtState.Builder state =
         new Writer(table, crdt.context()).state(crdt).addAllReplicas(table.encode());
-    if (!crdt.expiries().isEmpty()) {
-      state.setExpiries(ExpiryCodec.encode(crdt.expiries()));
+    if (!crdt.deadlines().isEmpty()) {
+      state.setExpiries(ExpiryCodec.encode(crdt.deadlines()));
     }
+    WriteTimesCodec.encode(crdt.writeTimes(), table, state);
     return state.build();
   }
 
@@ -75,14 +76,16 @@ public final class StateCodec {
       ReplicaTable table = ReplicaTable.decode(state.getReplicasList());
       Crdt<?> crdt = new Reader(table, null).state(state);
       table.requireAllUsed();
-      return state.hasExpiries() ? with(crdt, ExpiryCodec.decode(state.getExpiries())) : crdt;
+      if (state.getEntryTimesCount() > 0) {
+        throw new IllegalArgumentException("only a map value can have entry times");
+      }
+      Deadlines deadlines = state.hasExpiries()
+          ? ExpiryCodec.decode(state.getExpiries(), crdt.type())
+          : crdt.deadlines();
+      return crdt.withMetadata(deadlines, WriteTimesCodec.decode(state, table));
     } catch (IllegalArgumentException malformed) {
       throw new MalformedStateException(malformed);
     }
-  }
-
-  private static <S extends Crdt<S>> Crdt<?> with(Crdt<S> crdt, Expiries expiries) {
-    return crdt.join(crdt.expiring(expiries));
   }
 
   /** Those of the earlier beginnings of a bounded counter stand with these. */
@@ -146,9 +149,10 @@ public final class StateCodec {
       MapState.Builder state = MapState.newBuilder().addAllContext(context());
       Writer inner = new Writer(table, null);
       map.entries()
-          .forEach(
-              (field, value) -> state.addEntries(entry(field, inner.state(value).build())));
-      map.apart().forEach((field, value) -> state.addApart(entry(field, StateCodec.encode(value))));
+          .forEach((field, value) -> state.addEntries(entry(
+              field, WriteTimesCodec.encodeMapValue(value, inner.state(value)).build())));
+      map.expiringFields()
+          .forEach((field, value) -> state.addApart(entry(field, StateCodec.encode(value))));
       return state.build();
     }
 
@@ -214,7 +218,10 @@ public final class StateCodec {
       if (value.getReplicasCount() > 0) {
         throw new IllegalArgumentException("a map value has its own replica table");
       }
-      return state(value);
+      if (value.getWriteTimesCount() > 0 || value.getOtherWriteTimesCount() > 0) {
+        throw new IllegalArgumentException("a map value has the write times of a whole state");
+      }
+      return WriteTimesCodec.decodeMapValue(value, state(value));
     }
 
     private static Map<Field, Crdt<?>> fields(List<MapEntry> entries, ValueReader reader)

@@ -100,6 +100,7 @@ public final class Peer {
   private final RowExchange rows;
   private final TheirRow theirRow;
   private PeerIdentity identity;
+  private long attachedAtMs;
 
   public Peer(
       NodeSettings settings,
@@ -145,6 +146,7 @@ public final class Peer {
 
   /** A stream passed the handshake; it replaces the one before. */
   public void attached(PeerIdentity who, StreamLink link, long nowMs) {
+    attachedAtMs = nowMs;
     StreamLink before = stream.link();
     if (before != null) {
       replaced();
@@ -427,6 +429,11 @@ public final class Peer {
       antiEntropy.tick(nowMs, effects.isFull());
       ship(nowMs);
     }
+  }
+
+  /** Returns how long the current stream has been open, or 0 if there is none. */
+  public long connectedForMs(long nowMs) {
+    return stream.link() == null ? 0 : nowMs - attachedAtMs;
   }
 
   private PeerFrame heartbeat() {

@@ -2,9 +2,9 @@ package io.miso.node.copy;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.Outcome;
@@ -14,89 +14,95 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import io.miso.node.rules.CounterRules;
+import io.miso.node.rules.ExpiryRefusals;
 import io.miso.node.rules.UpdateRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Local updates of one copy in a row, which are published together: the state they lead to, and the delta that is joined of theirs. */
+/** A series of local updates to one replica that are published together: the resulting state, and the join of their deltas. */
 public final class Changes {
 
-  /** For updates that write no event of their own. */
+  /** Stands in for the replica id in updates that write no event. */
   private static final ReplicaId UNWRITTEN = new ReplicaId(0, 0, 1);
 
   private final CrdtKey key;
   private final NameSlot slot;
   private final CrdtCopy.Scope scope;
   private final boolean wasLive;
-  private final boolean isShared;
 
-  private final Crdt<?> before;
+  /** All updates use one time, so that no deadline passes between them. */
+  private final TimedChange.Context context;
 
-  /** All that is kept. */
-  private Crdt<?> state;
-
-  /** What of it functions see: the same where nothing is over. */
-  private Crdt<?> shown;
-
-  /** 0 until it is asked for. */
-  private long nowMs;
-
+  private final TimedChange<?> change;
   private @Nullable ReplicaId replica;
-  private @Nullable Crdt<?> delta;
+  private boolean marked;
 
-  /** @param isShared whether another node may have something of the copy */
-  Changes(CrdtKey key, NameSlot slot, CrdtCopy.Scope scope, Published before, boolean isShared) {
+  Changes(
+      CrdtKey key,
+      NameSlot slot,
+      CrdtCopy.Scope scope,
+      Published before,
+      TimedChange.Context context) {
     this.key = key;
     this.slot = slot;
     this.scope = scope;
-    this.isShared = isShared;
-    Published now = before.expires() ? before.asOf(nowMs()) : before;
-    this.before = now.state();
-    this.state = this.before;
-    this.shown = now.shown();
+    this.context = context;
+    Published now = before.asOf(context.nowMs());
+    this.change = TimedChange.of(now.state(), now.shown(), context);
     this.wasLive = before.isLive();
     this.replica = before.replica();
   }
 
+  /** Returns the whole state, including expired data. */
   Crdt<?> state() {
-    return state;
+    return change.state();
   }
 
-  /** Under which the copy writes from now on. */
+  /** Returns the state that functions see at {@link #nowMs}. */
+  Crdt<?> visible() {
+    return change.visible();
+  }
+
+  long nowMs() {
+    return context.nowMs();
+  }
+
+  /** Returns the id under which the replica writes from now on. */
   @Nullable
   ReplicaId replica() {
     return replica;
   }
 
-  /** What changed; null where nothing did. */
+  /** Returns the delta, or null if there is nothing to publish. */
   @Nullable
   Crdt<?> delta() {
-    return delta;
+    Crdt<?> delta = change.delta();
+    return delta.isEmpty() && !marked ? null : delta;
   }
 
-  /** There is something to write, if only what is recorded of it. */
+  /** Forces a write even without a change, so that the request's result is stored. */
   public void mark() {
-    delta = delta == null ? key.type().empty() : delta;
+    marked = true;
   }
 
   Outcome apply(Update update) {
     @Nullable Refused refused = make(update);
-    return refused == null ? new Done(shown) : refused;
+    return refused == null ? new Done(visible()) : refused;
   }
 
-  /** Answers why not, where it is not made. */
+  /** Applies an update. Returns the refusal, or null if it was applied. */
   private @Nullable Refused make(Update update) {
     CrdtType type = key.type();
-    if (!UpdateRules.accepts(state, update)) {
+    if (!UpdateRules.accepts(state(), update)) {
       return UpdateRules.notOf(type, update);
     }
     if (UpdateRules.isEnd(update) && !scope.allExpire().getAsBoolean()) {
-      return Ends.UNKNOWN_TO_PEERS;
+      return ExpiryRefusals.NO_EXPIRY;
     }
     if (UpdateRules.isEndOfField(update) && !scope.allEndFields().getAsBoolean()) {
-      return Ends.FIELDS_UNKNOWN_TO_PEERS;
+      return ExpiryRefusals.NO_FIELD_EXPIRY;
     }
     Optional<Refused> refused = scope.refusal().get();
     if (refused.isPresent()) {
@@ -108,29 +114,22 @@ public final class Changes {
       return slot.otherType(key);
     }
     try {
-      if (update instanceof Update.Expire end) {
-        end(end);
-      } else if (update instanceof Update.Lasting lasting) {
-        change(lasting.update(), writes);
-        end(lasting.end());
-      } else {
-        change(update, writes);
-      }
+      change(update, writes);
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
     } finally {
-      // A name is given up where that is published, not before.
-      slot.note(type, wasLive || shown.isLive());
+      // The name is released when the change is published, not before.
+      slot.note(type, wasLive || visible().isLive());
     }
   }
 
   public StepResult perform(Step step) {
-    if (step instanceof Step.Change change) {
-      Crdt<?> before = shown;
-      @Nullable Refused refused = make(change.update());
+    if (step instanceof Step.Change update) {
+      Crdt<?> before = visible();
+      @Nullable Refused refused = make(update.update());
       return refused == null
-          ? StepResult.after(change.update(), before, shown)
+          ? StepResult.after(update.update(), before, visible())
           : StepResult.of(refused);
     }
     if (step instanceof Step.Impossible impossible) {
@@ -140,11 +139,11 @@ public final class Changes {
       return StepResult.of(slot.otherType(key));
     }
     return step == Step.Look.RIGHTS
-        ? CounterRules.rights(shown, replica)
-        : new StepResult.State(shown);
+        ? CounterRules.rights(visible(), replica)
+        : new StepResult.State(visible());
   }
 
-  /** One after the other; but after the first of some additions, the others are applied as their sum. */
+  /** Performs steps in order. In a run of additions, all but the first are applied as their sum. */
   List<StepResult> perform(List<Step> steps) {
     List<StepResult> results = new ArrayList<>(steps.size());
     results.add(perform(steps.get(0)));
@@ -163,7 +162,7 @@ public final class Changes {
     return results;
   }
 
-  /** False where nothing is applied: not all are additions, or one of them may be refused. */
+  /** Returns false, and applies nothing, if a step is not an addition or could be refused. */
   private boolean addAtOnce(long value, List<Step> steps) {
     long room = Long.MAX_VALUE - Math.max(0, value);
     long sum = 0;
@@ -177,97 +176,61 @@ public final class Changes {
     return sum > 0 && make(new Update.CounterAdd(sum)) == null;
   }
 
-  /** 0 where it is no addition. */
+  /** Returns 0 if the step is not an addition. */
   private static long amount(Step step) {
-    return step instanceof Step.Change change && change.update() instanceof Update.CounterAdd add
+    return step instanceof Step.Change update && update.update() instanceof Update.CounterAdd add
         ? add.amount()
         : 0;
   }
 
-  /** They do not come about: a name that was taken for them is free again, before anybody hears of it. Called from any thread. */
+  /** Discards the updates, and releases a name that they had claimed. Called from any thread. */
   public void withdraw() {
     slot.note(key.type(), wasLive);
   }
 
   private void change(Update update, boolean writes) throws UpdateRules.RefusedException {
-    ReplicaId writer = writes || UpdateRules.isEndOfField(update) ? writer() : replica;
-    Mutation<? extends Crdt<?>> mutation =
-        scope.rules().apply(shown, update, writer == null ? UNWRITTEN : writer, this::nowMs);
-    if (mutation.delta().isEmpty()) {
-      return;
+    if (update instanceof Update.Expire expire) {
+      if (change.exists()) {
+        replica = writer();
+        change.expireAt(replica, expire.atMs(nowMs()));
+      }
+    } else if (UpdateRules.deletes(update)) {
+      change.delete(visible().delete());
+    } else if (update instanceof Update.Lasting lasting) {
+      ReplicaId writer = writer();
+      change.write(mutation(lasting.update(), writer), writer, lasting.end().atMs(nowMs()));
+      keep(writer);
+    } else if (writes || UpdateRules.isEndOfField(update)) {
+      ReplicaId writer = writer();
+      change.write(mutation(update, writer), writer);
+      keep(writer);
+    } else {
+      change.remove(mutation(update, replica == null ? UNWRITTEN : replica));
     }
-    if (!state.expires() && !mutation.delta().expires()) {
-      state = mutation.state();
-      shown = state;
-      told(mutation.delta(), writer);
-      return;
+  }
+
+  private Mutation<? extends Crdt<?>> mutation(Update update, ReplicaId writer)
+      throws UpdateRules.RefusedException {
+    return scope.rules().applyAt(visible(), update, writer, context);
+  }
+
+  private void keep(ReplicaId writer) {
+    if (!change.delta().isEmpty()) {
+      replica = writer;
     }
-    Crdt<?> told = mutation.delta();
-    long endMs = shown.endMs();
-    if (writes && endMs != Expiries.NEVER && writer != null) {
-      boolean isElsewhere = isShared && state.replicas().contains(writer);
-      told = Crdt.join(told, told.expiring(state.expiries().with(writer, endMs, isElsewhere)));
-    }
-    join(told, writer);
   }
 
-  /** What has no content has no end. */
-  private void end(Update.Expire end) {
-    if (!shown.isLive()) {
-      return;
-    }
-    ReplicaId writer = writer();
-    join(
-        state.expiring(state
-            .expiries()
-            .set(writer, end.atMs(nowMs()), shown.replicas(), isElsewhere(), nowMs())),
-        writer);
-  }
-
-  /** Whether somebody may have some of what is shown without an end. What was written just now leaves with its end. */
-  private boolean isElsewhere() {
-    return isShared
-        && before.replicas().stream()
-            .anyMatch(
-                each -> shown.replicas().contains(each) && !state.expiries().isAbout(each));
-  }
-
-  /** Nobody is told of a change without its end: who has dropped what is over would take it for one that stays. */
-  private void join(Crdt<?> told, @Nullable ReplicaId writer) {
-    Crdt<?> all = Crdt.join(told, told.expiring(state.expiries().about(told)));
-    state = Crdt.join(state, all).asOf(nowMs());
-    shown = state.at(nowMs());
-    told(all, writer);
-  }
-
-  /** One time for all of it: else what is written here could be over with what was there before. */
-  private long nowMs() {
-    if (nowMs == 0) {
-      nowMs = scope.clock().millis();
-    }
-    return nowMs;
-  }
-
-  private void told(Crdt<?> change, @Nullable ReplicaId writer) {
-    replica = writer;
-    delta = delta == null ? change : Crdt.join(delta, change);
-  }
-
-  /** Fresh after a deletion or an end, or what is written would be over with what was there before. */
+  /** Returns the id for the next write, which is a fresh one if the last has expired. */
   private ReplicaId writer() {
     ReplicaId known = replica;
     if (known == null || !scope.births().valid(known)) {
-      known = scope.births().next(KeyHash.of(key), state::digestOf);
+      known = scope.births().next(KeyHash.of(key), state()::digestOf);
     }
-    boolean isOver = state.expires()
-        && (shown.isLive()
-            ? state.expiries().isOver(known, nowMs())
-            : state.expiries().isAbout(known));
-    return isOver ? scope.births().fresh(this::eventsOf) : known;
+    return change.mayWriteAs(known) ? known : scope.births().fresh(this::eventsOf);
   }
 
-  /** 0 where nobody has heard of the id, not even that it is over. */
+  /** Returns 0 only for an id that neither wrote nor set a deadline. */
   private long eventsOf(ReplicaId id) {
-    return state.expiries().isAbout(id) ? 1 : state.digestOf(id);
+    return state().deadlines().hasMember(id) ? 1 : state().digestOf(id);
   }
 }

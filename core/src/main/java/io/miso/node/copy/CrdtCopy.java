@@ -2,9 +2,9 @@ package io.miso.node.copy;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
 import io.miso.node.debounce.Bundle;
 import io.miso.node.debounce.Debounce;
 import io.miso.node.debounce.Debounce.Delta.Versions;
@@ -152,7 +152,7 @@ public final class CrdtCopy {
   public void join(Crdt<?> theirs) {
     Published before = latest;
     Crdt<?> all = Crdt.join(before.state(), theirs);
-    Crdt<?> joined = left(all);
+    Crdt<?> joined = purged(all);
     ReplicaId replica = own(before.replica(), all, joined);
     if (replica != null && Crdt.exceeds(theirs, before.state(), replica)) {
       effects.impersonated();
@@ -162,64 +162,27 @@ public final class CrdtCopy {
       long version = versionAfter(before);
       if (before.replica() == null && scope.births().knowsDropped()) {
         replica = scope.births().again(KeyHash.of(key), joined::digestOf);
-      } else if (replica != null
-          && new JoinedFields(before.state(), theirs, joined, replica).bringBack()) {
+      } else if (replica != null && restoresPurgedWrites(before.state(), theirs, joined, replica)) {
         replica = null;
       }
       publish(
           new Published(joined, before.restored(), version, version, replica, quietAtMs()), theirs);
       tellWithheld(before);
-      endWithOthers(before.state().expiries());
-      if (replica != null && theirs.expires()) {
-        tellOwn(new JoinedFields(before.state(), theirs, joined, replica)
-            .gathered(scope.clock().millis()));
-      }
     }
   }
 
-  /** What was written here while somebody else set an end is over then as well. */
-  private void endWithOthers(Expiries known) {
-    Published before = latest;
-    ReplicaId replica = before.replica();
-    Expiries expiries = before.state().expiries();
-    if (replica == null
-        || !before.state().expires()
-        || expiries.equals(known)
-        || !before.state().replicas().contains(replica)) {
-      return;
-    }
-    Expiries with = expiries.withOthers(
-        replica,
-        known,
-        before.state().writers(),
-        effects.isShared(),
-        scope.clock().millis());
-    if (!with.isEmpty()) {
-      tellOwn(Crdt.join(before.state().expiring(expiries), before.state().expiring(with)));
-    }
+  /** Returns true if a peer sent back writes of this replica to a map field that had been purged here. */
+  private static boolean restoresPurgedWrites(
+      Crdt<?> before, Crdt<?> theirs, Crdt<?> joined, ReplicaId replica) {
+    return theirs.expires()
+        && joined instanceof ORMap map
+        && map.bringsBack((ORMap) before, (ORMap) theirs, replica);
   }
 
-  /** Joins what this copy has to say to what it joined. */
-  private void tellOwn(Crdt<?> delta) {
-    Published before = latest;
-    if (!delta.isEmpty()) {
-      publish(
-          new Published(
-              Crdt.join(before.state(), delta),
-              before.restored(),
-              versionAfter(before),
-              before.joinedVersion(),
-              before.replica(),
-              quietAtMs()),
-          delta);
-      debounce.add(delta, new Versions(before.version(), latest.version()));
-    }
-  }
-
-  /** A moment came at which some of it is over, or need not be kept any more. */
+  /** Handles the timer of {@link ExpiryTimer}: a deadline has passed, or a purge is due. */
   public void expired() {
     Published before = latest;
-    Crdt<?> left = left(before.state());
+    Crdt<?> left = purged(before.state());
     if (!left.equals(before.state())) {
       publish(
           new Published(
@@ -235,12 +198,13 @@ public final class CrdtCopy {
     }
   }
 
-  /** Without what is over for long. */
-  private Crdt<?> left(Crdt<?> state) {
-    return state.expires() ? state.cleared(scope.clock().millis() - Ends.KEPT.toMillis()) : state;
+  private Crdt<?> purged(Crdt<?> state) {
+    return state.expires()
+        ? ExpiryTimer.purged(state, scope.clock().millis(), effects::peersInSync)
+        : state;
   }
 
-  /** Who wrote what is left no more writes under another id: others may still have it. */
+  /** Returns null if a purge removed the writes of the id. Peers may still have them, so the id must not be continued. */
   private static @Nullable ReplicaId own(@Nullable ReplicaId replica, Crdt<?> all, Crdt<?> left) {
     return replica == null || left.equals(all) || left.replicas().contains(replica)
         ? replica
@@ -249,7 +213,13 @@ public final class CrdtCopy {
 
   /** Changes to this copy, which is {@link #ready}, that nobody sees unless {@link #apply(Changes, boolean)} follows. */
   public Changes changes() {
-    return new Changes(key, slot, scope, latest, effects.isShared());
+    return new Changes(
+        key,
+        slot,
+        scope,
+        latest,
+        new TimedChange.Context(
+            scope.clock().millis(), effects.isShared(), effects.hasLegacyExpiryPeers()));
   }
 
   /**
@@ -382,15 +352,19 @@ public final class CrdtCopy {
     Published before = latest;
     Crdt<?> delta = changes.delta();
     if (delta != null) {
-      publish(
-          new Published(
-              changes.state(),
-              true,
-              versionAfter(before),
-              before.joinedVersion(),
-              changes.replica(),
-              quietAtMs()),
-          delta);
+      Published next =
+          Published.of(changes, versionAfter(before), before.joinedVersion(), quietAtMs());
+      if (next.nextMs() <= changes.nowMs()) {
+        Crdt<?> left = purged(changes.state());
+        next = new Published(
+            left,
+            true,
+            next.version(),
+            next.joinedVersion(),
+            own(changes.replica(), changes.state(), left),
+            next.quietAtMs());
+      }
+      publish(next, delta);
       tellWithheld(before);
       debounce.add(delta, new Versions(before.version(), latest.version()));
     }
@@ -464,6 +438,16 @@ public final class CrdtCopy {
       return true;
     }
 
+    /** Returns true if a peer applies deadlines by the rules of release 0.2. */
+    default boolean hasLegacyExpiryPeers() {
+      return false;
+    }
+
+    /** Returns true if all peers that hold the function have been reachable for a while. */
+    default boolean peersInSync() {
+      return true;
+    }
+
     /** The first state of this copy came into being. */
     void held();
 
@@ -488,8 +472,8 @@ public final class CrdtCopy {
    *     taken for known of another
    * @param refusal why nothing may be changed now
    * @param fresh how old what a peer said may be for a live copy to go because of it
-   * @param allExpire whether all peers know that something may be over
-   * @param allEndFields whether they know it of the fields of maps
+   * @param allExpire true if all peers support expiry
+   * @param allEndFields true if all peers support the expiry of map fields
    */
   public record Scope(
       Births births,
@@ -512,31 +496,6 @@ public final class CrdtCopy {
         NodeClock clock,
         Supplier<Optional<Refused>> refusal) {
       this(births, lives, rules, intervals, fresh, clock, refusal, () -> true, () -> true);
-    }
-  }
-
-  /**
-   * What others changed in a map of which fields have ends of their own, as far as it concerns what this copy wrote.
-   *
-   * @param before the state before it was joined
-   * @param theirs what was joined
-   * @param joined the state afterwards
-   * @param replica under which this copy writes
-   */
-  private record JoinedFields(Crdt<?> before, Crdt<?> theirs, Crdt<?> joined, ReplicaId replica) {
-
-    /** Whether something is back that was cleared here, so that the copy writes under another id from now on. */
-    boolean bringBack() {
-      return theirs.expires()
-          && joined instanceof ORMap map
-          && map.bringsBack((ORMap) before, (ORMap) theirs, replica);
-    }
-
-    /** The delta by which what was written here while somebody else set the first end of a field is over then as well; empty where there is no such thing. */
-    Crdt<?> gathered(long nowMs) {
-      return theirs.expires() && joined instanceof ORMap map
-          ? map.gathered((ORMap) before, (ORMap) theirs, replica, nowMs)
-          : joined.type().empty();
     }
   }
 }

@@ -3,7 +3,7 @@ package io.miso.node.copy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.node.codec.MalformedStateException;
@@ -26,7 +26,7 @@ public final class Published {
   private final @Nullable ReplicaId replica;
   private final long quietAtMs;
 
-  /** Null where nothing of it expires. */
+  /** Null if the state has no deadlines. */
   private final @Nullable Expiring expiring;
 
   /** The state, or its bytes. Reached by {@link #STATE}: were it volatile, each change would pay for a fence in the constructor. */
@@ -88,6 +88,18 @@ public final class Published {
     }
   }
 
+  /** Returns the result of local changes, whose visible part is already known. */
+  static Published of(Changes changes, long version, long joinedVersion, long quietAtMs) {
+    Crdt<?> state = changes.state();
+    Expiring expiring = null;
+    if (state.expires()) {
+      expiring = new Expiring(changes.nowMs(), ExpiryTimer.nextMs(state, changes.nowMs()));
+      expiring.shown = changes.visible();
+    }
+    return new Published(
+        state, true, version, joinedVersion, changes.replica(), quietAtMs, expiring);
+  }
+
   /** Nothing heard of. */
   public static Published empty(CrdtType type, boolean restored) {
     return new Published(type.empty(), restored, 0, 0, null, 0);
@@ -98,7 +110,7 @@ public final class Published {
     return new Published(state(), asked, version, joinedVersion, replica, quietAtMs, expiring);
   }
 
-  /** The same state as it is at a time: what is over then is {@link #shown} no more. This very one where that changes nothing. */
+  /** Returns the same state with {@link #shown} computed for the given time, or this instance if that changes nothing. */
   public Published asOf(long timeMs) {
     if (expiring == null || expiring.isAt(timeMs)) {
       return this;
@@ -111,10 +123,10 @@ public final class Published {
         joinedVersion,
         replica,
         quietAtMs,
-        new Expiring(timeMs, Ends.nextMs(looked, timeMs)));
+        new Expiring(timeMs, ExpiryTimer.nextMs(looked, timeMs)));
   }
 
-  /** All that is kept and told to other nodes, with what is over. */
+  /** Returns the state that is stored and replicated, including expired data. */
   public Crdt<?> state() {
     if (!used) {
       used = true;
@@ -123,7 +135,7 @@ public final class Published {
     return now instanceof byte[] packed ? unpack(packed) : (Crdt<?>) now;
   }
 
-  /** What functions see: without what was over when this was published, or looked at {@link #asOf} last. */
+  /** Returns the state without the data that had expired at the time of {@link #asOf}. */
   public Crdt<?> shown() {
     return expiring == null ? state() : expiring.shown(state());
   }
@@ -133,14 +145,14 @@ public final class Published {
     return asOf(timeMs).shown();
   }
 
-  /** Whether some of it is over at some time, or was. */
+  /** Returns true if the state or one of its fields has or had a deadline. */
   public boolean expires() {
     return expiring != null;
   }
 
-  /** When less of it is shown than now; {@link Expiries#NEVER} where it stays. */
+  /** Returns the time of the next {@link ExpiryTimer} event, or {@link Deadlines#NEVER}. */
   public long nextMs() {
-    return expiring == null ? Expiries.NEVER : expiring.nextMs;
+    return expiring == null ? Deadlines.NEVER : expiring.nextMs;
   }
 
   private Crdt<?> unpack(byte[] packed) {
@@ -175,12 +187,12 @@ public final class Published {
     }
   }
 
-  /** What is shown of a state of which some expires. */
+  /** The visible part of a state with deadlines, and the period in which it is valid. */
   private static final class Expiring {
     private final long asOfMs;
     private final long nextMs;
 
-    /** Kept, as watches tell by the very state whether it changed; null where it is to be made. */
+    /** Cached, because watches detect changes by identity; null until it is computed. */
     private volatile @Nullable Crdt<?> shown;
 
     private Expiring(long asOfMs, long nextMs) {
@@ -188,9 +200,9 @@ public final class Published {
       this.nextMs = nextMs;
     }
 
-    /** Of a state at which nobody has looked yet: as though nothing were over. */
+    /** For a state that has not been compared with the clock yet, so all of it is visible. */
     private static Expiring unknown(Crdt<?> state) {
-      Expiring expiring = new Expiring(Long.MIN_VALUE, Ends.nextMs(state, Long.MIN_VALUE));
+      Expiring expiring = new Expiring(Long.MIN_VALUE, ExpiryTimer.nextMs(state, Long.MIN_VALUE));
       expiring.shown = state;
       return expiring;
     }
@@ -232,6 +244,11 @@ public final class Published {
   /** Whether there is more than what a deletion left. */
   public boolean isLive() {
     return live;
+  }
+
+  /** Returns true if the CRDT is empty, but has a deadline that the next write would inherit. */
+  public boolean isEmptyWithDeadline() {
+    return !live && expiring != null && shown().isEmptyWithDeadline();
   }
 
   /** Whether a deletion left all there is. */

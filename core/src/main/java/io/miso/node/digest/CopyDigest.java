@@ -44,6 +44,6 @@ public record CopyDigest(
         digest == 0 ? 1 : digest,
         latest.isLive(),
         latest.quietAtMs(),
-        latest.expires() && !state.expiries().isEmpty());
+        latest.expires() && !state.deadlines().isEmpty());
   }
 }

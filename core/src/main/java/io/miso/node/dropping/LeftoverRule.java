@@ -24,7 +24,7 @@ public final class LeftoverRule {
     /** Whether a deletion left all there is, also after a crash. */
     boolean isLeft();
 
-    /** Whether it was over for so long that nobody has to be known to have it. */
+    /** Returns true if all of it has expired and is no longer retained, so it can go without confirmation from peers. */
     default boolean isOver(long nowMs) {
       return false;
     }

@@ -6,8 +6,8 @@ import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DWFlag;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.EWFlag;
-import io.miso.crdt.Expiries;
 import io.miso.crdt.Field;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
@@ -43,9 +43,9 @@ public final class ReadableValue {
     new ReadableValue(json).state(state);
   }
 
-  /** Writes the member {@code expiresAt}, unless the time is {@link Expiries#NEVER}. */
+  /** Writes the member {@code expiresAt}, unless the time is {@link Deadlines#NEVER}. */
   public static void writeExpiry(long endMs, JsonGenerator json) throws IOException {
-    if (endMs != Expiries.NEVER) {
+    if (endMs != Deadlines.NEVER) {
       json.writeStringField("expiresAt", Instant.ofEpochMilli(endMs).toString());
     }
   }

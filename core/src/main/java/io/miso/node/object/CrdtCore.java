@@ -564,6 +564,16 @@ public final class CrdtCore implements Core<CrdtCommand> {
     }
 
     @Override
+    public boolean hasLegacyExpiryPeers() {
+      return scope.replication().hasLegacyExpiryPeers();
+    }
+
+    @Override
+    public boolean peersInSync() {
+      return scope.replication().holdersInSync(handle.key().object().function());
+    }
+
+    @Override
     public void held() {
       scope.replication().held(handle.key().object().function());
     }

@@ -56,14 +56,14 @@ final class Leftovers {
 
   private boolean isNoNews(CrdtKey key, @Nullable CrdtHandle copy, Crdt<?> theirs) {
     if (copy == null) {
-      return scope.collected().isNoNews(key, theirs) || isOver(theirs);
+      return scope.collected().isNoNews(key, theirs) || hasExpired(theirs);
     }
     Crdt<?> state = copy.published().state();
     return Crdt.join(state, theirs).equals(state);
   }
 
-  /** Whether all of it is over, and nobody has it without its end. */
-  private boolean isOver(Crdt<?> theirs) {
+  /** Returns true if the whole state has expired, and no peer needs it as a tombstone. */
+  private boolean hasExpired(Crdt<?> theirs) {
     return theirs.expires() && theirs.cleared(scope.copies().clock().millis()).isEmpty();
   }
 

@@ -120,19 +120,29 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     return unwritten.wereRead() ? Retirement.Usage.READ : Retirement.Usage.UNUSED;
   }
 
-  /** A record does not tell which fields of a map were over when it left memory. That all of a copy is over is {@link #expired}'s to find. */
+  /** Loads the replicas of a name, and hides the data that expired while they were on disk. */
   private List<CrdtHandle> fromDisk(String name) {
     NodeClock clock = scope.copies().clock();
     List<CrdtHandle> copies = scope.table().back(key, name, use, clock.steadyMillis());
     for (CrdtHandle copy : copies) {
       if (copy.published().expires()) {
-        long nowMs = clock.millis();
-        if (copy.published().asOf(nowMs).isLive()) {
-          copy.expired(nowMs);
-        }
+        hideExpired(copy, clock.millis());
       }
     }
     return copies;
+  }
+
+  /** Updates a replica without an actor to the given time. Returns true if that made it empty. */
+  private boolean hideExpired(CrdtHandle copy, long nowMs) {
+    boolean hadContent = copy.hasContent();
+    copy.expired(nowMs);
+    scope.table().expires(key.function(), copy.published().nextMs());
+    if (!hadContent || copy.hasContent()) {
+      return false;
+    }
+    crdts.add(-1);
+    copy.slot().note(copy.key().type(), false);
+    return true;
   }
 
   /** Hands a command to a CRDT, which is started where it is not yet. */
@@ -173,6 +183,10 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
       } else if (!mayWait || !forActor.takes(crdt, operation)) {
         start(crdt, operation);
       }
+    } else if (known != null
+        && known.published().isEmptyWithDeadline()
+        && changesOnlyDeadline(crdt, operation)) {
+      start(crdt, operation);
     } else if (Unwritten.leavesEmpty(crdt.type(), operation) && !(mayWait && forRoom.has(crdt))) {
       answerEmpty(crdt, operation);
     } else if (mayWait && forRoom.takes(crdt, operation)) {
@@ -188,6 +202,11 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
         start(crdt, operation);
       }
     }
+  }
+
+  /** An update that adds no content to an empty CRDT can still set or delete its deadline. */
+  private static boolean changesOnlyDeadline(CrdtKey crdt, Operation operation) {
+    return operation.update() != null && Unwritten.leavesEmpty(crdt.type(), operation);
   }
 
   /** Where memory is tight, a core that only joins would be gone at once, and a peer that has much to tell would be heard no faster than they go. */
@@ -430,7 +449,7 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
     names.get(name);
   }
 
-  /** A moment came at which some of a copy is over. */
+  /** Handles the expiry timer of a replica. */
   void expired(CrdtKey crdt) {
     CrdtHandle copy = names.get(crdt.name()).handles.get(crdt.type());
     long nowMs = scope.copies().clock().millis();
@@ -438,18 +457,10 @@ final class ObjectCore implements Core<Consumer<ObjectCore>> {
       names.forgetUnknown(crdt.name());
     } else if (copy.isStarted()) {
       copy.tell(new CrdtCommand.Expired());
-    } else if (copy.isToBeCleared(nowMs)) {
+    } else if (copy.isPurgeDue(nowMs, () -> scope.replication().holdersInSync(key.function()))) {
       start(copy, new CrdtCommand.Expired());
-    } else {
-      boolean hadContent = copy.hasContent();
-      copy.expired(nowMs);
-      if (hadContent && !copy.hasContent()) {
-        crdts.add(-1);
-        copy.slot().note(crdt.type(), false);
-        if (leftovers.mayGoAtOnce(copy)) {
-          drop(copy);
-        }
-      }
+    } else if (hideExpired(copy, nowMs) && leftovers.mayGoAtOnce(copy)) {
+      drop(copy);
     }
   }
 

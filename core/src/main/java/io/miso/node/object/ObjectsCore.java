@@ -208,7 +208,9 @@ public final class ObjectsCore implements Core<Consumer<ObjectsCore>> {
           }
         } else if (scope.leftovers().mayGo(handle, holders)) {
           going.computeIfAbsent(handle.key().object(), o -> new ArrayList<>()).add(handle);
-        } else if (handle.isToBeCleared(scope.copies().clock().millis())) {
+        } else if (handle.isPurgeDue(
+            scope.copies().clock().millis(),
+            () -> scope.replication().holdersInSync(handle.key().object().function()))) {
           joined(handle.key().object()).tell(object -> object.expired(handle.key()));
         }
       }

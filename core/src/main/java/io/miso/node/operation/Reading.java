@@ -4,8 +4,8 @@ import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.DWFlag;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.EWFlag;
-import io.miso.crdt.Expiries;
 import io.miso.crdt.Field;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
@@ -100,7 +100,10 @@ public sealed interface Reading {
     if (update instanceof Update.Lasting lasting) {
       return after(lasting.update(), before, after);
     }
-    if (update instanceof Update.Delete || update instanceof Update.Expire) {
+    if (update instanceof Update.Expire) {
+      return flag(before.isLive() || before.endMs() != Deadlines.NEVER);
+    }
+    if (update instanceof Update.Delete) {
       return flag(before.isLive());
     }
     return countsUpOrDown(update) ? whole(after) : DONE;
@@ -183,7 +186,7 @@ public sealed interface Reading {
 
   private static Reading end(Crdt<?> state) {
     long endMs = state.endMs();
-    return new Count(endMs == Expiries.NEVER ? 0 : endMs);
+    return new Count(endMs == Deadlines.NEVER ? 0 : endMs);
   }
 
   private static Reading notAlone(String why) {

@@ -1,6 +1,6 @@
 package io.miso.node.operation;
 
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
@@ -80,14 +80,14 @@ public sealed interface Update {
    * Sets when the CRDT, or a field of an ORMap, is over, where it has content: from then on it is as though nobody had written it. Whoever writes afterwards begins anew. Not of a
    * BoundedCounter.
    *
-   * @param ms since the epoch; {@link Expiries#NEVER} where it is to stay
+   * @param ms since the epoch; {@link Deadlines#NEVER} where it is to stay
    * @param isFromNow whether it counts from now on instead
    */
   record Expire(long ms, boolean isFromNow) implements Update {
 
     /** Since the epoch. */
     public long atMs(long nowMs) {
-      return isFromNow && ms < Expiries.NEVER - nowMs ? nowMs + ms : ms;
+      return isFromNow && ms < Deadlines.NEVER - nowMs ? nowMs + ms : ms;
     }
   }
 

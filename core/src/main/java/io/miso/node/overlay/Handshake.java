@@ -69,7 +69,8 @@ public final class Handshake {
             .setGivesRights(true)
             .setKnowsExpiry(true)
             .setKnowsFieldEnds(true)
-            .setReadsShortAddresses(true))
+            .setReadsShortAddresses(true)
+            .setKnowsWriteTimes(true))
         .build();
   }
 
@@ -168,7 +169,8 @@ public final class Handshake {
             hello.getGivesRights(),
             hello.getKnowsExpiry(),
             hello.getKnowsFieldEnds(),
-            hello.getReadsShortAddresses()),
+            hello.getReadsShortAddresses(),
+            hello.getKnowsWriteTimes()),
         hello.getStream(),
         hello.getProcess());
   }

@@ -168,6 +168,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
+  /** After this long without an interruption, the two nodes are assumed to have exchanged the changes of an earlier partition. */
+  private static final long IN_SYNC_AFTER_MS = 15 * 60_000;
+
   /** A batch with fewer holds up nothing. */
   private static final int MANY_STATES = 100;
 
@@ -198,9 +201,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
         scope.liveness().get(),
         new Effects(table, identity));
     runner.tellEvery(
-        "heartbeat",
-        scope.settings().peers().heartbeatInterval(),
-        core -> core.peer.tick(core.now()));
+        "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));
+  }
+
+  private void tick(PeerTable table) {
+    peer.tick(now());
+    table.setInSync(peer.identity().id(), peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
   }
 
   static Function<Runner<Command>, Core<Command>> of(

@@ -18,6 +18,7 @@ import io.miso.node.state.Replication;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -152,6 +153,16 @@ public final class PeerReplication implements Replication {
     return table.allEndFields();
   }
 
+  @Override
+  public boolean hasLegacyExpiryPeers() {
+    return table.hasLegacyExpiry;
+  }
+
+  @Override
+  public boolean holdersInSync(String function) {
+    return table.inSync.containsAll(directory.view().holdingPeers(function));
+  }
+
   /** The peers this node knows, for status. */
   public PeerTable table() {
     return table;
@@ -164,6 +175,10 @@ public final class PeerReplication implements Replication {
     private final ConcurrentHashMap<NodeId, Mailbox<PeerCore.Command>> peers =
         new ConcurrentHashMap<>();
     private final ConcurrentHashMap<NodeId, PeerIdentity> identities = new ConcurrentHashMap<>();
+    private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
+
+    /** Cached, because every write reads it. */
+    private volatile boolean hasLegacyExpiry;
 
     @Nullable
     Mailbox<PeerCore.Command> get(NodeId node) {
@@ -180,12 +195,12 @@ public final class PeerReplication implements Replication {
       return identities.values().stream().anyMatch(identity -> !identity.givesRights());
     }
 
-    /** Whether each peer leaves out what is over. */
+    /** Returns true if all peers support expiry. */
     boolean allExpire() {
       return identities.values().stream().allMatch(PeerIdentity::knowsExpiry);
     }
 
-    /** Whether each peer leaves out the fields of maps that are over. */
+    /** Returns true if all peers support the expiry of map fields. */
     boolean allEndFields() {
       return identities.values().stream().allMatch(PeerIdentity::knowsFieldEnds);
     }
@@ -202,11 +217,26 @@ public final class PeerReplication implements Replication {
     void put(PeerIdentity identity, Mailbox<PeerCore.Command> peer) {
       identities.put(identity.id(), identity);
       peers.put(identity.id(), peer);
+      identitiesChanged();
+    }
+
+    private synchronized void identitiesChanged() {
+      hasLegacyExpiry = !identities.values().stream().allMatch(PeerIdentity::knowsWriteTimes);
+    }
+
+    void setInSync(NodeId node, boolean isInSync) {
+      if (isInSync) {
+        inSync.add(node);
+      } else {
+        inSync.remove(node);
+      }
     }
 
     @Nullable
     Mailbox<PeerCore.Command> remove(NodeId node) {
       identities.remove(node);
+      inSync.remove(node);
+      identitiesChanged();
       return peers.remove(node);
     }
 

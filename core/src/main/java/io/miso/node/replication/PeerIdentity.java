@@ -13,9 +13,10 @@ import io.miso.node.settings.NodeSettings.Seed;
  * @param maxFrameBytes the largest frame it accepts
  * @param durable whether it comes back under its id wherever it starts again
  * @param givesRights whether it tells the beginnings of a bounded counter apart, and answers who asks it for rights
- * @param knowsExpiry whether it leaves out what is over
- * @param knowsFieldEnds whether it does so in maps
+ * @param knowsExpiry true if it supports expiry
+ * @param knowsFieldEnds true if it supports the expiry of map fields
  * @param readsShortAddresses whether a batch need not spell out the object of each update
+ * @param knowsWriteTimes true if it records write times and supports open lifetimes
  */
 public record PeerIdentity(
     NodeId id,
@@ -27,7 +28,8 @@ public record PeerIdentity(
     boolean givesRights,
     boolean knowsExpiry,
     boolean knowsFieldEnds,
-    boolean readsShortAddresses) {
+    boolean readsShortAddresses,
+    boolean knowsWriteTimes) {
 
   /** A node of this release. */
   public PeerIdentity(
@@ -51,6 +53,7 @@ public record PeerIdentity(
         address,
         maxFrameBytes,
         durable,
+        givesRights,
         givesRights,
         givesRights,
         givesRights,

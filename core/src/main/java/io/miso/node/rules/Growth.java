@@ -24,7 +24,7 @@ public final class Growth {
     }
     return !(before.isLive() && before instanceof ORMap map)
         || areOf(map, ((ORMap) theirs).entries())
-        || areOf(map, ((ORMap) theirs).apart());
+        || areOf(map, ((ORMap) theirs).expiringFields());
   }
 
   private static boolean areOf(ORMap map, Map<Field, Crdt<?>> theirs) {

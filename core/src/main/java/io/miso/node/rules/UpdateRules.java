@@ -10,6 +10,8 @@ import io.miso.crdt.FieldChange;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
+import io.miso.crdt.WriteTimes;
 import io.miso.node.heap.HeapRoom;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Reason;
@@ -49,6 +51,7 @@ public final class UpdateRules {
   }
 
   private static final ReplicaId NOBODY = new ReplicaId(0, 0, 1);
+  private static final TimedChange.Context UNTIMED = TimedChange.Context.at(WriteTimes.UNKNOWN);
 
   private final int mapDepth;
   private final ValueLimits sizes;
@@ -82,22 +85,29 @@ public final class UpdateRules {
     this.registers = new RegisterRules(sizes, clock);
   }
 
-  /** Of what has no end. */
+  /** Applies an update without recording its time. */
   public Mutation<? extends Crdt<?>> apply(Crdt<?> state, Update update, ReplicaId replica)
       throws RefusedException {
-    return apply(state, update, replica, () -> 0);
+    return applyAt(state, update, replica, UNTIMED);
+  }
+
+  /** Like {@link #applyAt}, for peers of this release. */
+  public Mutation<? extends Crdt<?>> apply(
+      Crdt<?> state, Update update, ReplicaId replica, LongSupplier nowMs) throws RefusedException {
+    return applyAt(state, update, replica, TimedChange.Context.at(nowMs.getAsLong()));
   }
 
   /**
-   * Types are known to fit: {@link #accepts} was asked.
+   * Applies an update that the state's type {@link #accepts}.
    *
-   * @param nowMs the time, for fields that have an end, or get one
+   * @param context used for the write times and deadlines of map fields
    */
-  public Mutation<? extends Crdt<?>> apply(
-      Crdt<?> state, Update update, ReplicaId replica, LongSupplier nowMs) throws RefusedException {
+  public Mutation<? extends Crdt<?>> applyAt(
+      Crdt<?> state, Update update, ReplicaId replica, TimedChange.Context context)
+      throws RefusedException {
     Mutation<? extends Crdt<?>> mutation =
         state instanceof ORMap map && update instanceof Update.MapUpdate inner
-            ? applyInside(map, inner, replica, mapDepth, nowMs)
+            ? applyInside(map, inner, replica, mapDepth, context)
             : apply(state, update, replica, mapDepth);
     if (room.isFull() && Growth.isOf(state, update, mutation.state())) {
       throw new RefusedException(noRoom());
@@ -157,7 +167,7 @@ public final class UpdateRules {
       return assignFlag(state, assign.value(), replica);
     }
     if (update instanceof Update.MapUpdate inner) {
-      return applyInside((ORMap) state, inner, replica, depth, () -> 0);
+      return applyInside((ORMap) state, inner, replica, depth, UNTIMED);
     }
     if (update instanceof Update.MapRemove remove) {
       ValueLimits.checkNotNull("key", remove.key());
@@ -170,7 +180,7 @@ public final class UpdateRules {
   }
 
   private Mutation<ORMap> applyInside(
-      ORMap map, Update.MapUpdate outer, ReplicaId replica, int depth, LongSupplier nowMs)
+      ORMap map, Update.MapUpdate outer, ReplicaId replica, int depth, TimedChange.Context context)
       throws RefusedException {
     Field field = outer.field();
     sizes.checkKey(field.key());
@@ -181,26 +191,31 @@ public final class UpdateRules {
           "maps can be nested at most " + mapDepth + " levels deep "
               + sizes.counts().refusedBy(Limit.MAP_DEPTH));
     }
-    if (map.fieldCount() >= sizes.limits().fieldsPerMap()
+    if (map.liveFieldCount() >= sizes.limits().fieldsPerMap()
         && writes(field.type(), outer.update())
-        && !map.holds(field)) {
+        && !map.get(field).isLive()) {
       throw new RefusedException(
           Reason.LIMIT,
           "key",
-          "field limit reached: the map has " + map.fieldCount() + " fields, the limit is "
+          "field limit reached: the map has " + map.liveFieldCount() + " fields, the limit is "
               + sizes.limits().fieldsPerMap() + " "
               + sizes.counts().refusedBy(Limit.FIELDS_PER_MAP));
     }
-    boolean hasEnd = isEnd(outer.update());
-    long timeMs = hasEnd || map.expires() ? nowMs.getAsLong() : 0;
-    FieldChange change = map.change(field, replica, timeMs, hasEnd);
-    if (outer.update() instanceof Update.Expire end) {
-      return change.lasting(field.type().empty(), end.atMs(timeMs));
+    Update update = outer.update();
+    boolean setsDeadline = isEnd(update) && !deletes(update);
+    FieldChange change = map.change(field, replica, context, setsDeadline);
+    if (setsDeadline && context.legacyPeers() && change.hasSharedContent()) {
+      throw new RefusedException(ExpiryRefusals.EXISTING_FIELD);
     }
-    Crdt<?> delta =
-        apply(change.value(), outer.update(), change.replica(), depth - 1).delta();
-    return outer.update() instanceof Update.Lasting lasting
-        ? change.lasting(delta, lasting.end().atMs(timeMs))
+    if (deletes(update)) {
+      return change.delete();
+    }
+    if (update instanceof Update.Expire expire) {
+      return change.withDeadline(field.type().empty(), expire.atMs(context.nowMs()));
+    }
+    Crdt<?> delta = apply(change.value(), update, change.replica(), depth - 1).delta();
+    return update instanceof Update.Lasting lasting
+        ? change.withDeadline(delta, lasting.end().atMs(context.nowMs()))
         : change.by(delta);
   }
 
@@ -242,12 +257,19 @@ public final class UpdateRules {
     return new Refused(Reason.INVALID, "", why);
   }
 
-  /** Whether it sets when the CRDT is over. */
+  /** Returns true if the update deletes the CRDT, and with it the deadline. */
+  public static boolean deletes(Update update) {
+    return update instanceof Update.Lasting lasting
+        ? deletes(lasting.update())
+        : update instanceof Update.Delete;
+  }
+
+  /** Returns true if the update sets the CRDT's deadline. */
   public static boolean isEnd(Update update) {
     return update instanceof Update.Expire || update instanceof Update.Lasting;
   }
 
-  /** Whether it sets when a field of a map is over. */
+  /** Returns true if the update sets the deadline of a map field. */
   public static boolean isEndOfField(Update update) {
     return update instanceof Update.Lasting lasting
         ? isEndOfField(lasting.update())

@@ -2,7 +2,7 @@ package io.miso.node.state;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.node.copy.NameSlot;
 import io.miso.node.copy.Published;
 import io.miso.node.digest.CopyDigest;
@@ -72,11 +72,11 @@ public final class AsideCopies implements DigestIndex.Aside {
           | (Short.toUnsignedLong((short) era) << ERA_AT)
           | type.number()
           | (isJoined ? JOINED : 0);
-      if (nextMs == Expiries.NEVER && place < NEAR) {
+      if (nextMs == Deadlines.NEVER && place < NEAR) {
         return new Aside(object, hash, digest, version, rest);
       }
       int nextS =
-          nextMs == Expiries.NEVER ? 0 : (int) Math.floorDiv(nextMs + SECOND_MS - 1, SECOND_MS);
+          nextMs == Deadlines.NEVER ? 0 : (int) Math.floorDiv(nextMs + SECOND_MS - 1, SECOND_MS);
       return new Larger(object, hash, digest, version, rest, (int) (place / NEAR), nextS);
     }
 
@@ -85,7 +85,7 @@ public final class AsideCopies implements DigestIndex.Aside {
     }
 
     long nextMs() {
-      return Expiries.NEVER;
+      return Deadlines.NEVER;
     }
 
     /** Those of a start have one version together. */
@@ -124,7 +124,7 @@ public final class AsideCopies implements DigestIndex.Aside {
       return copy == null
           ? List.of()
           : List.of(new CopyDigest(
-              copy.key(), hash, version(), digest, true, 0, nextMs() != Expiries.NEVER));
+              copy.key(), hash, version(), digest, true, 0, nextMs() != Deadlines.NEVER));
     }
 
     /** The copy as it is on disk, for a look; null where it came back. */
@@ -174,7 +174,7 @@ public final class AsideCopies implements DigestIndex.Aside {
 
     @Override
     long nextMs() {
-      return nextS == 0 ? Expiries.NEVER : SECOND_MS * Integer.toUnsignedLong(nextS);
+      return nextS == 0 ? Deadlines.NEVER : SECOND_MS * Integer.toUnsignedLong(nextS);
     }
   }
 
@@ -188,7 +188,7 @@ public final class AsideCopies implements DigestIndex.Aside {
     private volatile int types;
 
     /** At most when some of the first of them is over. */
-    private long nextMs = Expiries.NEVER;
+    private long nextMs = Deadlines.NEVER;
 
     private OfObject(ObjectKey key) {
       this.key = key;
@@ -255,7 +255,7 @@ public final class AsideCopies implements DigestIndex.Aside {
     private synchronized List<Aside> expired(long nowMs, int most) {
       List<Aside> expired = new ArrayList<>();
       if (nextMs <= nowMs) {
-        nextMs = Expiries.NEVER;
+        nextMs = Deadlines.NEVER;
         for (Aside each : slots) {
           if (each != null && each.nextMs() <= nowMs && expired.size() < most) {
             expired.add(each);
@@ -465,7 +465,7 @@ public final class AsideCopies implements DigestIndex.Aside {
 
   /** Before that nothing of them is over that was not told. */
   long nextMs() {
-    long next = Expiries.NEVER;
+    long next = Deadlines.NEVER;
     for (OfObject object : objects.values()) {
       next = Math.min(next, object.nextMs());
     }

@@ -1,9 +1,10 @@
 package io.miso.node.state;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.copy.CrdtCommand;
-import io.miso.node.copy.Ends;
+import io.miso.node.copy.ExpiryTimer;
 import io.miso.node.copy.NameSlot;
 import io.miso.node.copy.Published;
 import io.miso.node.copy.SessionRecords;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -241,7 +243,10 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
 
   @Override
   public boolean isLeft() {
-    return isLeftover() && durable.version() == published.version();
+    Published latest = published;
+    return latest.isLeftover()
+        && !latest.isEmptyWithDeadline()
+        && durable.version() == latest.version();
   }
 
   @Override
@@ -342,7 +347,7 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
     }
   }
 
-  /** Leaves out what is over of a copy that has no actor; called by its object. */
+  /** Hides the expired data of a replica that has no actor; called by its object. */
   public void expired(long nowMs) {
     Published latest = published;
     Published now = latest.asOf(nowMs);
@@ -351,19 +356,20 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Leftover
     }
   }
 
-  /** Whether some of what is kept was over for so long that it may go. */
-  public boolean isToBeCleared(long nowMs) {
+  /** Returns true if a purge would remove expired data now. */
+  public boolean isPurgeDue(long nowMs, BooleanSupplier peersInSync) {
     Published latest = published;
     return latest.expires()
-        && !latest.state().cleared(nowMs - Ends.KEPT.toMillis()).equals(latest.state());
+        && !ExpiryTimer.purged(latest.state(), nowMs, peersInSync).equals(latest.state());
   }
 
   @Override
   public boolean isOver(long nowMs) {
     Published latest = published;
     return latest.isLeftover()
-        && latest.expires()
-        && latest.state().cleared(nowMs - Ends.KEPT.toMillis()).isEmpty();
+        // Without an id or deadlines, an empty state is the result of a purge.
+        && (latest.expires() || latest.replica() == null)
+        && latest.state().cleared(nowMs - Deadlines.RETENTION_MS).isEmpty();
   }
 
   /** A batch is decided, and will have this state published: what is written from now on has it. */

@@ -1,7 +1,7 @@
 package io.miso.node.state;
 
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.node.copy.NameSlot;
 import io.miso.node.digest.DigestEntry;
 import io.miso.node.digest.FunctionDigests;
@@ -142,7 +142,7 @@ public final class CrdtTable {
 
   /** Less of a copy of the function is shown from then on. */
   public void expires(String function, long atMs) {
-    FunctionCopies copies = atMs == Expiries.NEVER ? null : byFunction.get(function);
+    FunctionCopies copies = atMs == Deadlines.NEVER ? null : byFunction.get(function);
     if (copies != null) {
       copies.expires(atMs);
     }

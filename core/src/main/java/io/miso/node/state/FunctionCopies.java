@@ -1,7 +1,7 @@
 package io.miso.node.state;
 
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.node.digest.DigestIndex;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -58,7 +58,7 @@ final class FunctionCopies {
       return;
     }
     // First: what changes meanwhile is found below, or tells its moment after this.
-    nextMs.set(Expiries.NEVER);
+    nextMs.set(Deadlines.NEVER);
     List<CrdtHandle> due = new ArrayList<>();
     for (CrdtHandle handle : handles.values()) {
       long atMs = handle.published().nextMs();

@@ -24,7 +24,7 @@ public final class Inventory {
     this(table, NodeClock.system());
   }
 
-  /** @param clock for what is over of a copy on disk alone */
+  /** @param clock decides whether an evicted replica has expired */
   public Inventory(Supplier<CrdtTable> table, NodeClock clock) {
     this.table = table;
     this.clock = clock;
@@ -53,16 +53,20 @@ public final class Inventory {
   /** The CRDTs of an object, by name. */
   public List<CrdtKey> crdts(ObjectKey object) {
     return table.get().ofObject(object).stream()
-        .filter(CrdtHandle::hasContent)
+        .filter(this::hasContent)
         .map(CrdtHandle::key)
         .sorted(Comparator.comparing(CrdtKey::name).thenComparing(CrdtKey::type))
         .toList();
   }
 
+  private boolean hasContent(CrdtHandle handle) {
+    return handle.published().asOf(clock.millis()).isLive();
+  }
+
   /** What a CRDT is now; empty where it has no content. */
   public Optional<Crdt<?>> state(CrdtKey key) {
     @Nullable CrdtHandle handle = table.get().get(key);
-    return handle == null || !handle.hasContent()
+    return handle == null || !hasContent(handle)
         ? Optional.empty()
         : Optional.of(handle.published().at(clock.millis()));
   }

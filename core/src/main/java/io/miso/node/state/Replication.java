@@ -54,14 +54,24 @@ public interface Replication {
     return false;
   }
 
-  /** Whether all peers leave out what is over, and do not bring it back. */
+  /** Returns true if all peers support expiry. */
   default boolean allExpire() {
     return true;
   }
 
-  /** Whether they do so with the fields of maps. */
+  /** Returns true if all peers support the expiry of map fields. */
   default boolean allEndFields() {
     return true;
+  }
+
+  /** Returns true if a peer applies deadlines by the rules of release 0.2. */
+  default boolean hasLegacyExpiryPeers() {
+    return false;
+  }
+
+  /** Returns true if every peer that holds the function has been connected for long enough to exchange all changes. */
+  default boolean holdersInSync(String function) {
+    return holders(function).holding().isEmpty();
   }
 
   /** Who else has a function, as this node knows it now. */

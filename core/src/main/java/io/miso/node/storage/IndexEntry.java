@@ -2,9 +2,9 @@ package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.grpc.storage.v1.IndexedRecord;
-import io.miso.node.copy.Ends;
+import io.miso.node.copy.ExpiryTimer;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hash of the key
  * @param digest of the state
- * @param nextMs when some of it is over next
+ * @param nextMs the time of the next expiry event
  */
 record IndexEntry(long hash, long digest, long nextMs, Kind kind) {
   private static final int KIND_AT = 3 * Long.BYTES;
@@ -35,7 +35,7 @@ record IndexEntry(long hash, long digest, long nextMs, Kind kind) {
     return new IndexEntry(
         KeyHash.of(key),
         state.digest(),
-        state.expires() ? Ends.nextMs(state, Long.MIN_VALUE) : Expiries.NEVER,
+        state.expires() ? ExpiryTimer.nextMs(state, Long.MIN_VALUE) : Deadlines.NEVER,
         new Kind(key.object(), key.type(), life, continues));
   }
 

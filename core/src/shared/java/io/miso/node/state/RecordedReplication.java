@@ -23,8 +23,14 @@ public final class RecordedReplication implements Replication {
   public final List<String> released = new CopyOnWriteArrayList<>();
   public volatile Holders holders = new Holders(true, List.of(), List.of());
 
-  /** Whether all peers leave out the fields of maps that are over. */
+  /** True if all peers support the expiry of map fields. */
   public volatile boolean allEndFields = true;
+
+  /** True if a peer runs release 0.2. */
+  public volatile boolean hasLegacyExpiryPeers;
+
+  /** True if the holders have been reachable for a while. */
+  public volatile boolean holdersInSync;
 
   /** Whether it is known that there is nobody to ask. */
   public volatile boolean isAlone;
@@ -63,6 +69,16 @@ public final class RecordedReplication implements Replication {
   @Override
   public boolean allEndFields() {
     return allEndFields;
+  }
+
+  @Override
+  public boolean hasLegacyExpiryPeers() {
+    return hasLegacyExpiryPeers;
+  }
+
+  @Override
+  public boolean holdersInSync(String function) {
+    return holdersInSync || holders.holding().isEmpty();
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.RWSet;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +47,16 @@ final class RandomStates {
       if (random.nextInt(3) == 0) {
         copies.set(copy, Crdt.join(copies.get(copy), copies.get(random.nextInt(copies.size()))));
       } else {
-        Mutation<?> mutation = mutate(copies.get(copy), REPLICAS.get(copy), random);
-        copies.set(copy, (Crdt<?>) mutation.state());
-        deltas.add((Crdt<?>) mutation.delta());
+        Crdt<?> state = copies.get(copy);
+        ReplicaId replica = REPLICAS.get(copy);
+        TimedChange<?> change =
+            TimedChange.of(state, state, TimedChange.Context.at(random.nextInt(20)));
+        change.write(mutate(state, replica, random), replica);
+        if (type != CrdtType.BOUNDED_COUNTER && random.nextInt(8) == 0) {
+          change.expireAt(replica, 20 + random.nextInt(50));
+        }
+        copies.set(copy, change.state());
+        deltas.add(change.delta());
       }
     }
     return deltas;
@@ -62,7 +70,8 @@ final class RandomStates {
     return state;
   }
 
-  private static Mutation<?> mutate(Crdt<?> crdt, ReplicaId replica, Random random) {
+  private static Mutation<? extends Crdt<?>> mutate(
+      Crdt<?> crdt, ReplicaId replica, Random random) {
     if (random.nextInt(10) == 0) {
       return crdt.delete();
     }
@@ -93,7 +102,7 @@ final class RandomStates {
       case BOUNDED_COUNTER -> mutate((BoundedCounter) crdt, replica, random);
       case OR_MAP ->
         random.nextInt(5) == 0
-            ? ended((ORMap) crdt, replica, random)
+            ? withFieldDeadline((ORMap) crdt, replica, random)
             : mutate((ORMap) crdt, replica, random, 3);
     };
   }
@@ -123,15 +132,17 @@ final class RandomStates {
     };
   }
 
-  /** A field that is over before the map is. */
-  private static Mutation<ORMap> ended(ORMap map, ReplicaId replica, Random random) {
+  /** Writes a field with its own deadline. */
+  private static Mutation<ORMap> withFieldDeadline(ORMap map, ReplicaId replica, Random random) {
     List<CrdtType> types = List.of(CrdtType.PNCOUNTER, CrdtType.OR_SET, CrdtType.OR_MAP);
     Field field = new Field(Value.of(random.nextInt(3)), types.get(random.nextInt(3)));
-    FieldChange change = map.change(field, replica, random.nextInt(20), true);
+    FieldChange change = map.change(field, replica, random.nextInt(20), random.nextBoolean());
     Crdt<?> delta = change.value() instanceof ORMap inner
         ? mutate(inner, change.replica(), random, 2).delta()
-        : (Crdt<?>) mutate(change.value(), change.replica(), random).delta();
-    return change.lasting(delta, random.nextInt(50));
+        : mutate(change.value(), change.replica(), random).delta();
+    return change.replica().equals(replica)
+        ? change.by(delta)
+        : change.withDeadline(delta, random.nextInt(50));
   }
 
   private static Value value(Random random, int depth) {

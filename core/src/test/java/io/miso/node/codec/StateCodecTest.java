@@ -18,6 +18,7 @@ import io.miso.crdt.ORMap;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CausalState;
 import io.miso.grpc.replication.v1.CrdtState;
@@ -28,7 +29,9 @@ import io.miso.grpc.replication.v1.Runs;
 import io.miso.grpc.replication.v1.Writes;
 import io.miso.node.Effort;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -85,6 +88,36 @@ class StateCodecTest {
         assertThat(refused.getMessage()).isNotBlank();
       }
     });
+  }
+
+  /** Equality ignores write times, so this compares bytes. */
+  @ParameterizedTest
+  @EnumSource
+  void writeTimes_surviveEncodingAndChunking(CrdtType type) {
+    forAll("writeTimes_surviveEncodingAndChunking", random -> {
+      Crdt<?> state = joined(type, RandomStates.deltas(type, random));
+      List<Crdt<?>> chunks = new ArrayList<>();
+      for (Iterator<? extends Crdt<?>> each = state.chunks(60); each.hasNext(); ) {
+        chunks.add(StateCodec.decode(PARSER.parseFrom(bytes(each.next()))));
+      }
+      assertThat(joined(type, chunks).writeTimes().toMap())
+          .isEqualTo(state.writeTimes().toMap());
+      assertThat(bytes(joined(type, chunks))).isEqualTo(bytes(state));
+    });
+  }
+
+  @Test
+  void ttl_addsFewBytesToAKey_andRenewalsAddNone() {
+    long nowMs = 1_790_000_000_000L;
+    PNCounter counter = PNCounter.empty();
+    int plain = bytes(counter.add(A, 1_000).state()).length;
+    for (int renewal = 0; renewal < 1_000; renewal++) {
+      TimedChange<PNCounter> change = TimedChange.of(counter, TimedChange.Context.at(nowMs++));
+      change.write(counter.add(A, 1), A, nowMs + 60_000);
+      counter = change.state();
+      assertThat(bytes(change.delta())).hasSizeLessThanOrEqualTo(plain + 80);
+    }
+    assertThat(bytes(counter)).hasSizeLessThanOrEqualTo(plain + 80);
   }
 
   @Test

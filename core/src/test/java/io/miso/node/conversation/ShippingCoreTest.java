@@ -79,7 +79,17 @@ final class ShippingCoreTest {
   @Test
   void nodeOfAnEarlierRelease_getsWholeAddresses_andItsOwnAreReadAsTheyAre() {
     shipping.attached(new PeerIdentity(
-        NARROW.id(), 1, "earlier", NARROW.address(), 64 * 1024, false, true, true, true, false));
+        NARROW.id(),
+        1,
+        "earlier",
+        NARROW.address(),
+        64 * 1024,
+        false,
+        true,
+        true,
+        true,
+        false,
+        false));
     List<CrdtKey> keys = addOfSeveralObjects();
 
     Batch batch = shipping.next(0).orElseThrow().getBatch();

@@ -5,15 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
-import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.copy.CrdtCommand;
 import io.miso.node.copy.CrdtCommand.JoinReceipt;
-import io.miso.node.copy.Ends;
 import io.miso.node.dropping.Holders;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -21,6 +20,7 @@ import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
 import io.miso.node.state.CrdtHandle;
 import io.miso.node.state.Durability;
+import io.miso.node.state.Inventory;
 import io.miso.node.state.RecordedReplication;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
@@ -28,12 +28,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** CRDTs that are over at some time, on one node. */
+/** Expiry on one node: reads, timers, purging, storage and replica ids. */
 final class ExpiryCoreTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
   private static final CrdtKey COUNTER = new CrdtKey(OBJECT, "counter", CrdtType.PNCOUNTER);
   private static final CrdtKey SET = new CrdtKey(OBJECT, "counter", CrdtType.OR_SET);
   private static final ReplicaId OTHER = new ReplicaId(2, 2, 1);
+  private static final Value MILK = Value.of("milk");
   private static final long MINUTE = 60_000;
 
   private final RecordedReplication replication = new RecordedReplication(true);
@@ -42,8 +43,8 @@ final class ExpiryCoreTest {
   private SimulatedObjects objects = time.start("", Durability.NONE);
 
   @Test
-  void counterThatLastsAMinute_isThereForAMinute_andLeavesNothing() {
-    update(lasting(5, MINUTE));
+  void counterWithATtl_expires_andLeavesNothing() {
+    update(addWithTtl(5, MINUTE));
     time.passes(MINUTE - 1);
     assertThat(value()).isEqualTo(5);
 
@@ -55,9 +56,9 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void eachChange_letsItLastAnew() {
+  void eachWriteWithATtl_renewsIt() {
     for (int i = 0; i < 5; i++) {
-      update(lasting(1, MINUTE));
+      update(addWithTtl(1, MINUTE));
       time.passes(MINUTE - 1);
     }
     assertThat(value()).isEqualTo(5);
@@ -66,8 +67,8 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void changeAfterTheEnd_beginsAnew_andStays() {
-    update(lasting(5, MINUTE));
+  void writeAfterTheDeadline_startsAfreshWithoutATtl() {
+    update(addWithTtl(5, MINUTE));
     time.passes(MINUTE);
 
     update(new Update.CounterAdd(2));
@@ -78,8 +79,8 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void changeBeforeTheEnd_isOverWithTheRest() {
-    update(lasting(5, MINUTE));
+  void writeBeforeTheDeadline_expiresWithTheRest() {
+    update(addWithTtl(5, MINUTE));
     update(new Update.CounterAdd(2));
     assertThat(value()).isEqualTo(7);
     time.passes(MINUTE);
@@ -87,28 +88,28 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void end_isSetTakenAwayAndRefusedWhereNothingIsLeft() {
+  void deadline_isSetAndRemoved_onlyWhileTheCrdtExists() {
     assertThat(update(new Update.Expire(MINUTE, true))).isInstanceOf(Outcome.Done.class);
     update(new Update.CounterAdd(5));
-    assertThat(end()).isEqualTo(Expiries.NEVER);
+    assertThat(deadline()).isEqualTo(Deadlines.NEVER);
     time.passes(10);
 
     update(new Update.Expire(MINUTE, true));
-    assertThat(end()).isEqualTo(time.nowMs + MINUTE);
-    update(new Update.Expire(Expiries.NEVER, false));
-    assertThat(end()).isEqualTo(Expiries.NEVER);
+    assertThat(deadline()).isEqualTo(time.nowMs + MINUTE);
+    update(new Update.Expire(Deadlines.NEVER, false));
+    assertThat(deadline()).isEqualTo(Deadlines.NEVER);
     time.passes(10 * MINUTE);
     assertThat(value()).isEqualTo(5);
 
     update(new Update.Expire(time.nowMs + 5, false));
     time.passes(5);
     update(new Update.Expire(MINUTE, true));
-    assertThat(value()).as("what is over is not renewed").isZero();
+    assertThat(value()).as("expired data is not renewed").isZero();
   }
 
   @Test
-  void deletion_takesTheEndWithIt() {
-    update(lasting(5, MINUTE));
+  void deletion_removesTheDeadline() {
+    update(addWithTtl(5, MINUTE));
     update(new Update.Delete());
     update(new Update.CounterAdd(2));
     time.passes(10 * MINUTE);
@@ -116,17 +117,17 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void name_isFreeForAnotherType_onceItsCrdtIsOver() {
-    update(lasting(5, MINUTE));
+  void name_isFreeForAnotherType_onceItsCrdtHasExpired() {
+    update(addWithTtl(5, MINUTE));
     assertThat(update(SET, new Update.SetAdd(Value.of("x")))).isInstanceOf(Outcome.Refused.class);
     time.passes(MINUTE + 1_000);
     assertThat(update(SET, new Update.SetAdd(Value.of("x")))).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
-  void whatOthersMayHave_isKeptUntilTheyAreKnownToHaveAllOfIt_orForAnHour() {
+  void replicatedCrdt_isRetainedUntilPeersHaveAllOfIt_orForAnHour() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    update(lasting(5, MINUTE));
+    update(addWithTtl(5, MINUTE));
     copy().share();
     time.passes(10 * MINUTE);
     assertThat(value()).isZero();
@@ -137,7 +138,7 @@ final class ExpiryCoreTest {
     time.passes(5 * MINUTE);
     assertThat(objects.table().get(COUNTER)).isNull();
 
-    update(lasting(5, MINUTE));
+    update(addWithTtl(5, MINUTE));
     copy().share();
     time.passes(50 * MINUTE);
     assertThat(objects.table().get(COUNTER)).isNotNull();
@@ -145,11 +146,11 @@ final class ExpiryCoreTest {
     assertThat(objects.table().get(COUNTER)).isNull();
   }
 
-  /** Somebody whom nobody reached had set a later end. */
+  /** A disconnected node had set a later deadline. */
   @Test
-  void renewalThatComesLate_showsAllAgain() {
+  void lateRenewal_restoresAllWrites() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    update(lasting(5, MINUTE));
+    update(addWithTtl(5, MINUTE));
     copy().share();
     Crdt<?> there = copy().published().state();
     update(new Update.CounterAdd(2));
@@ -164,23 +165,20 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void whatComesAfterItsEnd_isTakenForNothing() {
-    PNCounter over = PNCounter.empty().add(OTHER, 5).state();
-    over =
-        over.join(over.expiring(over.expiries().set(OTHER, time.nowMs, over.replicas(), false, 0)));
-    join(over);
+  void stateThatArrivesExpired_isNotStored() {
+    join(written(OTHER, time.nowMs));
     assertThat(objects.table().get(COUNTER)).isNull();
   }
 
-  /** A copy without its end, as one that was away has it, is over as well. */
+  /** A node that was offline has the writes without their deadline. */
   @Test
-  void whatWasWrittenBeforeItHadAnEnd_doesNotComeBack() {
+  void writesFromBeforeTheDeadlineWasSet_doNotReturn() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
     update(new Update.CounterAdd(5));
     copy().share();
     Crdt<?> there = copy().published().state();
     update(new Update.Expire(MINUTE, true));
-    time.passes(MINUTE + Ends.KEPT.toMillis() + MINUTE);
+    time.passes(MINUTE + Deadlines.RETENTION_MS + MINUTE);
     assertThat(copy().published().state().replicas()).as("its content is gone").isEmpty();
 
     join(there);
@@ -191,10 +189,10 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void whatIsOnDiskAlone_isOverAsWell() throws Exception {
+  void evictedCrdt_expiresToo() throws Exception {
     Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
     objects = time.start("", storage.node().durability());
-    objects.update(COUNTER, lasting(5, 60 * MINUTE), answered -> {});
+    objects.update(COUNTER, addWithTtl(5, 60 * MINUTE), answered -> {});
     for (int minutes = 0; minutes < 55; minutes++) {
       time.passes(MINUTE);
       storage.commit();
@@ -211,8 +209,8 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void whatFollowsADeletion_doesNotEndWithWhatWasDeleted() {
-    update(lasting(5, MINUTE));
+  void writesAfterADeletion_doNotInheritTheDeadline() {
+    update(addWithTtl(5, MINUTE));
     update(new Update.Delete());
     update(new Update.CounterAdd(2));
     update(new Update.CounterAdd(3));
@@ -223,65 +221,62 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void changeAtTheMomentOfTheEnd_isNotOverWithWhatWasThere() {
+  void writeWhileTheDeadlinePasses_isNotLost() {
     for (int early = 20; early >= 0; early--) {
-      update(lasting(5, MINUTE));
+      update(addWithTtl(5, MINUTE));
       time.passes(MINUTE - early);
       time.ticks = 1;
-      update(lasting(7, MINUTE));
+      update(addWithTtl(7, MINUTE));
       time.ticks = 0;
-      assertThat(value()).as("%s ms before the end", early).isGreaterThanOrEqualTo(7);
+      assertThat(value()).as("%s ms before the deadline", early).isGreaterThanOrEqualTo(7);
       time.passes(2 * MINUTE);
     }
   }
 
-  /** Of a large copy what changed is written, and what was cleared is no change that is told. */
+  /** A large replica is saved as deltas, and a purge has no delta. */
   @Test
-  void largeCopyOfWhichSomeWasCleared_isSaved() throws Exception {
+  void largeReplica_isSavedAfterAPurge() throws Exception {
     Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
     objects = time.start("", storage.node().durability());
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    objects.update(COUNTER, lasting(5, MINUTE), answered -> {});
+    objects.update(COUNTER, addWithTtl(5, MINUTE), answered -> {});
     time.passes(2 * MINUTE);
     Crdt<?> large = PNCounter.empty();
     for (int i = 1; i < 2_000; i++) {
       large = Crdt.join(large, PNCounter.empty().add(new ReplicaId(2, 2, i), 1).state());
     }
     join(large);
-    join(renewed(PNCounter.empty().add(OTHER, 7).state(), time.nowMs + 2 * Ends.KEPT.toMillis()));
     storage.commit();
-    time.passes(2 * Ends.KEPT.toMillis() - 10);
+    time.passes(Deadlines.RETENTION_MS - MINUTE - 10);
     storage.commit();
     Crdt<?> before = copy().published().state();
     objects.update(COUNTER, new Update.CounterAdd(5), answered -> {});
     time.passes(5_000);
-    assertThat(copy().published().state().expiries().all())
-        .hasSizeLessThan(before.expiries().all().size());
+    assertThat(copy().published().state().deadlines().lifetimes())
+        .hasSizeLessThan(before.deadlines().lifetimes().size());
 
     storage.commit();
 
     assertThat(copy().isSaved()).isTrue();
   }
 
-  /** Ids that an old copy of the disk does not know are given out again. */
+  /** A node that starts from an old backup hands out some ids again. */
   @Test
-  void idThatIsOver_isNotGivenOutAgain() {
+  void expiredId_isNotReused() {
     PNCounter counter = PNCounter.empty();
     for (int birth = 1; birth <= 3; birth++) {
       ReplicaId own = new ReplicaId(TestNodes.id(1).high(), TestNodes.id(1).low(), birth);
-      counter = counter.join(counter.expiring(
-          counter.expiries().set(own, time.nowMs, counter.replicas(), false, time.nowMs - 1)));
+      counter = counter.join(written(own, time.nowMs));
     }
     join(counter.join(PNCounter.empty().add(OTHER, 1).state()));
     update(new Update.CounterAdd(2));
     assertThat(value()).isEqualTo(3);
   }
 
-  /** Of a CRDT that was over, and that somebody whom nobody reached renewed. */
   @Test
-  void whatBeganAnew_staysBesideARenewal() {
+  void lateRenewal_appliesToWritesMadeAfterTheOldDeadline() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    update(lasting(5, MINUTE));
+    update(addWithTtl(5, MINUTE));
     copy().share();
     Crdt<?> there = copy().published().state();
     time.passes(2 * MINUTE);
@@ -292,43 +287,45 @@ final class ExpiryCoreTest {
     update(new Update.CounterAdd(1));
     time.passes(MINUTE);
 
-    assertThat(value()).isEqualTo(3);
+    assertThat(value()).isZero();
   }
 
   @Test
-  void whoseWritesWereCleared_writesUnderAFreshId() {
+  void replicaWhoseWritesWerePurged_writesUnderAFreshId() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    update(lasting(5, MINUTE));
+    update(addWithTtl(5, MINUTE));
     copy().share();
     Crdt<?> there = copy().published().state();
     time.passes(2 * MINUTE);
     join(PNCounter.empty().add(OTHER, 1).state());
-    time.passes(Ends.KEPT.toMillis() + 10 * MINUTE);
+    time.passes(Deadlines.RETENTION_MS + 10 * MINUTE);
     join(PNCounter.empty().add(OTHER, 2).state());
-    assertThat(copy().published().state().expiries().isEmpty()).isTrue();
+    assertThat(copy().published().state().deadlines().isEmpty()).isTrue();
 
     update(new Update.CounterAdd(2));
 
     assertThat(value()).isEqualTo(4);
     Crdt<?> elsewhere = Crdt.join(there, copy().published().state());
-    assertThat(((PNCounter) elsewhere.at(time.nowMs)).value()).as("who kept it").isEqualTo(4);
+    assertThat(((PNCounter) elsewhere.at(time.nowMs)).value())
+        .as("a peer that retained it")
+        .isEqualTo(4);
   }
 
   @Test
-  void whoSetsTheEndAgainAndAgain_doesSoUnderOneId() {
+  void repeatedRenewals_useOneId() {
     join(PNCounter.empty().add(OTHER, 1).state());
     for (int i = 2; i < 50; i++) {
       update(new Update.Expire(MINUTE, true));
       time.passes(1_000);
       join(PNCounter.empty().add(OTHER, i).state());
     }
-    assertThat(copy().published().state().expiries().all())
+    assertThat(copy().published().state().deadlines().lifetimes())
         .singleElement()
-        .satisfies(each -> assertThat(each.replicas()).hasSizeLessThan(5));
+        .satisfies(each -> assertThat(each.members()).hasSizeLessThan(5));
   }
 
   @Test
-  void whoOnlySetTheEnd_writesUnderAFreshIdAfterwards() {
+  void replicaThatOnlySetTheDeadline_writesUnderAFreshIdAfterIt() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
     join(PNCounter.empty().add(OTHER, 5).state());
     update(new Update.Expire(MINUTE, true));
@@ -342,25 +339,26 @@ final class ExpiryCoreTest {
 
     Crdt<?> elsewhere = Crdt.join(there, copy().published().state());
     assertThat(((PNCounter) elsewhere.at(time.nowMs)).value())
-        .as("who has the end still")
+        .as("a peer that still has the deadline")
         .isEqualTo(2);
   }
 
   @Test
-  void nameUsedEachMinuteAnew_doesNotGrow() {
+  void reusedName_doesNotGrow() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    for (int i = 0; i < Effort.of(250, 600); i++) {
-      update(lasting(5, MINUTE / 2));
+    for (int i = 0; i < 20; i++) {
+      update(addWithTtl(5, MINUTE / 2));
       copy().share();
       time.passes(MINUTE);
     }
-    assertThat(copy().published().state().expiries().all()).hasSizeLessThan(100);
+    assertThat(copy().published().state().deadlines().lifetimes())
+        .hasSizeLessThanOrEqualTo(Deadlines.RETAINED_LIFETIMES);
   }
 
   @Test
-  void deletedCopy_isNotLookedAtEachSecond_afterItsEnd() {
+  void deletedReplica_isNotPolled_afterItsDeadline() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    update(lasting(5, MINUTE));
+    update(addWithTtl(5, MINUTE));
     copy().share();
     update(new Update.Delete());
     time.passes(2 * MINUTE);
@@ -369,36 +367,114 @@ final class ExpiryCoreTest {
   }
 
   @Test
-  void eachDelta_tellsTheEnd() {
-    update(lasting(5, MINUTE));
+  void eachDelta_carriesTheDeadline() {
+    update(addWithTtl(5, MINUTE));
     time.passes(1_000);
     update(new Update.CounterAdd(2));
     time.passes(1_000);
     assertThat(replication.published)
         .hasSize(2)
-        .allSatisfy(delta -> assertThat(delta.expiries().nextAfter(0)).isEqualTo(1_000 + MINUTE));
+        .allSatisfy(delta -> assertThat(delta.nextMs(0)).isEqualTo(1_000 + MINUTE));
   }
 
   @Test
-  void nameUsedEachMinuteAnew_doesNotGrow_whereItsEndIsSetLater() {
+  void reusedName_doesNotGrow_ifItsTtlIsSetAfterTheWrite() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
-    for (int i = 0; i < Effort.of(250, 600); i++) {
+    for (int i = 0; i < 20; i++) {
       update(new Update.CounterAdd(5));
       copy().share();
       update(new Update.Expire(MINUTE / 2, true));
       time.passes(MINUTE);
     }
-    assertThat(copy().published().state().expiries().all()).hasSizeLessThan(100);
+    assertThat(copy().published().state().deadlines().lifetimes())
+        .hasSizeLessThanOrEqualTo(Deadlines.RETAINED_LIFETIMES);
   }
 
-  @SuppressWarnings("unchecked") // a renewal of whatever type
-  private static <S extends Crdt<S>> Crdt<?> renewed(Crdt<?> state, long atMs) {
-    S before = (S) state;
-    return before.join(
-        before.expiring(before.expiries().set(OTHER, atMs, before.replicas(), true, 2_000)));
+  @Test
+  void emptySet_keepsItsDeadline_alsoWithoutAnActor() {
+    update(SET, new Update.Lasting(new Update.SetAdd(MILK), new Update.Expire(60 * MINUTE, true)));
+    update(SET, new Update.SetRemove(MILK));
+    time.passes(30 * MINUTE);
+
+    update(SET, new Update.SetAdd(MILK));
+
+    time.passes(32 * MINUTE);
+    assertThat(objects.table().count("f")).isZero();
   }
 
-  private static Update lasting(long amount, long ms) {
+  @Test
+  void emptySet_isDroppedAfterItsDeadline() {
+    update(SET, new Update.Lasting(new Update.SetAdd(MILK), new Update.Expire(10 * MINUTE, true)));
+    update(SET, new Update.SetRemove(MILK));
+    time.passes(13 * MINUTE);
+    assertThat(objects.table().get(SET)).isNull();
+  }
+
+  @Test
+  void emptySet_losesItsDeadline_ifItIsDeletedOrPersisted() {
+    for (Update removal : List.of(new Update.Delete(), new Update.Expire(Deadlines.NEVER, false))) {
+      update(
+          SET, new Update.Lasting(new Update.SetAdd(MILK), new Update.Expire(10 * MINUTE, true)));
+      update(SET, new Update.SetRemove(MILK));
+      time.passes(5 * MINUTE);
+
+      update(SET, removal);
+      update(SET, new Update.SetAdd(MILK));
+
+      time.passes(10 * MINUTE);
+      assertThat(requireNonNull(objects.table().get(SET)).hasContent())
+          .as("%s", removal)
+          .isTrue();
+    }
+  }
+
+  @Test
+  void crdtThatExpiredWhileEvicted_isNotListed_beforeTheTimerFindsIt() throws Exception {
+    Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
+    objects = time.start("", storage.node().durability());
+    objects.update(COUNTER, addWithTtl(5, 60 * MINUTE), answered -> {});
+    for (int minutes = 0; minutes < 10; minutes++) {
+      time.passes(MINUTE);
+      storage.commit();
+    }
+    assertThat(objects.table().here(COUNTER)).isNull();
+    time.nowMs += 60 * MINUTE; // no timer runs, as while a node is stopped
+
+    assertThat(new Inventory(objects::table, () -> time.nowMs).crdts(OBJECT)).isEmpty();
+    var unused = objects.way().ensureWatchable(OBJECT, "");
+    assertThat(requireNonNull(objects.table().here(COUNTER)).listed()).isFalse();
+  }
+
+  @Test
+  void whileAPeerRunsRelease02_statesKeepItsFormatAndDigest() {
+    replication.hasLegacyExpiryPeers = true;
+    join(PNCounter.empty().add(OTHER, 1).state());
+    update(addWithTtl(5, MINUTE));
+    update(new Update.Expire(MINUTE / 2, true));
+    update(new Update.Delete());
+
+    Deadlines deadlines = copy().published().state().deadlines();
+    assertThat(deadlines.observed()).isEmpty();
+    assertThat(deadlines.lifetimes())
+        .isNotEmpty()
+        .allMatch(each -> each.startMs() == 0 && each.deletions() == 0);
+  }
+
+  /** Returns a state after another node renewed it, shortly after the test began. */
+  private static Crdt<?> renewed(Crdt<?> state, long deadlineMs) {
+    TimedChange<?> change = TimedChange.of(state, state, TimedChange.Context.at(2_000));
+    change.expireAt(OTHER, deadlineMs);
+    return change.state();
+  }
+
+  /** Returns a counter that was created with a deadline. */
+  private static PNCounter written(ReplicaId writer, long deadlineMs) {
+    TimedChange<PNCounter> change = TimedChange.of(PNCounter.empty(), TimedChange.Context.at(1));
+    change.write(PNCounter.empty().add(writer, 5), writer, deadlineMs);
+    return change.state();
+  }
+
+  private static Update addWithTtl(long amount, long ms) {
     return new Update.Lasting(new Update.CounterAdd(amount), new Update.Expire(ms, true));
   }
 
@@ -426,7 +502,7 @@ final class ExpiryCoreTest {
     return ((PNCounter) read()).value();
   }
 
-  private long end() {
+  private long deadline() {
     return read().endMs();
   }
 

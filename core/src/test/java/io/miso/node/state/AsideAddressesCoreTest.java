@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.SeededCases;
@@ -33,7 +33,7 @@ final class AsideAddressesCoreTest {
         } else {
           assertThat(copies.takeOut(key)).isZero();
           copies.add(
-              key.object(), key.type(), KeyHash.of(key), STATE.digest(), Expiries.NEVER, place);
+              key.object(), key.type(), KeyHash.of(key), STATE.digest(), Deadlines.NEVER, place);
           assertThat(copies.place(key.object().objectId(), KeyHash.of(key))).isEqualTo(place);
           model.put(key, place);
         }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.copy.NameSlot;
@@ -56,7 +56,7 @@ final class AsideCopiesCoreTest {
     AsideCopies aside = new AsideCopies();
     long[] places = {1, (1L << 40) - 1, 1L << 40, Long.MAX_VALUE};
     for (int hash = 0; hash < places.length; hash++) {
-      aside.add(OBJECT, CrdtType.OR_MAP, hash, 7, Expiries.NEVER, places[hash]);
+      aside.add(OBJECT, CrdtType.OR_MAP, hash, 7, Deadlines.NEVER, places[hash]);
       aside.add(OBJECT, CrdtType.OR_MAP, 10 + hash, 7, 5_000, places[hash]);
 
       assertThat(aside.place(OBJECT.objectId(), hash)).isEqualTo(places[hash]);

@@ -46,7 +46,7 @@ final class FileOfANodeTest {
     var change =
         ORMap.empty().change(new Field(Value.of("k"), CrdtType.PNCOUNTER), REPLICA, 1, true);
     ORMap map = change
-        .lasting(PNCounter.empty().add(change.replica(), 5).delta(), time.toEpochMilli())
+        .withDeadline(PNCounter.empty().add(change.replica(), 5).delta(), time.toEpochMilli())
         .state();
     Path file = directory.resolve("export.jsonl");
     ExportFile.write(file, Map.of(key(CrdtType.OR_MAP), map));

@@ -1,7 +1,7 @@
 package io.miso.sdk.embedded;
 
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.Value;
 import io.miso.node.identity.NodeId;
@@ -117,7 +117,7 @@ final class NodeUpdates {
   private static Update.Expire end(Op.Expire end) {
     return end.afterMs() > 0
         ? new Update.Expire(end.afterMs(), true)
-        : new Update.Expire(end.atMs() == 0 ? Expiries.NEVER : end.atMs(), false);
+        : new Update.Expire(end.atMs() == 0 ? Deadlines.NEVER : end.atMs(), false);
   }
 
   private static Field field(Op.Field field) {

@@ -2,7 +2,7 @@ package io.miso.node.endpoint.service;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.grpc.node.v1.ExpireObjectRequest;
@@ -45,12 +45,12 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperation
     Update.Expire end =
         end(request.hasAfterMs(), request.getAfterMs(), request.hasAtMs(), request.getAtMs());
     @Nullable Field field = request.hasField() ? requests.field(key, request.getField()) : null;
-    Function<Crdt<?>, Boolean> isLive = state -> meant(state, field).isLive();
+    Function<Crdt<?>, Boolean> exists = state -> exists(meant(state, field));
     // Asked before, as nothing is left after an end that has passed. Both at once: whoever calls is
     // known on this thread alone.
-    CompletionStage<Boolean> before = crdts.read(key, isLive);
+    CompletionStage<Boolean> before = crdts.read(key, exists);
     return crdts
-        .update(key, field == null ? end : new Update.MapUpdate(field, end), isLive)
+        .update(key, field == null ? end : new Update.MapUpdate(field, end), exists)
         .thenCombine(
             before,
             (isThere, wasThere) ->
@@ -101,17 +101,22 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperation
     return field == null ? state : ((ORMap) state).get(field);
   }
 
+  /** An empty CRDT exists for as long as it keeps its deadline. */
+  private static boolean exists(Crdt<?> state) {
+    return state.isLive() || state.endMs() != Deadlines.NEVER;
+  }
+
   private static GetEndResponse endOf(Crdt<?> state) {
-    GetEndResponse.Builder response = GetEndResponse.newBuilder().setFound(state.isLive());
+    GetEndResponse.Builder response = GetEndResponse.newBuilder().setFound(exists(state));
     long endMs = state.endMs();
-    return (endMs == Expiries.NEVER ? response : response.setAtMs(endMs)).build();
+    return (endMs == Deadlines.NEVER ? response : response.setAtMs(endMs)).build();
   }
 
   private static Update.Expire end(boolean isFromNow, long afterMs, boolean isMoment, long atMs) {
     if (isFromNow) {
       return new Update.Expire(positive("after_ms", afterMs), true);
     }
-    return new Update.Expire(isMoment ? positive("at_ms", atMs) : Expiries.NEVER, false);
+    return new Update.Expire(isMoment ? positive("at_ms", atMs) : Deadlines.NEVER, false);
   }
 
   private static long positive(String field, long ms) {

@@ -54,6 +54,10 @@ final class CoreSimTest {
       9,
       BrokenCores.ForgetfulDisk.class,
       34,
+      BrokenCores.HastyCore.class,
+      14,
+      BrokenCores.TrustedBackup.class,
+      11,
       BrokenCores.StaleIndex.class,
       11);
 

@@ -1,7 +1,7 @@
 package io.miso.node.session.frame;
 
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.grpc.session.v1.CrdtName;
 import io.miso.grpc.session.v1.Expire;
@@ -171,7 +171,7 @@ public final class StepCodec {
     }
     return end.getAfterMs() > 0
         ? new Update.Expire(end.getAfterMs(), true)
-        : new Update.Expire(end.getAtMs() == 0 ? Expiries.NEVER : end.getAtMs(), false);
+        : new Update.Expire(end.getAtMs() == 0 ? Deadlines.NEVER : end.getAtMs(), false);
   }
 
   private static Update lasting(Lasting lasting) {

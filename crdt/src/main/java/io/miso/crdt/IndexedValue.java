@@ -8,16 +8,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the index of {@link Writes} keeps for a value: the live dots that wrote it.
+ * An entry in the value index of {@link Writes}: a value and the live dots that wrote it.
  *
  * @param key the hash of the value
  */
-record Term(long key, Value value, DotSet dots, Trie<Term> others)
-    implements Collisions.Entry<Term> {
+record IndexedValue(long key, Value value, DotSet dots, Trie<IndexedValue> others)
+    implements Collisions.Entry<IndexedValue> {
 
   /** @param key the hash of the value, which may be long */
-  static Term of(long key, Value value, DotSet dots) {
-    return new Term(key, value, dots, Trie.empty());
+  static IndexedValue of(long key, Value value, DotSet dots) {
+    return new IndexedValue(key, value, dots, Trie.empty());
   }
 
   @Override
@@ -26,8 +26,8 @@ record Term(long key, Value value, DotSet dots, Trie<Term> others)
   }
 
   @Override
-  public Term at(long place, Trie<Term> beside) {
-    return new Term(place, value, dots, beside);
+  public IndexedValue at(long place, Trie<IndexedValue> beside) {
+    return new IndexedValue(place, value, dots, beside);
   }
 
   @Override
@@ -40,16 +40,16 @@ record Term(long key, Value value, DotSet dots, Trie<Term> others)
     return 1 + others.count();
   }
 
-  static Collection<Dot> dots(@Nullable Term first, Value value) {
-    Term term = Collisions.find(first, value);
+  static Collection<Dot> dots(@Nullable IndexedValue first, Value value) {
+    IndexedValue term = Collisions.find(first, value);
     return term == null ? List.of() : DotSet.dots(term.dots);
   }
 
-  /** One term for each value of these, which have one hash and ascend by their dots. */
-  static Term merged(List<Term> sameHash) {
-    List<Term> ordered = new ArrayList<>(sameHash);
-    ordered.sort(Comparator.comparing(Term::value)); // stable
-    Term first = null;
+  /** Merges entries that have the same hash and are sorted by dot into one entry per value. */
+  static IndexedValue merged(List<IndexedValue> sameHash) {
+    List<IndexedValue> ordered = new ArrayList<>(sameHash);
+    ordered.sort(Comparator.comparing(IndexedValue::value)); // stable
+    IndexedValue first = null;
     for (int from = 0, to = 0; from < ordered.size(); from = to) {
       Value value = ordered.get(from).value;
       List<Dot> dots = new ArrayList<>();
@@ -61,14 +61,15 @@ record Term(long key, Value value, DotSet dots, Trie<Term> others)
     return Objects.requireNonNull(first);
   }
 
-  static Term with(@Nullable Term first, long key, Value value, Dot dot) {
-    Term term = Collisions.find(first, value);
+  static IndexedValue with(@Nullable IndexedValue first, long key, Value value, Dot dot) {
+    IndexedValue term = Collisions.find(first, value);
     DotSet dots = DotSet.with(term == null ? null : term.dots, dot);
     return Collisions.plus(first, of(key, value, dots));
   }
 
-  static @Nullable Term without(@Nullable Term first, long key, Value value, Dot dot) {
-    Term term = Collisions.find(first, value);
+  static @Nullable IndexedValue without(
+      @Nullable IndexedValue first, long key, Value value, Dot dot) {
+    IndexedValue term = Collisions.find(first, value);
     DotSet rest = term == null ? null : DotSet.without(term.dots, dot);
     return rest == null
         ? Collisions.minus(first, value)

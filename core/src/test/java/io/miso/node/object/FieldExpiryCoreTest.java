@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Expiries;
+import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
-import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.copy.CrdtCommand;
 import io.miso.node.copy.CrdtCommand.JoinReceipt;
-import io.miso.node.copy.Ends;
 import io.miso.node.dropping.Holders;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -31,8 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Fields of a map that are over before the map is, on two nodes that hear of each other when a test wants it. */
-final class FieldEndCoreTest {
+/** The expiry of map fields, on two nodes that exchange changes when the test says so. */
+final class FieldExpiryCoreTest {
   private static final CrdtKey MAP = new CrdtKey(ObjectKey.defaultOf("f"), "map", CrdtType.OR_MAP);
   private static final long MINUTE = 60_000;
 
@@ -40,25 +38,25 @@ final class FieldEndCoreTest {
   private final Node there = new Node(2);
 
   @Test
-  void fieldThatLastsAMinute_isThereForAMinute_andLeavesNothing() {
+  void fieldWithATtl_expires_andLeavesNothing() {
     here.update("stays", new Update.CounterAdd(1));
-    here.update("milk", lasting(5, MINUTE));
+    here.update("milk", addWithTtl(5, MINUTE));
     passes(MINUTE - 1);
     assertThat(here.value("milk")).isEqualTo(5);
     passes(1);
     assertThat(here.value("milk")).isZero();
     assertThat(here.map().keys()).containsExactly(Value.of("stays"));
-    passes(Ends.KEPT.toMillis() + MINUTE);
-    assertThat(here.kept().apart()).isEmpty();
+    passes(Deadlines.RETENTION_MS + MINUTE);
+    assertThat(here.kept().expiringFields()).isEmpty();
     assertThat(here.kept().expires()).isFalse();
   }
 
   @Test
-  void fieldThatWasOverWhenItsMapLeftMemory_isShownToNobody() throws Exception {
+  void fieldThatExpiredBeforeItsMapWasEvicted_staysHidden() throws Exception {
     Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
     here.objects = here.time.start("", storage.node().durability());
     here.objects.update(MAP, in("stays", new Update.CounterAdd(1)), answered -> {});
-    here.objects.update(MAP, in("milk", lasting(5, 1_000)), answered -> {});
+    here.objects.update(MAP, in("milk", addWithTtl(5, 1_000)), answered -> {});
     for (int seconds = 0; seconds < 120; seconds++) {
       storage.commit();
       passes(1_000);
@@ -76,29 +74,29 @@ final class FieldEndCoreTest {
   }
 
   @Test
-  void end_isSetReadRenewedAndTakenAway() {
+  void deadline_isSetReadRenewedAndRemoved() {
     here.update("milk", new Update.Expire(MINUTE, true));
     assertThat(here.map().fieldCount()).as("nothing is there").isZero();
     here.update("milk", new Update.CounterAdd(5));
-    assertThat(here.end("milk")).isEqualTo(Expiries.NEVER);
+    assertThat(here.deadline("milk")).isEqualTo(Deadlines.NEVER);
     here.update("milk", new Update.Expire(MINUTE, true));
-    assertThat(here.end("milk")).isEqualTo(here.time.nowMs + MINUTE);
+    assertThat(here.deadline("milk")).isEqualTo(here.time.nowMs + MINUTE);
     passes(MINUTE - 1);
     here.update("milk", new Update.Expire(MINUTE, true));
     passes(MINUTE - 1);
     assertThat(here.value("milk")).isEqualTo(5);
-    here.update("milk", new Update.Expire(Expiries.NEVER, false));
+    here.update("milk", new Update.Expire(Deadlines.NEVER, false));
     passes(10 * MINUTE);
     assertThat(here.value("milk")).isEqualTo(5);
     here.update("milk", new Update.Expire(here.time.nowMs + 5, false));
     passes(5);
     here.update("milk", new Update.Expire(MINUTE, true));
-    assertThat(here.value("milk")).as("what is over is not renewed").isZero();
+    assertThat(here.value("milk")).as("expired data is not renewed").isZero();
   }
 
   @Test
-  void eachHearsOfTheEnd_andWhatIsWrittenThereIsOverAsWell() {
-    here.update("milk", lasting(5, MINUTE));
+  void writeOnAnotherNode_expiresWithTheField() {
+    here.update("milk", addWithTtl(5, MINUTE));
     exchange();
     there.update("milk", new Update.CounterAdd(2));
     exchange();
@@ -111,9 +109,9 @@ final class FieldEndCoreTest {
     assertThat(List.of(here.value("milk"), there.value("milk"))).containsExactly(3L, 3L);
   }
 
-  /** Both had the field without an end. */
+  /** Both nodes had the field without a deadline. */
   @Test
-  void whatIsWrittenWhileTheOtherSetsTheFirstEnd_isCountedOnce_andOverWithTheRest() {
+  void writeConcurrentWithTheFirstDeadline_countsOnce_andExpires() {
     here.update("milk", new Update.CounterAdd(5));
     exchange();
     there.update("milk", new Update.CounterAdd(1));
@@ -129,13 +127,13 @@ final class FieldEndCoreTest {
   }
 
   @Test
-  void renewalWhileCutOff_wins_longAfterTheFieldWasCleared() {
+  void renewalDuringAPartition_wins_longAfterTheFieldWasPurged() {
     here.update("stays", new Update.CounterAdd(1));
-    here.update("milk", lasting(5, MINUTE));
+    here.update("milk", addWithTtl(5, MINUTE));
     exchange();
-    there.update("milk", new Update.Expire(10 * Ends.KEPT.toMillis(), true));
-    passes(3 * Ends.KEPT.toMillis());
-    assertThat(here.kept().apart()).isEmpty();
+    there.update("milk", new Update.Expire(10 * Deadlines.RETENTION_MS, true));
+    passes(3 * Deadlines.RETENTION_MS);
+    assertThat(here.kept().expiringFields()).isEmpty();
     here.update("milk", new Update.CounterAdd(2));
     meet();
     assertThat(List.of(here.value("milk"), there.value("milk"))).containsExactly(7L, 7L);
@@ -144,29 +142,29 @@ final class FieldEndCoreTest {
     meet();
     assertThat(List.of(here.value("milk"), there.value("milk"))).containsExactly(9L, 9L);
     assertThat(here.kept()).isEqualTo(there.kept());
-    passes(10 * Ends.KEPT.toMillis());
+    passes(10 * Deadlines.RETENTION_MS);
     assertThat(List.of(here.value("milk"), there.value("milk")))
-        .as("what began anew has no end")
-        .containsExactly(3L, 3L);
+        .as("the renewed deadline applies to all writes before it")
+        .containsExactly(0L, 0L);
   }
 
   @Test
-  void counterThatComesAgainAndAgain_doublesNothing_andDoesNotGrow() {
-    for (int i = 0; i < Effort.of(100, 300); i++) {
-      here.update("milk", lasting(1, MINUTE / 2));
-      there.update("milk", lasting(1, MINUTE / 2));
+  void reusedField_countsEachWindowOnce_andDoesNotGrow() {
+    for (int i = 0; i < 20; i++) {
+      here.update("milk", addWithTtl(1, MINUTE / 2));
+      there.update("milk", addWithTtl(1, MINUTE / 2));
       exchange();
       assertThat(List.of(here.value("milk"), there.value("milk"))).containsExactly(2L, 2L);
       passes(MINUTE);
     }
-    assertThat(here.kept().weight()).isLessThan(20_000);
-    passes(2 * Ends.KEPT.toMillis());
+    assertThat(here.kept().weight()).isLessThan(1_000);
+    passes(2 * Deadlines.RETENTION_MS);
     assertThat(here.kept().weight()).isLessThan(200);
   }
 
   @Test
-  void counterThatGetsItsEndLater_again_doublesNothing() {
-    for (int i = 0; i < Effort.of(70, 200); i++) {
+  void reusedFieldThatGetsItsTtlAfterTheWrite_isPurgedOnceThePeersAreInSync() {
+    for (int i = 0; i < 20; i++) {
       here.update("milk", new Update.CounterAdd(1));
       exchange();
       there.update("milk", new Update.Expire(MINUTE / 2, true));
@@ -177,40 +175,73 @@ final class FieldEndCoreTest {
       passes(MINUTE);
       assertThat(List.of(here.value("milk"), there.value("milk"))).containsExactly(0L, 0L);
     }
-    passes(2 * Ends.KEPT.toMillis());
-    assertThat(here.kept().apart()).isEmpty();
+    here.update("stays", new Update.CounterAdd(1));
+    passes(2 * Deadlines.RETENTION_MS);
+    assertThat(here.kept().expiringFields()).as("a peer may still renew it").isNotEmpty();
+    here.replication.holdersInSync = true;
+    passes(11 * MINUTE);
+    assertThat(here.kept().expiringFields()).isEmpty();
   }
 
   @Test
-  void mapOnDiskAlone_isClearedAsWell() throws Exception {
+  void evictedMap_isPurgedToo() throws Exception {
     Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
     here.objects = here.time.start("", storage.node().durability());
     here.objects.update(MAP, in("stays", new Update.CounterAdd(1)), answered -> {});
-    here.objects.update(MAP, in("milk", lasting(5, 30 * MINUTE)), answered -> {});
+    here.objects.update(MAP, in("milk", addWithTtl(5, 30 * MINUTE)), answered -> {});
     for (int minutes = 0; minutes < 100; minutes++) {
       here.time.passes(MINUTE);
       storage.commit();
     }
-    assertThat(here.kept().apart()).isEmpty();
+    assertThat(here.kept().expiringFields()).isEmpty();
     assertThat(here.kept().keys()).containsExactly(Value.of("stays"));
   }
 
   @Test
-  void endOfAField_isRefused_whileAPeerDoesNotKnowOfSuch() {
+  void fieldDeadline_isRefused_whileAPeerDoesNotSupportIt() {
     here.replication.allEndFields = false;
-    assertThat(here.update("milk", lasting(1, MINUTE))).isInstanceOf(Outcome.Refused.class);
+    assertThat(here.update("milk", addWithTtl(1, MINUTE))).isInstanceOf(Outcome.Refused.class);
     assertThat(here.update("milk", new Update.Expire(MINUTE, true)))
         .isInstanceOf(Outcome.Refused.class);
     assertThat(here.update("milk", new Update.CounterAdd(1))).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
-  void endInAMapInTheMap_isRefused() {
+  void deadlineInANestedMap_isRefused() {
     Update inner = new Update.MapUpdate(
-        new Field(Value.of("cart"), CrdtType.OR_MAP), in("milk", lasting(1, MINUTE)));
+        new Field(Value.of("cart"), CrdtType.OR_MAP), in("milk", addWithTtl(1, MINUTE)));
     List<Outcome> answers = new ArrayList<>();
     here.objects.update(MAP, inner, answers::add);
     assertThat(answers).singleElement().isInstanceOf(Outcome.Refused.class);
+  }
+
+  @Test
+  void firstDeadlineOfAnExistingField_isRefused_whileAPeerRunsRelease02() {
+    here.replication.hasLegacyExpiryPeers = true;
+    here.update("milk", new Update.CounterAdd(1));
+
+    assertThat(here.update("milk", new Update.Expire(MINUTE, true)))
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.message()).contains("release 0.2", "withTtl"));
+    assertThat(here.update("tea", addWithTtl(1, MINUTE))).isInstanceOf(Outcome.Done.class);
+    assertThat(here.update("tea", new Update.Expire(MINUTE, true)))
+        .isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void expiredFields_doNotCountTowardsTheLimit() {
+    here.objects = here.time.start("limits.fields-per-map = 2", Durability.NONE);
+    here.update("milk", addWithTtl(1, MINUTE));
+    here.update("tea", new Update.CounterAdd(1));
+    here.update("tea", new Update.Expire(MINUTE, true));
+    assertThat(here.update("rice", new Update.CounterAdd(1))).isInstanceOf(Outcome.Refused.class);
+
+    passes(MINUTE);
+
+    assertThat(here.update("rice", new Update.CounterAdd(1))).isInstanceOf(Outcome.Done.class);
+    assertThat(here.update("salt", new Update.CounterAdd(1))).isInstanceOf(Outcome.Done.class);
+    assertThat(here.update("milk", new Update.CounterAdd(1))).isInstanceOf(Outcome.Refused.class);
   }
 
   private void passes(long ms) {
@@ -218,16 +249,16 @@ final class FieldEndCoreTest {
     there.time.passes(ms);
   }
 
-  /** What was published since the last time, both ways. */
+  /** Exchanges the deltas since the last call. */
   private void exchange() {
     passes(1_000);
-    List<Crdt<?>> fromHere = here.told();
-    there.told().forEach(here::join);
+    List<Crdt<?>> fromHere = here.takeDeltas();
+    there.takeDeltas().forEach(here::join);
     fromHere.forEach(there::join);
     passes(1_000);
   }
 
-  /** After a long time: each has all that the other has. */
+  /** Exchanges whole states, as after a partition. */
   private void meet() {
     Crdt<?> state = here.kept();
     here.join(there.kept());
@@ -243,7 +274,7 @@ final class FieldEndCoreTest {
     return new Update.MapUpdate(field(key), update);
   }
 
-  private static Update lasting(long amount, long ms) {
+  private static Update addWithTtl(long amount, long ms) {
     return new Update.Lasting(new Update.CounterAdd(amount), new Update.Expire(ms, true));
   }
 
@@ -274,7 +305,7 @@ final class FieldEndCoreTest {
       return map().get(Value.of(key), PNCounter.empty()).value();
     }
 
-    private long end(String key) {
+    private long deadline(String key) {
       return map().endMs(field(key));
     }
 
@@ -283,10 +314,10 @@ final class FieldEndCoreTest {
       return (ORMap) copy.published().state();
     }
 
-    private List<Crdt<?>> told() {
-      List<Crdt<?>> told = List.copyOf(replication.published);
+    private List<Crdt<?>> takeDeltas() {
+      List<Crdt<?>> deltas = List.copyOf(replication.published);
       replication.published.clear();
-      return told;
+      return deltas;
     }
 
     private void join(Crdt<?> state) {

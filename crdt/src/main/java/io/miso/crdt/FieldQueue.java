@@ -3,11 +3,11 @@ package io.miso.crdt;
 import java.util.ArrayList;
 import java.util.List;
 
-/** At which time something happens to which fields of a map; immutable. What is next is found without a look at the others. */
-final class Moments {
+/** A persistent priority queue of map fields, ordered by time. */
+final class FieldQueue {
 
-  /** The fields of one time, by their hashes. */
-  private record Moment(long key, Trie<Name> fields) implements Trie.Entry {
+  /** The fields that are due at one time, by hash. */
+  private record Slot(long key, Trie<Name> fields) implements Trie.Entry {
     @Override
     public long sum() {
       return 0;
@@ -26,64 +26,64 @@ final class Moments {
     }
   }
 
-  static final Moments NONE = new Moments(Trie.empty());
+  static final FieldQueue NONE = new FieldQueue(Trie.empty());
 
-  private final Trie<Moment> all;
+  private final Trie<Slot> all;
 
-  private Moments(Trie<Moment> all) {
+  private FieldQueue(Trie<Slot> all) {
     this.all = all;
   }
 
-  /** With another time for a field; {@link Expiries#NEVER} is none. */
-  Moments moved(Field field, long beforeMs, long afterMs) {
+  /** Moves a field to another time. A field at {@link Deadlines#NEVER} is not in the queue. */
+  FieldQueue moved(Field field, long beforeMs, long afterMs) {
     return beforeMs == afterMs ? this : without(field, beforeMs).with(field, afterMs);
   }
 
-  private Moments with(Field field, long atMs) {
-    if (atMs == Expiries.NEVER) {
+  private FieldQueue with(Field field, long atMs) {
+    if (atMs == Deadlines.NEVER) {
       return this;
     }
     Trie<Name> fields = fieldsAt(atMs);
     Name name = new Name(field.hash(), field, Trie.empty());
     Name first = Collisions.plus(fields.get(name.key()), name);
-    return new Moments(all.plus(new Moment(key(atMs), fields.plus(first))));
+    return new FieldQueue(all.plus(new Slot(key(atMs), fields.plus(first))));
   }
 
-  private Moments without(Field field, long atMs) {
-    if (atMs == Expiries.NEVER) {
+  private FieldQueue without(Field field, long atMs) {
+    if (atMs == Deadlines.NEVER) {
       return this;
     }
     Trie<Name> fields = fieldsAt(atMs);
     long hash = field.hash();
     Name rest = Collisions.minus(fields.get(hash), field);
     Trie<Name> left = rest == null ? fields.minus(hash) : fields.plus(rest);
-    return new Moments(
-        left.isEmpty() ? all.minus(key(atMs)) : all.plus(new Moment(key(atMs), left)));
+    return new FieldQueue(
+        left.isEmpty() ? all.minus(key(atMs)) : all.plus(new Slot(key(atMs), left)));
   }
 
   private Trie<Name> fieldsAt(long atMs) {
-    Moment moment = all.get(key(atMs));
-    return moment == null ? Trie.empty() : moment.fields();
+    Slot slot = all.get(key(atMs));
+    return slot == null ? Trie.empty() : slot.fields();
   }
 
-  /** Keys have no sign. */
+  /** The trie's keys are unsigned. */
   private static long key(long atMs) {
     return Math.max(0, atMs);
   }
 
-  /** The first time; {@link Expiries#NEVER} where there is none. */
+  /** Returns the earliest time, or {@link Deadlines#NEVER} if the queue is empty. */
   long first() {
-    return all.isEmpty() ? Expiries.NEVER : all.iterator().next().key();
+    return all.isEmpty() ? Deadlines.NEVER : all.iterator().next().key();
   }
 
-  /** The fields of all times up to one. */
+  /** Returns the fields that are due by the given time. */
   List<Field> until(long timeMs) {
     if (timeMs < first()) {
       return List.of();
     }
     List<Field> fields = new ArrayList<>();
-    all.iterator(0, timeMs).forEachRemaining(moment -> {
-      for (Name first : moment.fields()) {
+    all.iterator(0, timeMs).forEachRemaining(slot -> {
+      for (Name first : slot.fields()) {
         Collisions.forEach(first, each -> fields.add(each.name()));
       }
     });

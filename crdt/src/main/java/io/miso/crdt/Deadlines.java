@@ -1,0 +1,232 @@
+package io.miso.crdt;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated expiry state of a CRDT: its {@linkplain Lifetime lifetimes}, and the writes that their setters had observed. Immutable.
+ *
+ * <p>Open lifetimes that overlap in time were created concurrently. They act as one, and share the latest of their deadlines. {@link Expiration} derives from
+ * this state which writes have expired; docs/adr/0032-expiry.md has the specification and the invariants.
+ */
+public final class Deadlines {
+  /** The deadline of data that never expires. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /** How long expired data is retained, so that a renewal from a disconnected node can restore it. */
+  public static final long RETENTION_MS = 3_600_000;
+
+  /** How many expired lifetimes of one name are retained. Lifetimes that expired together count as one. */
+  public static final int RETAINED_LIFETIMES = 3;
+
+  static final Deadlines NONE = new Deadlines(List.of(), null);
+
+  private final List<Lifetime> lifetimes; // ascending by id
+  private final long[] effectiveMs; // of each lifetime
+  private final @Nullable Crdt<?> observed;
+
+  private Deadlines(List<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
+    this.lifetimes = lifetimes;
+    this.observed = observed;
+    long[] own = new long[lifetimes.size()];
+    for (int i = 0; i < own.length; i++) {
+      own[i] = lifetimes.get(i).deadlineMs();
+    }
+    this.effectiveMs = own.clone();
+    for (int i = 0; i < own.length; i++) {
+      if (lifetimes.get(i).isOpen()) {
+        effectiveMs[i] = extended(own[i], own);
+      }
+    }
+  }
+
+  /** Extends a deadline by the open lifetimes that began before it and end after it, repeatedly. */
+  private long extended(long deadlineMs, long[] own) {
+    for (int i = 0; i < own.length; i++) {
+      Lifetime other = lifetimes.get(i);
+      if (other.isOpen() && other.startMs() < deadlineMs && deadlineMs < own[i]) {
+        return extended(own[i], own);
+      }
+    }
+    return deadlineMs;
+  }
+
+  /**
+   * Rebuilds the state from {@link #lifetimes()}, in any order, and {@link #observed()}.
+   *
+   * @throws IllegalArgumentException if two lifetimes have the same id
+   */
+  public static Deadlines of(Collection<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
+    TreeMap<ReplicaId, Lifetime> sorted = new TreeMap<>();
+    for (Lifetime each : lifetimes) {
+      if (sorted.put(each.id(), each) != null) {
+        throw new IllegalArgumentException("duplicate expiry record " + each.id());
+      }
+    }
+    return sorted.isEmpty()
+        ? NONE
+        : new Deadlines(
+            List.copyOf(sorted.values()), observed == null || observed.isEmpty() ? null : observed);
+  }
+
+  /** Returns all lifetimes, sorted by id. */
+  public List<Lifetime> lifetimes() {
+    return lifetimes;
+  }
+
+  /**
+   * Returns the writes that had been observed when a deadline was set, in the form of a deletion. If a member also wrote after its deadline, only these of its
+   * writes expire.
+   */
+  public Optional<Crdt<?>> observed() {
+    return Optional.ofNullable(observed);
+  }
+
+  public boolean isEmpty() {
+    return lifetimes.isEmpty();
+  }
+
+  /** Returns true if a lifetime has the replica as a member. */
+  public boolean hasMember(ReplicaId replica) {
+    return lifetimeOf(replica) != null;
+  }
+
+  /** Returns the effective deadline of one of the {@link #lifetimes()}. */
+  long deadlineOf(Lifetime lifetime) {
+    for (int i = 0; i < effectiveMs.length; i++) {
+      if (lifetimes.get(i).id().equals(lifetime.id())) {
+        return effectiveMs[i];
+      }
+    }
+    throw new IllegalArgumentException("unknown lifetime " + lifetime.id());
+  }
+
+  /** Returns the lifetime with the latest deadline among those that pass the test. */
+  @Nullable
+  Lifetime latest(Predicate<Lifetime> test) {
+    int latest = -1;
+    for (int i = 0; i < effectiveMs.length; i++) {
+      if ((latest < 0 || effectiveMs[i] > effectiveMs[latest]) && test.test(lifetimes.get(i))) {
+        latest = i;
+      }
+    }
+    return latest < 0 ? null : lifetimes.get(latest);
+  }
+
+  /** Returns the lifetime that determines a member's deadline, or null if the replica is no member. */
+  @Nullable
+  Lifetime lifetimeOf(ReplicaId replica) {
+    return latest(each -> Collections.binarySearch(each.members(), replica) >= 0);
+  }
+
+  Set<ReplicaId> members() {
+    Set<ReplicaId> members = new HashSet<>();
+    lifetimes.forEach(each -> members.addAll(each.members()));
+    return members;
+  }
+
+  /** Returns the first deadline after the given time, or {@link #NEVER}. */
+  long firstAfter(long timeMs) {
+    return first(timeMs, false);
+  }
+
+  /** Returns the first deadline of an open lifetime after the given time, or {@link #NEVER}. */
+  long firstOpenAfter(long timeMs) {
+    return first(timeMs, true);
+  }
+
+  private long first(long afterMs, boolean openOnly) {
+    long first = NEVER;
+    for (int i = 0; i < effectiveMs.length; i++) {
+      if (effectiveMs[i] > afterMs && (!openOnly || lifetimes.get(i).isOpen())) {
+        first = Math.min(first, effectiveMs[i]);
+      }
+    }
+    return first;
+  }
+
+  boolean anyPassed(long timeMs) {
+    long first = firstAfter(Long.MIN_VALUE);
+    return first != NEVER && first <= timeMs;
+  }
+
+  /** Returns the lifetimes whose deadline is after the given time. */
+  Deadlines pendingAt(long timeMs) {
+    return anyPassed(timeMs)
+        ? of(lifetimes.stream().filter(each -> deadlineOf(each) > timeMs).toList(), observed)
+        : this;
+  }
+
+  /** Returns the lifetimes after a change to each, without the observed writes. */
+  Deadlines map(UnaryOperator<Lifetime> change) {
+    List<Lifetime> changed = new ArrayList<>(lifetimes);
+    changed.replaceAll(change);
+    return isEmpty() ? NONE : new Deadlines(List.copyOf(changed), null);
+  }
+
+  Deadlines withObserved(@Nullable Crdt<?> writes) {
+    return observed == null && writes == null ? this : of(lifetimes, writes);
+  }
+
+  /** Returns this instance if the other adds nothing. */
+  Deadlines join(Deadlines other) {
+    if (other.isEmpty() || equals(other)) {
+      return this;
+    }
+    if (isEmpty()) {
+      return other;
+    }
+    TreeMap<ReplicaId, Lifetime> joined = new TreeMap<>();
+    lifetimes.forEach(each -> joined.put(each.id(), each));
+    other.lifetimes.forEach(each -> joined.merge(each.id(), each, Lifetime::join));
+    Crdt<?> writes = observed == null
+        ? other.observed
+        : other.observed == null ? observed : Crdt.join(observed, other.observed);
+    Deadlines both = new Deadlines(List.copyOf(joined.values()), writes);
+    return both.equals(this) ? this : both;
+  }
+
+  long digest() {
+    long sum = observed == null ? 0 : Hash.of(7, observed.digest());
+    for (Lifetime each : lifetimes) {
+      sum += each.digest();
+    }
+    return sum;
+  }
+
+  long weight() {
+    long weight = observed == null ? 0 : observed.weight();
+    for (Lifetime each : lifetimes) {
+      weight += each.weight();
+    }
+    return weight;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return this == other
+        || (other instanceof Deadlines that
+            && lifetimes.equals(that.lifetimes)
+            && Objects.equals(observed, that.observed));
+  }
+
+  @Override
+  public int hashCode() {
+    return lifetimes.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return observed == null ? lifetimes.toString() : lifetimes + " after " + observed;
+  }
+}

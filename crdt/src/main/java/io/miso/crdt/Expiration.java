@@ -1,0 +1,92 @@
+package io.miso.crdt;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Decides which writes of a state have expired. The result depends only on the state and the time, so replicas with equal states agree.
+ *
+ * <p>The writes of one replica id expire together:
+ *
+ * <ul>
+ *   <li>A member of a lifetime expires at that lifetime's deadline.
+ *   <li>Any other replica expires at the first open deadline after its last write.
+ *   <li>A member that wrote after its deadline, because it did not know the deadline, is a <em>late writer</em>. Only its {@linkplain Deadlines#observed()
+ *       observed} writes expire at that deadline. For the rest, it counts as a replica that is no member.
+ * </ul>
+ */
+record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
+
+  /** Returns the time by which all writes of a replica have expired. */
+  long deadlineOf(ReplicaId replica) {
+    Lifetime lifetime = state.deadlines().lifetimeOf(replica);
+    if (lifetime != null && !isLate(replica, lifetime)) {
+      return state.deadlines().deadlineOf(lifetime);
+    }
+    long lastWriteMs = state.writeTimes().get(replica);
+    return lastWriteMs == WriteTimes.UNKNOWN
+        ? Deadlines.NEVER
+        : state.deadlines().firstOpenAfter(lastWriteMs);
+  }
+
+  /** Returns the deadline of a replica's lifetime, or {@link Deadlines#NEVER} if it is no member. */
+  long memberDeadlineOf(ReplicaId replica) {
+    Lifetime lifetime = state.deadlines().lifetimeOf(replica);
+    return lifetime == null ? Deadlines.NEVER : state.deadlines().deadlineOf(lifetime);
+  }
+
+  /** Observed writes expire even if their time is after the deadline, as with a deadline in the past or a clock that is ahead. */
+  private boolean isLate(ReplicaId member, Lifetime lifetime) {
+    return !lifetime.isLegacy()
+        && state.writeTimes().get(member) >= state.deadlines().deadlineOf(lifetime)
+        && state.exceeds(observed(), member);
+  }
+
+  /** Returns the replicas whose writes have all expired at the given time. */
+  Set<ReplicaId> expiredAt(long timeMs) {
+    Set<ReplicaId> expired = new HashSet<>(state.replicas());
+    expired.removeIf(replica -> !hasPassed(deadlineOf(replica), timeMs));
+    return expired;
+  }
+
+  /** Returns the late writers whose observed writes have expired at the given time, but not yet their other writes. */
+  Set<ReplicaId> partlyExpiredAt(long timeMs) {
+    Set<ReplicaId> late = new HashSet<>(state.replicas());
+    late.removeIf(replica ->
+        !hasPassed(memberDeadlineOf(replica), timeMs) || hasPassed(deadlineOf(replica), timeMs));
+    return late;
+  }
+
+  private static boolean hasPassed(long deadlineMs, long timeMs) {
+    return deadlineMs != Deadlines.NEVER && deadlineMs <= timeMs;
+  }
+
+  /** Returns the delta that deletes the observed writes of some replicas. */
+  S observedOf(Set<ReplicaId> replicas) {
+    return replicas.isEmpty() ? state.emptyState() : observed().only(replicas);
+  }
+
+  private S observed() {
+    return state.deadlines().observed().map(state::cast).orElseGet(state::emptyState);
+  }
+
+  /** Returns the state without the expired writes and the expired lifetimes. */
+  S visibleAt(long timeMs) {
+    if (!state.deadlines().anyPassed(timeMs)) {
+      return state;
+    }
+    return state
+        .without(expiredAt(timeMs))
+        .join(observedOf(partlyExpiredAt(timeMs)))
+        .withDeadlines(state.deadlines().pendingAt(timeMs));
+  }
+
+  /** See {@link Crdt#endMs}. */
+  long endMs() {
+    if (!state.isLive()) {
+      Lifetime open = state.deadlines().latest(Lifetime::isOpen);
+      return open == null ? Deadlines.NEVER : state.deadlines().deadlineOf(open);
+    }
+    return state.writers().stream().mapToLong(this::deadlineOf).max().orElse(Deadlines.NEVER);
+  }
+}

@@ -1,0 +1,116 @@
+package io.miso.crdt;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * One use of a name, from its first deadline until its last deadline passes. Every component only grows, so lifetimes with the same id are joined component by
+ * component. Times are Unix time in milliseconds.
+ *
+ * @param id the replica that set the first deadline
+ * @param members the replicas whose writes expire with this lifetime, in ascending order
+ * @param deadline the deadline. Setting it replaces the observed values, and the latest of concurrent values wins.
+ * @param keepUntilMs until when this record is needed as a tombstone, because a peer may show the members' writes until then. It is the latest deadline that
+ *     was ever set, or {@link Deadlines#NEVER} if a peer may have the writes without any deadline.
+ * @param startMs when the lifetime was opened, or 0 for a {@linkplain #isLegacy() legacy} lifetime
+ * @param deletions incremented when the CRDT is deleted and again when the lifetime is reopened, so it is odd after a deletion
+ */
+public record Lifetime(
+    ReplicaId id,
+    List<ReplicaId> members,
+    MVRegister deadline,
+    long keepUntilMs,
+    long startMs,
+    long deletions) {
+
+  /** Copies the members. */
+  public Lifetime {
+    members = List.copyOf(members);
+  }
+
+  /** Returns a lifetime that has no members and no deadline yet. */
+  static Lifetime create(ReplicaId id) {
+    return new Lifetime(id, List.of(), MVRegister.empty(), 0, 0, 0);
+  }
+
+  /** Returns the latest of the current deadlines. */
+  long deadlineMs() {
+    long latest = Long.MIN_VALUE;
+    for (Value value : deadline.store().terms()) {
+      latest =
+          Math.max(latest, value instanceof Value.Whole whole ? whole.value() : Deadlines.NEVER);
+    }
+    return latest == Long.MIN_VALUE ? Deadlines.NEVER : latest;
+  }
+
+  /** Returns true if this follows the rules of release 0.2: all writes of its members expire, whenever they were made, and no others. */
+  boolean isLegacy() {
+    return startMs == 0;
+  }
+
+  /** Returns true if the deadline applies to the whole name, and not only to the members. */
+  boolean isOpen() {
+    return !isLegacy() && deletions % 2 == 0;
+  }
+
+  Lifetime opened(long nowMs) {
+    long openedMs = Math.max(startMs, Math.max(1, nowMs));
+    return isOpen()
+        ? this
+        : new Lifetime(id, members, deadline, keepUntilMs, openedMs, deletions + deletions % 2);
+  }
+
+  Lifetime deleted() {
+    return isOpen()
+        ? new Lifetime(id, members, deadline, keepUntilMs, startMs, deletions + 1)
+        : this;
+  }
+
+  Lifetime withDeadline(ReplicaId setter, long deadlineMs) {
+    MVRegister assigned = deadline.assign(setter, Value.of(deadlineMs)).state();
+    return new Lifetime(
+        id, members, assigned, Math.max(keepUntilMs, deadlineMs), startMs, deletions);
+  }
+
+  Lifetime withMembers(Collection<ReplicaId> more) {
+    return new Lifetime(id, union(more), deadline, keepUntilMs, startMs, deletions);
+  }
+
+  Lifetime keptUntil(long timeMs) {
+    return new Lifetime(id, members, deadline, Math.max(keepUntilMs, timeMs), startMs, deletions);
+  }
+
+  Lifetime join(Lifetime other) {
+    return new Lifetime(
+        id,
+        union(other.members),
+        deadline.join(other.deadline),
+        Math.max(keepUntilMs, other.keepUntilMs),
+        Math.max(startMs, other.startMs),
+        Math.max(deletions, other.deletions));
+  }
+
+  private List<ReplicaId> union(Collection<ReplicaId> more) {
+    if (members.containsAll(more)) {
+      return members;
+    }
+    Set<ReplicaId> union = new TreeSet<>(members);
+    union.addAll(more);
+    return List.copyOf(union);
+  }
+
+  /** A legacy lifetime has the same digest as in release 0.2, so that the two releases can compare states. */
+  long digest() {
+    long sum = Hash.of(Hash.of(id), deadline.digest(), keepUntilMs);
+    for (ReplicaId member : members) {
+      sum += Hash.of(Hash.of(id), Hash.of(member));
+    }
+    return startMs == 0 && deletions == 0 ? sum : Hash.of(sum, startMs, deletions);
+  }
+
+  long weight() {
+    return 20 + 2L * members.size() + deadline.weight();
+  }
+}

@@ -1,0 +1,180 @@
+package io.miso.crdt;
+
+import static io.miso.crdt.Deadlines.NEVER;
+import static io.miso.crdt.Deadlines.RETAINED_LIFETIMES;
+import static io.miso.crdt.Deadlines.RETENTION_MS;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Removes expired data from a state. A purge forgets a replica instead of deleting its writes, so it takes nothing from peers: a peer that has renewed the
+ * deadline sends the writes back.
+ *
+ * <p>A state retains its last {@link Deadlines#RETAINED_LIFETIMES} expired lifetimes, each for {@link Deadlines#RETENTION_MS}. After that, a lifetime remains
+ * without its writes for as long as it is needed as a tombstone.
+ */
+final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
+
+  /**
+   * The extent of a purge.
+   *
+   * @param cutoffMs data that had expired by this time is no longer retained
+   * @param nowMs the current time
+   * @param inSync true if all peers have been reachable for a while, so that none has an undelivered renewal or lacks a deadline
+   */
+  record Scope(long cutoffMs, long nowMs, boolean inSync) {}
+
+  private final S state;
+  private final Deadlines deadlines;
+  private final Expiration<S, T> expiration;
+  private final Set<ReplicaId> excluded;
+
+  /** The lifetimes that may be dropped, by effective deadline. Those with the same deadline may depend on each other, so they are dropped together. */
+  private final Map<Long, Group> groups = new HashMap<>();
+
+  /** @param orderMs orders successive lifetimes, even if a deadline was set to a time in the past */
+  private record Group(long orderMs, long keepUntilMs) {
+    private Group merge(Group other) {
+      return new Group(Math.max(orderMs, other.orderMs), Math.max(keepUntilMs, other.keepUntilMs));
+    }
+  }
+
+  /**
+   * @param excluded replicas that must not be forgotten
+   * @param pinned those of them that have live writes; the lifetimes that hide these writes are kept
+   */
+  Purge(S state, Set<ReplicaId> excluded, Set<ReplicaId> pinned) {
+    this.state = state;
+    this.deadlines = state.deadlines();
+    this.expiration = new Expiration<>(state);
+    this.excluded = excluded;
+    for (Lifetime each : deadlines.lifetimes()) {
+      long deadlineMs = deadlines.deadlineOf(each);
+      groups.merge(
+          deadlineMs,
+          new Group(Math.max(deadlineMs, each.startMs()), Math.max(deadlineMs, each.keepUntilMs())),
+          Group::merge);
+    }
+    groups.remove(NEVER);
+    for (ReplicaId replica : pinned) {
+      groups.remove(expiration.deadlineOf(replica));
+      groups.remove(expiration.memberDeadlineOf(replica));
+    }
+  }
+
+  /** Returns the time at which data that expires at the given time is no longer retained. */
+  static long afterRetention(long deadlineMs) {
+    return deadlineMs < NEVER - RETENTION_MS ? deadlineMs + RETENTION_MS : NEVER;
+  }
+
+  /** Returns the earliest time at which a purge removes something, or {@link Deadlines#NEVER}. */
+  long dueMs() {
+    long firstMs = NEVER;
+    for (Group group : groups.values()) {
+      firstMs = Math.min(firstMs, group.keepUntilMs());
+    }
+    for (ReplicaId replica : state.replicas()) {
+      if (!excluded.contains(replica)) {
+        firstMs = Math.min(firstMs, firstLossMs(replica));
+      }
+    }
+    long overflowMs = groups.size() > RETAINED_LIFETIMES ? order()[RETAINED_LIFETIMES] : NEVER;
+    return Math.min(afterRetention(firstMs), overflowMs);
+  }
+
+  /** Returns when the first of a replica's writes expires. */
+  private long firstLossMs(ReplicaId replica) {
+    long allMs = expiration.deadlineOf(replica);
+    long observedMs = expiration.memberDeadlineOf(replica);
+    return observedMs < allMs
+            && !state.join(expiration.observedOf(Set.of(replica))).equals(state)
+        ? observedMs
+        : allMs;
+  }
+
+  private long[] order() {
+    return groups.values().stream().mapToLong(Group::orderMs).sorted().toArray();
+  }
+
+  /**
+   * Purges a state.
+   *
+   * @param target the state that was given to the constructor, or its part without the excluded replicas
+   * @param dropsTombstones true to drop expired lifetimes even if they are still marked as needed
+   */
+  S apply(S target, Scope scope, boolean dropsTombstones) {
+    long evictedMs = evictedUpTo(scope.nowMs());
+    long cutoffMs = Math.max(scope.cutoffMs(), evictedMs);
+    if (!deadlines.anyPassed(cutoffMs)) {
+      return target;
+    }
+    Set<ReplicaId> forgotten = expiration.expiredAt(cutoffMs);
+    Set<ReplicaId> late = expiration.partlyExpiredAt(cutoffMs);
+    forgotten.removeAll(excluded);
+    late.removeAll(excluded);
+
+    List<Lifetime> kept = new ArrayList<>();
+    long unprotectedMs = forgotten.stream().allMatch(deadlines::hasMember) ? 0 : NEVER;
+    for (Lifetime each : deadlines.lifetimes()) {
+      Group group = groups.get(deadlines.deadlineOf(each));
+      if (group != null && group.orderMs() <= evictedMs) {
+        unprotectedMs = Math.max(unprotectedMs, group.keepUntilMs());
+      } else {
+        kept.add(each);
+      }
+    }
+    Deadlines rest = withoutUnneeded(
+        inheritTombstone(Deadlines.of(kept, null), unprotectedMs, scope), scope, dropsTombstones);
+    S content = target.without(forgotten).join(expiration.observedOf(late));
+    Set<ReplicaId> writers = content.replicas();
+    S purged = content.withMetadata(
+        rest.withObserved(expiration.observedOf(rest.members())),
+        content
+            .writeTimes()
+            .filter(replica -> writers.contains(replica) || rest.hasMember(replica)));
+    return purged.equals(target) ? target : purged;
+  }
+
+  /** Returns the position of the newest expired lifetime that exceeds the number of retained ones. */
+  private long evictedUpTo(long nowMs) {
+    long[] order = order();
+    int expired = 0;
+    while (expired < order.length && order[expired] <= nowMs) {
+      expired++;
+    }
+    return expired > RETAINED_LIFETIMES ? order[expired - RETAINED_LIFETIMES - 1] : Long.MIN_VALUE;
+  }
+
+  /**
+   * An open deadline hides every earlier write, so the latest expired one serves as the tombstone of evicted lifetimes and of forgotten replicas that were no
+   * members.
+   */
+  private static Deadlines inheritTombstone(Deadlines kept, long untilMs, Scope scope) {
+    Lifetime heir = kept.latest(each -> each.isOpen() && kept.deadlineOf(each) <= scope.nowMs());
+    return heir == null
+        ? kept
+        : kept.map(each -> each.id().equals(heir.id()) ? each.keptUntil(untilMs) : each);
+  }
+
+  private Deadlines withoutUnneeded(Deadlines kept, Scope scope, boolean dropsTombstones) {
+    Set<Long> needed = new HashSet<>();
+    for (Lifetime each : kept.lifetimes()) {
+      long deadlineMs = deadlines.deadlineOf(each);
+      if (!groups.containsKey(deadlineMs)
+          || deadlineMs > scope.cutoffMs()
+          || (each.keepUntilMs() > scope.cutoffMs() && !dropsTombstones)) {
+        needed.add(deadlineMs);
+      }
+    }
+    return Deadlines.of(
+        kept.lifetimes().stream()
+            .filter(each -> needed.contains(deadlines.deadlineOf(each)))
+            .toList(),
+        null);
+  }
+}
