@@ -46,6 +46,13 @@ public final class EachType {
     map.getORMap("nested").getLWWRegister("by").assign(who);
     all.getPNCounter("deleted").add(1);
     all.deleteCrdt("deleted");
+    all.lasting(Duration.ofHours(1)).getPNCounter("session").add(1);
+    all.lasting(Duration.ofMillis(300)).getPNCounter("window").add(1);
+    all.getPNCounter("late-ttl").add(1);
+    all.getPNCounter("late-ttl").expireAfter(Duration.ofMillis(300));
+    ORMap<String> visitors = all.getORMap("visitors");
+    visitors.lasting(Duration.ofHours(1)).getPNCounter("session").add(1);
+    visitors.lasting(Duration.ofMillis(300)).getPNCounter("window").add(1);
   }
 
   private static Map<String, Object> read(StatefulObject all) {
@@ -70,6 +77,12 @@ public final class EachType {
     values.put("users", users);
     values.put("tags", new TreeSet<>(map.getORSet("tags", ElementType.STRING)));
     values.put("nested", map.getORMap("nested", ElementType.STRING).getLWWRegister("by", ElementType.STRING));
+    for (String name : List.of("session", "window", "late-ttl")) {
+      values.put(name, all.getPNCounter(name).getValue());
+      values.put(name + "-expiry", all.getPNCounter(name).expiresAt());
+      values.put("field-" + name, all.getORMap("visitors").getPNCounter(name).getValue());
+      values.put("field-" + name + "-expiry", all.getORMap("visitors").getPNCounter(name).expiresAt());
+    }
     values.put("listed", new TreeSet<>(all.list().stream().map(CrdtEntry::name).toList()));
     return values;
   }
