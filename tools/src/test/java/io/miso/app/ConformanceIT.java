@@ -25,9 +25,10 @@ final class ConformanceIT {
   @TempDir
   private Path directory;
 
+  /** {@code .ci/run} runs all scenarios with the built launcher. */
   @Test
-  void overDaemons_theJavaSdkPassesEveryScenario() throws Exception {
-    try (MisoProcess run = run()) {
+  void overDaemons_theJavaSdkPassesTheScenariosOfOneFile() throws Exception {
+    try (MisoProcess run = run("--only", "01-counters")) {
       run.awaitOutput(SUMS, LIMIT);
       assertThat(run.awaitExit()).as(run.output()).isZero();
       assertThat(run.output()).containsPattern("\n\\d+ passed, 0 failed, 0 skipped\n");

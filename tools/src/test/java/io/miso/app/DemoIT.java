@@ -44,7 +44,9 @@ final class DemoIT {
     }
   }
 
+  /** {@code .ci/run} runs this demo with the built launcher. */
   @Test
+  @Tag("long")
   void embeddedNodes_agreeOnTheSum() throws Exception {
     try (MisoProcess demo = demo("--nodes", "2", "--embedded")) {
       assertThat(demo.awaitExit()).as(demo.output()).isZero();
