@@ -1,8 +1,6 @@
 package io.miso.node;
 
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.Deadlines;
 import io.miso.node.actor.Life;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
@@ -21,7 +19,7 @@ import java.util.concurrent.atomic.LongAdder;
 record Expiration(
     Life life, ObjectKey object, Update.Expire end, Deadline deadline, LongAdder operations) {
 
-  /** Returns the number of CRDTs that were changed, which excludes bounded counters. */
+  /** Answers how many carried content, BoundedCounters left out. */
   CompletionStage<Integer> ofAll() {
     return life.objects().ensureRestored(object, "").thenCompose(restored -> {
       if (deadline.isPast(life.node().clock())) {
@@ -40,9 +38,8 @@ record Expiration(
   }
 
   private static boolean mayExpire(CrdtHandle handle, long nowMs) {
-    Crdt<?> visible = handle.published().at(nowMs);
     return handle.key().type() != CrdtType.BOUNDED_COUNTER
         && handle.slot().answersFor(handle.key().type())
-        && (visible.isLive() || visible.endMs() != Deadlines.NEVER);
+        && handle.published().at(nowMs).isLive();
   }
 }

@@ -165,7 +165,12 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   public final long purgeDueMs(boolean inSync) {
     long dueMs =
         Math.min(store().purgeDueMs(), inSync ? store().syncedPurgeDueMs() : Deadlines.NEVER);
-    return deadlines().isEmpty() ? dueMs : Math.min(dueMs, purge().dueMs());
+    if (deadlines().isEmpty()) {
+      return dueMs;
+    }
+    long observedMs =
+        deadlines().observed().map(writes -> writes.purgeDueMs(inSync)).orElse(Deadlines.NEVER);
+    return Math.min(Math.min(dueMs, observedMs), purge().dueMs());
   }
 
   @Override
@@ -179,8 +184,15 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   private S purged(Purge.Scope scope) {
-    S rest = withStore(store().purged(scope));
-    return deadlines().anyPassed(scope.nowMs()) ? rest.purge().apply(rest, scope, false) : rest;
+    // The fields come second: the lifetimes that expired with the map must not affect them.
+    CausalCrdt<S, T> rest =
+        deadlines().anyPassed(scope.nowMs()) ? purge().apply(self(), scope, false) : this;
+    Crdt<?> observed = rest.deadlines().observed().orElse(null);
+    if (observed != null && observed.expires()) {
+      CausalCrdt<S, T> fields = cast(observed);
+      rest = rest.withDeadlines(rest.deadlines().withObserved(fields.purged(scope)));
+    }
+    return rest.withStore(rest.store().purged(scope));
   }
 
   final Purge<S, T> purge() {

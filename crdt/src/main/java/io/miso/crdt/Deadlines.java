@@ -1,6 +1,7 @@
 package io.miso.crdt;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -38,27 +39,28 @@ public final class Deadlines {
   private Deadlines(List<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
     this.lifetimes = lifetimes;
     this.observed = observed;
-    long[] own = new long[lifetimes.size()];
-    for (int i = 0; i < own.length; i++) {
-      own[i] = lifetimes.get(i).deadlineMs();
-    }
-    this.effectiveMs = own.clone();
-    for (int i = 0; i < own.length; i++) {
-      if (lifetimes.get(i).isOpen()) {
-        effectiveMs[i] = extended(own[i], own);
-      }
-    }
+    this.effectiveMs = effectiveDeadlines(lifetimes);
   }
 
-  /** Extends a deadline by the open lifetimes that began before it and end after it, repeatedly. */
-  private long extended(long deadlineMs, long[] own) {
+  /** An open lifetime takes the effective deadline of any other that began before its deadline and ends after it. */
+  private static long[] effectiveDeadlines(List<Lifetime> lifetimes) {
+    long[] own = new long[lifetimes.size()];
+    Integer[] latestFirst = new Integer[own.length];
     for (int i = 0; i < own.length; i++) {
-      Lifetime other = lifetimes.get(i);
-      if (other.isOpen() && other.startMs() < deadlineMs && deadlineMs < own[i]) {
-        return extended(own[i], own);
+      own[i] = lifetimes.get(i).deadlineMs();
+      latestFirst[i] = i;
+    }
+    Arrays.sort(latestFirst, (a, b) -> Long.compare(own[b], own[a]));
+    long[] effective = own.clone();
+    for (int i : latestFirst) {
+      for (int j = 0; j < own.length && lifetimes.get(i).isOpen(); j++) {
+        Lifetime other = lifetimes.get(j);
+        if (other.isOpen() && other.startMs() < own[i] && own[i] < own[j]) {
+          effective[i] = Math.max(effective[i], effective[j]);
+        }
       }
     }
-    return deadlineMs;
+    return effective;
   }
 
   /**
@@ -172,6 +174,18 @@ public final class Deadlines {
     List<Lifetime> changed = new ArrayList<>(lifetimes);
     changed.replaceAll(change);
     return isEmpty() ? NONE : new Deadlines(List.copyOf(changed), null);
+  }
+
+  /** Forgets some members, and drops the lifetimes that have no others. */
+  Deadlines without(Set<ReplicaId> replicas) {
+    if (replicas.isEmpty()) {
+      return this;
+    }
+    List<Lifetime> rest = lifetimes.stream()
+        .map(each -> each.withoutMembers(replicas))
+        .filter(each -> !each.members().isEmpty())
+        .toList();
+    return of(rest, observed == null ? null : ((CausalCrdt<?, ?>) observed).without(replicas));
   }
 
   Deadlines withObserved(@Nullable Crdt<?> writes) {

@@ -99,9 +99,15 @@ final class ExpiringField extends Store<ExpiringField> {
     return new ExpiringField(shared, own, combine(shared, own), atMs);
   }
 
+  /** Considers each lifetime's own deadline, because a later one that extends it disappears if it belongs to an expired use of the map. */
   @Override
   long nextMs() {
-    return own.deadlines().firstAfter(timeMs);
+    long nextMs = Deadlines.NEVER;
+    for (Lifetime each : own.deadlines().lifetimes()) {
+      long deadlineMs = each.deadlineMs();
+      nextMs = deadlineMs > timeMs ? Math.min(nextMs, deadlineMs) : nextMs;
+    }
+    return nextMs;
   }
 
   @Override
@@ -209,7 +215,7 @@ final class ExpiringField extends Store<ExpiringField> {
     return new ExpiringField(store, own);
   }
 
-  /** Forgets replicas of the map. If none of the field's writers remains, its deadlines go too. */
+  /** Forgets replicas of the map. A lifetime goes with its last member, so that it does not apply to the next use of the map. */
   @Override
   ExpiringField without(Set<ReplicaId> replicas, CausalContext rest) {
     Set<ReplicaId> involved = new HashSet<>(own.replicas());
@@ -218,12 +224,9 @@ final class ExpiringField extends Store<ExpiringField> {
         .filter(writer -> replicas.stream()
             .anyMatch(replica -> replica.equals(writer) || replica.ownsFieldId(writer)))
         .collect(Collectors.toSet());
-    Store<?> remaining = shared.without(replicas, rest);
-    return !gone.isEmpty()
-            && gone.containsAll(own.replicas())
-            && (gone.containsAll(involved) || !remaining.isLive())
-        ? of(own.type(), remaining)
-        : new ExpiringField(remaining, own.without(gone));
+    CausalCrdt<?, ?> left = own.without(gone);
+    return new ExpiringField(
+        shared.without(replicas, rest), left.withDeadlines(left.deadlines().without(gone)));
   }
 
   @Override

@@ -52,7 +52,11 @@ public record Lifetime(
 
   /** Returns true if the deadline applies to the whole name, and not only to the members. */
   boolean isOpen() {
-    return !isLegacy() && deletions % 2 == 0;
+    return !isLegacy() && !isDeleted();
+  }
+
+  boolean isDeleted() {
+    return deletions % 2 == 1;
   }
 
   Lifetime opened(long nowMs) {
@@ -76,6 +80,12 @@ public record Lifetime(
 
   Lifetime withMembers(Collection<ReplicaId> more) {
     return new Lifetime(id, union(more), deadline, keepUntilMs, startMs, deletions);
+  }
+
+  Lifetime withoutMembers(Set<ReplicaId> gone) {
+    List<ReplicaId> rest =
+        members.stream().filter(member -> !gone.contains(member)).toList();
+    return new Lifetime(id, rest, deadline, keepUntilMs, startMs, deletions);
   }
 
   Lifetime keptUntil(long timeMs) {

@@ -29,18 +29,27 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
    */
   record Scope(long cutoffMs, long nowMs, boolean inSync) {}
 
+  /** If replication takes longer than the TTL, each lifetime overlaps the next. Such a group is evicted as soon as it has expired. */
+  private static final int MAX_GROUP_SIZE = 32;
+
   private final S state;
   private final Deadlines deadlines;
   private final Expiration<S, T> expiration;
   private final Set<ReplicaId> excluded;
 
+  /** True if the state is the tombstone of a deletion. Forgetting it would let a concurrent renewal bring the deleted writes back. */
+  private final boolean deleted;
+
   /** The lifetimes that may be dropped, by effective deadline. Those with the same deadline may depend on each other, so they are dropped together. */
   private final Map<Long, Group> groups = new HashMap<>();
 
   /** @param orderMs orders successive lifetimes, even if a deadline was set to a time in the past */
-  private record Group(long orderMs, long keepUntilMs) {
+  private record Group(long orderMs, long keepUntilMs, int size) {
     private Group merge(Group other) {
-      return new Group(Math.max(orderMs, other.orderMs), Math.max(keepUntilMs, other.keepUntilMs));
+      return new Group(
+          Math.max(orderMs, other.orderMs),
+          Math.max(keepUntilMs, other.keepUntilMs),
+          size + other.size);
     }
   }
 
@@ -53,11 +62,13 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     this.deadlines = state.deadlines();
     this.expiration = new Expiration<>(state);
     this.excluded = excluded;
+    this.deleted = !state.isLive() && deadlines.latest(Lifetime::isDeleted) != null;
     for (Lifetime each : deadlines.lifetimes()) {
       long deadlineMs = deadlines.deadlineOf(each);
       groups.merge(
           deadlineMs,
-          new Group(Math.max(deadlineMs, each.startMs()), Math.max(deadlineMs, each.keepUntilMs())),
+          new Group(
+              Math.max(deadlineMs, each.startMs()), Math.max(deadlineMs, each.keepUntilMs()), 1),
           Group::merge);
     }
     groups.remove(NEVER);
@@ -84,7 +95,11 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
       }
     }
     long overflowMs = groups.size() > RETAINED_LIFETIMES ? order()[RETAINED_LIFETIMES] : NEVER;
-    return Math.min(afterRetention(firstMs), overflowMs);
+    for (Group group : groups.values()) {
+      overflowMs =
+          group.size() > MAX_GROUP_SIZE ? Math.min(overflowMs, group.orderMs()) : overflowMs;
+    }
+    return deleted ? overflowMs : Math.min(afterRetention(firstMs), overflowMs);
   }
 
   /** Returns when the first of a replica's writes expires. */
@@ -105,9 +120,11 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
    * Purges a state.
    *
    * @param target the state that was given to the constructor, or its part without the excluded replicas
-   * @param dropsTombstones true to drop expired lifetimes even if they are still marked as needed
+   * @param dropsTombstones true to drop expired lifetimes and deletions even if a peer could still need them
    */
-  S apply(S target, Scope scope, boolean dropsTombstones) {
+  S apply(S target, Scope extent, boolean dropsTombstones) {
+    Scope scope =
+        deleted && !dropsTombstones ? new Scope(Long.MIN_VALUE, extent.nowMs(), false) : extent;
     long evictedMs = evictedUpTo(scope.nowMs());
     long cutoffMs = Math.max(scope.cutoffMs(), evictedMs);
     if (!deadlines.anyPassed(cutoffMs)) {
@@ -140,14 +157,21 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     return purged.equals(target) ? target : purged;
   }
 
-  /** Returns the position of the newest expired lifetime that exceeds the number of retained ones. */
+  /** Returns the position of the newest expired lifetime that is no longer retained because of their number. */
   private long evictedUpTo(long nowMs) {
     long[] order = order();
     int expired = 0;
     while (expired < order.length && order[expired] <= nowMs) {
       expired++;
     }
-    return expired > RETAINED_LIFETIMES ? order[expired - RETAINED_LIFETIMES - 1] : Long.MIN_VALUE;
+    long evictedMs =
+        expired > RETAINED_LIFETIMES ? order[expired - RETAINED_LIFETIMES - 1] : Long.MIN_VALUE;
+    for (Group group : groups.values()) {
+      if (group.size() > MAX_GROUP_SIZE && group.orderMs() <= nowMs) {
+        evictedMs = Math.max(evictedMs, group.orderMs());
+      }
+    }
+    return evictedMs;
   }
 
   /**

@@ -185,8 +185,11 @@ public final class TimedChange<S extends Crdt<S>> {
         || (context.legacyPeers() && pending.latest(each -> !each.isLegacy()) == null)) {
       return null;
     }
-    boolean earlier =
-        pending.latest(each -> each.isLegacy() || pending.deadlineOf(each) > deadlineMs) != null;
+    // With a sliding TTL, clock skew makes many renewals slightly earlier than the one before.
+    long toleranceMs = Math.max(0, deadlineMs - context.nowMs()) / 100;
+    boolean earlier = pending.latest(
+            each -> each.isLegacy() || pending.deadlineOf(each) - toleranceMs > deadlineMs)
+        != null;
     Set<ReplicaId> replicas = new HashSet<>(visible.replicas());
     replicas.removeIf(replica -> visible.writeTimes().get(replica) < deadlineMs
         && (replica.equals(setter) || !(earlier || newMembers.contains(replica))));
@@ -204,7 +207,8 @@ public final class TimedChange<S extends Crdt<S>> {
       return open;
     }
     // A deleted or legacy lifetime is still current if it covers all remaining content.
-    long endMs = visible.endMs();
+    boolean expires = pending.firstAfter(Long.MIN_VALUE) != Deadlines.NEVER;
+    long endMs = expires ? visible.endMs() : Deadlines.NEVER;
     return endMs == Deadlines.NEVER
         ? null
         : pending.latest(each -> pending.deadlineOf(each) == endMs);

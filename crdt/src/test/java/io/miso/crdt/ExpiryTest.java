@@ -204,6 +204,79 @@ class ExpiryTest {
   }
 
   @Test
+  void fieldDeadlineOfAnExpiredMap_doesNotApplyToItsNextUse() {
+    TimedReplica expired =
+        TimedReplica.of(0, CrdtType.OR_MAP, false).change(1, milk(1, 5, 50_000), 100);
+
+    TimedReplica shorter = expired.change(150, milk(150, 1, 200));
+    assertThat(((ORMap) shorter.at(150)).endMs(MILK)).isEqualTo(200);
+    assertThat(shorter.state().nextMs(150)).isEqualTo(200);
+    assertThat(shorter.at(200).isLive()).isFalse();
+
+    TimedReplica plain = shorter.expireAt(150, 300).change(300, milk(300, 7, NEVER));
+    for (TimedReplica map : List.of(plain, plain.purged(LATER, true))) {
+      assertThat(((PNCounter) ((ORMap) map.at(LATER)).get(MILK)).value()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void reusedMapWithAnExpiringField_hasConstantSize() {
+    TimedReplica map = TimedReplica.of(0, CrdtType.OR_MAP, false);
+    long afterTen = 0;
+    for (long window = 1; window <= 100; window++) {
+      long nowMs = 120 * window;
+      map = map.change(nowMs, milk(nowMs, 1, nowMs + 600), nowMs + 60).purged(nowMs, false);
+      afterTen = window == 10 ? map.state().weight() : afterTen;
+    }
+    assertThat(map.state().weight()).isEqualTo(afterTen);
+  }
+
+  @Test
+  void observedFieldsOfAMap_arePurgedWithTheFields() {
+    TimedReplica writer = TimedReplica.of(0, CrdtType.OR_MAP, false).change(1, milk(1, 5, 50));
+    TimedReplica setter =
+        TimedReplica.of(1, CrdtType.OR_MAP, false).join(writer).expireAt(2, 2 * LATER);
+    assertThat(setter.state().deadlines().observed().orElseThrow().expires()).isTrue();
+    assertThat(setter
+            .purged(LATER, true)
+            .state()
+            .deadlines()
+            .observed()
+            .orElseThrow()
+            .expires())
+        .isFalse();
+  }
+
+  @Test
+  void renewalByAClockThatIsSlightlyBehind_recordsNoWrites() {
+    TimedReplica ahead = counter(0, false).change(1_300, add(5), 61_300);
+    TimedReplica behind = counter(1, false).join(ahead).change(1_000, add(1), 61_000);
+    assertThat(behind.delta().deadlines().observed()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deletion_outlastsThePurge_soThatALateRenewalRestoresNothing(boolean inMap) {
+    TimedReplica deleter = counter(0, inMap).change(1, add(5), 100);
+    TimedReplica renewer = counter(1, inMap).join(deleter).expireAt(50, 2 * LATER);
+    assertThat(value(deleter.delete(40).purged(LATER, false).join(renewer), LATER))
+        .isZero();
+  }
+
+  @Test
+  void replicationThatTakesLongerThanTheTtl_leavesABoundedNumberOfLifetimes() {
+    TimedReplica[] nodes = {counter(0, false), counter(1, false)};
+    List<Crdt<?>> deltas = new ArrayList<>();
+    for (int write = 0; write < 200; write++) {
+      long nowMs = 550L * (write + 1);
+      TimedReplica node = nodes[write % 2].change(nowMs, add(1), nowMs + 1_000);
+      deltas.add(node.delta());
+      nodes[write % 2] = (write < 3 ? node : node.join(deltas.get(write - 3))).purged(nowMs, false);
+    }
+    assertThat(nodes[0].state().deadlines().lifetimes()).hasSizeLessThan(40);
+  }
+
+  @Test
   void writeToAnExpiringField_afterTheMapsUnknownDeadline_survives() {
     TimedReplica writer = TimedReplica.of(0, CrdtType.OR_MAP, false).change(1, milk(1, 5, 500));
     TimedReplica setter =
