@@ -59,27 +59,12 @@
               <exclude>io.miso.sdk.binding</exclude>
               <exclude>io.miso.sdk.remote</exclude>
               <!-- A sealed interface, which no program can implement. -->
-              <exclude>io.miso.crdt.Crdt#asOf(long)</exclude>
-              <exclude>io.miso.crdt.Crdt#at(long)</exclude>
-              <exclude>io.miso.crdt.Crdt#cleared(long)</exclude>
-              <exclude>io.miso.crdt.Crdt#digestOf(io.miso.crdt.ReplicaId)</exclude>
-              <exclude>io.miso.crdt.Crdt#endMs()</exclude>
-              <exclude>io.miso.crdt.Crdt#expires()</exclude>
-              <exclude>io.miso.crdt.Crdt#expiries()</exclude>
-              <exclude>io.miso.crdt.Crdt#expiring(io.miso.crdt.Expiries)</exclude>
-              <exclude>io.miso.crdt.Crdt#fieldsClearAtMs()</exclude>
-              <exclude>io.miso.crdt.Crdt#nextMs(long)</exclude>
-              <exclude>io.miso.crdt.Crdt#replicas()</exclude>
-              <exclude>io.miso.crdt.Crdt#writers()</exclude>
-              <exclude>io.miso.crdt.Crdt#writesAndRemovals(io.miso.crdt.CausalContext)</exclude>
-              <!-- Nodes alone implement these interfaces, so that a new method breaks nobody. -->
-              <exclude>io.miso.node.operation.NodeOperations#confirmed(io.miso.node.operation.ObjectKey,java.lang.String,io.miso.node.operation.SessionRequest)</exclude>
-              <exclude>io.miso.node.operation.NodeOperations#delete(io.miso.node.operation.ObjectKey,java.lang.String,io.miso.node.operation.SessionRequest)</exclude>
-              <exclude>io.miso.node.operation.NodeOperations#expireObject(io.miso.node.operation.ObjectKey,io.miso.node.operation.Update$Expire,io.miso.node.operation.Deadline)</exclude>
-              <exclude>io.miso.node.operation.NodeOperations#retainSessions(java.util.function.Predicate)</exclude>
-              <exclude>io.miso.node.storage.Disk#version()</exclude>
-              <exclude>io.miso.node.operation.NodeOperations#instanceGone(java.lang.String,java.lang.String)</exclude>
-              <exclude>io.miso.node.operation.NodeOperations#objects(java.lang.String)</exclude>
+              <exclude>io.miso.crdt.Crdt#deadlines()</exclude>
+              <exclude>io.miso.crdt.Crdt#isEmptyWithDeadline()</exclude>
+              <exclude>io.miso.crdt.Crdt#purgeDueMs(boolean)</exclude>
+              <exclude>io.miso.crdt.Crdt#purged(long,boolean)</exclude>
+              <exclude>io.miso.crdt.Crdt#withMetadata(io.miso.crdt.Deadlines,io.miso.crdt.WriteTimes)</exclude>
+              <exclude>io.miso.crdt.Crdt#writeTimes()</exclude>
             </excludes>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

@@ -140,6 +140,11 @@ public interface CrdtCommand {
       return Deadline.NONE;
     }
 
+    /** Returns the {@link #deadline} as a time of the steady clock. */
+    default long deadlineMs() {
+      return deadline().steadyMs();
+    }
+
     CompletableFuture<?> reply();
 
     /** Null where it is not one update. */

@@ -42,6 +42,32 @@ public record ObjectScope(
   /** An actor is made in some microseconds. */
   private static final long ACTOR_KEPT_MS = 2_000;
 
+  /** Creates a scope whose replicas get their first versions from {@link CrdtCopy.Scope#lives} alone. */
+  public ObjectScope(
+      NodeSettings settings,
+      CrdtTable table,
+      CrdtCopy.Scope copies,
+      Durability durability,
+      LeftoverRule leftovers,
+      Collected collected,
+      Replication replication,
+      LimitCounts limits,
+      HeapRoom heap,
+      Observer observer) {
+    this(
+        settings,
+        table,
+        copies,
+        new VersionRanges(),
+        durability,
+        leftovers,
+        collected,
+        replication,
+        limits,
+        heap,
+        observer);
+  }
+
   public static ObjectScope of(
       NodeSettings settings,
       Births births,
