@@ -200,6 +200,25 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   @Override
+  @Deprecated
+  public final Expiries expiries() {
+    return new Expiries(deadlines());
+  }
+
+  @Override
+  @Deprecated
+  public final S expiring(Expiries expiries) {
+    return emptyState().withDeadlines(expiries.deadlines);
+  }
+
+  @Override
+  @Deprecated
+  public final long fieldsClearAtMs() {
+    long dueMs = Math.min(store().purgeDueMs(), store().syncedPurgeDueMs());
+    return dueMs == Deadlines.NEVER ? dueMs : dueMs - Deadlines.RETENTION_MS;
+  }
+
+  @Override
   public Set<ReplicaId> replicas() {
     Set<ReplicaId> replicas = new HashSet<>(context().replicas());
     store().addCounting(replicas);

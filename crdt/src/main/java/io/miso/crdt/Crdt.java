@@ -116,9 +116,7 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
    * @deprecated use {@link #deadlines}
    */
   @Deprecated
-  default Expiries expiries() {
-    return new Expiries(deadlines());
-  }
+  Expiries expiries();
 
   /**
    * Returns a delta that contains only these expiry records.
@@ -126,10 +124,7 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
    * @deprecated use {@link TimedChange}
    */
   @Deprecated
-  @SuppressWarnings("unchecked") // a type has one class
-  default S expiring(Expiries expiries) {
-    return ((S) type().empty()).withMetadata(expiries.deadlines, WriteTimes.NONE);
-  }
+  S expiring(Expiries expiries);
 
   /**
    * Returns the earliest time for which {@link #cleared} may purge map fields, or
@@ -138,10 +133,7 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
    * @deprecated use {@link #purgeDueMs}
    */
   @Deprecated
-  default long fieldsClearAtMs() {
-    long dueMs = withMetadata(Deadlines.NONE, writeTimes()).purgeDueMs(true);
-    return dueMs == Deadlines.NEVER ? dueMs : dueMs - Deadlines.RETENTION_MS;
-  }
+  long fieldsClearAtMs();
 
   /** Returns the replicas that still have writes in this state. */
   Set<ReplicaId> writers();
