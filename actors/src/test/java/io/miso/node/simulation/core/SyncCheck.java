@@ -3,12 +3,14 @@ package io.miso.node.simulation.core;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.EWFlag;
 import io.miso.crdt.MVRegister;
+import io.miso.crdt.ORMap;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -42,6 +44,12 @@ final class SyncCheck {
     }
     if (state instanceof MVRegister register) {
       return Set.copyOf(register.values());
+    }
+    // A peer may have purged the expired lifetimes of a field, so only the readings must match.
+    if (state instanceof ORMap map && map.expires()) {
+      return map.fields().stream()
+          .map(field -> List.of(field, shown(map.get(field)), map.endMs(field)))
+          .toList();
     }
     return state instanceof EWFlag flag ? flag.value() : state;
   }
