@@ -1,14 +1,14 @@
 package io.miso.node;
 
 import io.miso.node.actor.Life;
-import io.miso.node.copy.Published;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Update;
-import io.miso.node.state.CrdtHandle;
-import io.miso.node.state.CrdtTable;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,11 +2,11 @@ package io.miso.node;
 
 import io.miso.crdt.CrdtType;
 import io.miso.node.actor.Life;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
-import io.miso.node.state.CrdtHandle;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

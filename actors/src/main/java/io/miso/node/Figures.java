@@ -2,9 +2,9 @@ package io.miso.node;
 
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.state.CrdtHandle;
-import io.miso.node.state.CrdtTable;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,7 +36,7 @@ record Figures(
     Map<CrdtType, Integer> crdts = new EnumMap<>(CrdtType.class);
     for (String function : table.functions()) {
       objects.addAll(table.aside(function).keySet());
-      table.countAside(function, crdts);
+      table.countEvicted(function, crdts);
       for (CrdtHandle handle : table.here(function)) {
         if (handle.hasContent()) {
           objects.add(handle.key().object());

@@ -12,7 +12,7 @@ import io.miso.node.endpoint.CallObserver;
 import io.miso.node.endpoint.NodeServices;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
-import io.miso.node.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.security.Guard;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.state.Inventory;

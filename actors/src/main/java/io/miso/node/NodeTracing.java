@@ -2,8 +2,8 @@ package io.miso.node;
 
 import io.miso.node.endpoint.CallObserver;
 import io.miso.node.identity.NodeClock;
-import io.miso.node.outbox.PeerTraffic.PeerEvents;
-import io.miso.node.replication.PeerIdentity;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;

@@ -1,7 +1,7 @@
 package io.miso.node;
 
 import io.miso.node.actor.Life;
-import io.miso.node.copy.CrdtCommand.Operation;
+import io.miso.node.engine.replica.CrdtCommand.Operation;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.Outcome;

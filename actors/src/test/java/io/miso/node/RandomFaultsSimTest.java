@@ -6,7 +6,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
-import io.miso.node.copy.CrdtCommand.Operation;
+import io.miso.node.engine.replica.CrdtCommand.Operation;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;

@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
-import io.miso.node.replication.PeerIdentity;
+import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.time.Duration;

@@ -39,7 +39,8 @@ final class ArchitectureTest {
       .dependOnClassesThat()
       .resideInAnyPackage(
           "io.miso.node.replication..",
-          "io.miso.node.overlay..",
+          "io.miso.node.membership",
+          "io.miso.node.engine.table..",
           "io.miso.node.state..",
           "io.miso.node.transport..",
           "io.miso.crdt..");

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.discovery.Discovery;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
-import io.miso.node.overlay.PeerFinder;
+import io.miso.node.membership.PeerFinder;
 import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.DiscoveryMethod;

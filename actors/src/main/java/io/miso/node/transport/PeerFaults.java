@@ -3,7 +3,7 @@ package io.miso.node.transport;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.miso.node.replication.PeerFaultException;
+import io.miso.node.replication.stream.PeerFaultException;
 import org.jspecify.annotations.Nullable;
 
 /** Which ends of streams are the fault of the peer, not of the network. */

@@ -11,7 +11,7 @@ import akka.stream.Materializer;
 import akka.util.ByteString;
 import io.miso.grpc.replication.v1.ReplicationService;
 import io.miso.grpc.replication.v1.ReplicationServiceHandlerFactory;
-import io.miso.node.replication.PeerFaultException;
+import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.surroundings.Address;

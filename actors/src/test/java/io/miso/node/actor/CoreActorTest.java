@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.ExpectedLog;
-import io.miso.node.core.Core;
-import io.miso.node.core.Mailbox;
-import io.miso.node.core.Runner;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

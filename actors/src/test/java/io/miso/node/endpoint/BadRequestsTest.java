@@ -30,7 +30,7 @@ import io.miso.grpc.node.v1.GetObjectEndRequest;
 import io.miso.grpc.node.v1.ListRequest;
 import io.miso.grpc.node.v1.ObjectAddress;
 import io.miso.grpc.node.v1.SetReplicationIntervalRequest;
-import io.miso.node.rules.NameFields;
+import io.miso.node.engine.types.NameFields;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.stream.Stream;

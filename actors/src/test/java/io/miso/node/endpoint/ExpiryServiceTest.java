@@ -18,10 +18,10 @@ import io.miso.grpc.node.v1.GetEndResponse;
 import io.miso.grpc.node.v1.GetObjectEndRequest;
 import io.miso.grpc.node.v1.ObjectAddress;
 import io.miso.node.NodeCalls;
+import io.miso.node.engine.types.NameMap;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
-import io.miso.node.rules.NameMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

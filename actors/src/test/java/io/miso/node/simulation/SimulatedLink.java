@@ -1,8 +1,8 @@
 package io.miso.node.simulation;
 
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.replication.PeerStream;
-import io.miso.node.replication.StreamHandler;
+import io.miso.node.replication.stream.PeerStream;
+import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.simulation.FrameFaults.Kind;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.miso.node.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.replication.StreamHandler;
+import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

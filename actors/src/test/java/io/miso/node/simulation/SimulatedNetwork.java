@@ -1,9 +1,9 @@
 package io.miso.node.simulation;
 
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.replication.PeerStream;
-import io.miso.node.replication.PeerTransport;
-import io.miso.node.replication.StreamHandler;
+import io.miso.node.replication.stream.PeerStream;
+import io.miso.node.replication.stream.PeerTransport;
+import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.io.IOException;
 import java.time.Duration;

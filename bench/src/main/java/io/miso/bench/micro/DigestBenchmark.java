@@ -2,12 +2,12 @@ package io.miso.bench.micro;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.node.copy.Published;
-import io.miso.node.digest.CopyDigest;
-import io.miso.node.digest.FunctionDigests;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.digest.CopyDigest;
+import io.miso.node.replication.digest.FunctionDigests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -2,12 +2,12 @@ package io.miso.node.function;
 
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
-import io.miso.node.core.Core;
-import io.miso.node.core.Mailbox;
-import io.miso.node.core.Runner;
 import io.miso.node.function.OwnRow.Registration;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.LimitException;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
 import io.miso.node.settings.Limit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-/** The one stream between two nodes, and who is at its other end. In: frames. Out: frames, and its end. */
+/** Exchanges state with peers. This package has no classes; start with {@code peer}, which uses the other subpackages. */
 @NullMarked
 package io.miso.node.replication;
 

@@ -3,8 +3,8 @@ package io.miso.node.session;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.Difference;
+import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.session.frame.Values;
-import io.miso.node.watch.LargeSets;
 import java.util.Collection;
 import java.util.List;
 

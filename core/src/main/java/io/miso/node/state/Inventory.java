@@ -1,6 +1,8 @@
 package io.miso.node.state;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;

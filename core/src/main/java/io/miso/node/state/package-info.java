@@ -1,4 +1,4 @@
-/** The copies on this node, as all threads find them, what of them is on disk, and what objects ask of other nodes. In: published states. Out: copies by key, their digests, and what is to be written. */
+/** The read-only view of a node's contents that {@code MisoNode.inventory()} returns. */
 @NullMarked
 package io.miso.node.state;
 

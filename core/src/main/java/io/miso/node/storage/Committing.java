@@ -1,8 +1,8 @@
 package io.miso.node.storage;
 
-import io.miso.node.core.Core;
-import io.miso.node.core.Runner;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Runner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

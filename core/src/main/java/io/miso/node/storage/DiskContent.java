@@ -5,9 +5,9 @@ import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.storage.v1.NodeRecord;
 import io.miso.grpc.storage.v1.Record;
-import io.miso.node.copy.SessionRecords;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.EvictedReplicas;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.state.AsideCopies;
 import io.miso.node.storage.KeptLife.CopyRecords;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ final class DiskContent implements Disk.IndexReader {
   private final Map<Long, Map<CrdtKey, Copy>> lives = new TreeMap<>();
   private NodeRecord node = NodeRecord.getDefaultInstance();
   private FunctionTable functions = FunctionTable.getDefaultInstance();
-  private final Map<String, AsideCopies> aside = new LinkedHashMap<>();
+  private final Map<String, EvictedReplicas> aside = new LinkedHashMap<>();
   private final Map<Long, List<Long>> parts = new HashMap<>();
   private final IndexEntry.Decoder entries = new IndexEntry.Decoder();
   private final Disk disk;
@@ -117,7 +117,7 @@ final class DiskContent implements Disk.IndexReader {
   /** False where a first record meets another copy with its hash, or a later one finds its copy in memory. */
   private boolean putAside(long number, IndexEntry entry) {
     IndexEntry.Kind kind = entry.kind();
-    AsideCopies ofFunction = ofFunction(kind.object().function());
+    EvictedReplicas ofFunction = ofFunction(kind.object().function());
     long first = ofFunction.place(kind.object().objectId(), entry.hash());
     if (kind.continues() != (first > 0)) {
       return false;
@@ -135,8 +135,8 @@ final class DiskContent implements Disk.IndexReader {
     return true;
   }
 
-  private AsideCopies ofFunction(String function) {
-    return aside.computeIfAbsent(function, none -> new AsideCopies());
+  private EvictedReplicas ofFunction(String function) {
+    return aside.computeIfAbsent(function, none -> new EvictedReplicas());
   }
 
   @Override
@@ -169,7 +169,7 @@ final class DiskContent implements Disk.IndexReader {
       takeOut(crdt.key());
       if (!copies(crdt.life()).containsKey(crdt.key())
           && (!strict || crdt.sessions().isEmpty())
-          && AsideCopies.mayHave(crdt.state())) {
+          && EvictedReplicas.mayHave(crdt.state())) {
         IndexEntry entry = IndexEntry.of(crdt.key(), crdt.state(), crdt.life(), false);
         putAside(number, entry);
         return entry.bytes();
@@ -197,8 +197,8 @@ final class DiskContent implements Disk.IndexReader {
   }
 
   /** What the node held in its present life and is on disk alone, by function. */
-  Map<String, AsideCopies> aside() {
-    aside.values().removeIf(AsideCopies::isEmpty);
+  Map<String, EvictedReplicas> aside() {
+    aside.values().removeIf(EvictedReplicas::isEmpty);
     return aside;
   }
 

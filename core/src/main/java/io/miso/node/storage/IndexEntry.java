@@ -4,7 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.grpc.storage.v1.IndexedRecord;
-import io.miso.node.copy.ExpiryTimer;
+import io.miso.node.engine.replica.ExpiryTimer;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;

@@ -1,15 +1,15 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.copy.SessionRecords;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.SavedCrdt;
+import io.miso.node.engine.table.Unsaved.ToSave;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
-import io.miso.node.state.CrdtHandle;
-import io.miso.node.state.Durability;
-import io.miso.node.state.SavedCrdt;
-import io.miso.node.state.Unsaved.ToSave;
 import io.miso.node.storage.Records.Commit;
 import java.io.IOException;
 import java.util.ArrayList;

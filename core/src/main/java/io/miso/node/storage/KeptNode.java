@@ -2,10 +2,10 @@ package io.miso.node.storage;
 
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
-import io.miso.node.state.Durability;
-import io.miso.node.state.SavedCopies;
 import java.util.Map;
 
 /**

@@ -1,9 +1,9 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.digest.DigestEntry;
+import io.miso.node.engine.table.EvictedReplicas;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.state.AsideCopies;
+import io.miso.node.replication.digest.DigestEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -70,7 +70,7 @@ public final class MemoryDisk {
       Map<CrdtKey, Crdt<?>> states = states();
       states.keySet().removeAll(started.copies(started.node().getLife()).keySet());
       states.entrySet().removeIf(each -> {
-        AsideCopies ofFunction = started.aside().get(each.getKey().object().function());
+        EvictedReplicas ofFunction = started.aside().get(each.getKey().object().function());
         DigestEntry entry = ofFunction == null ? null : ofFunction.get(each.getKey());
         return entry != null && entry.digest() == each.getValue().digest();
       });

@@ -3,8 +3,8 @@ package io.miso.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.TestNodes;
-import io.miso.node.core.SimulatedRunner;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.runtime.SimulatedRunner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,17 +7,17 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
-import io.miso.node.copy.CrdtCommand.Operation;
+import io.miso.node.engine.ObjectScope;
+import io.miso.node.engine.SimulatedObjects;
+import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.function.FunctionUses;
-import io.miso.node.object.ObjectScope;
-import io.miso.node.object.SimulatedObjects;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
-import io.miso.node.state.RecordedReplication;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,7 +69,7 @@ final class IndexCoreTest {
         .mapToObj(number -> new CrdtKey(OBJECT, "counter-" + number, CrdtType.PNCOUNTER))
         .toList();
     keys.forEach(key -> objects.update(key, new Update.CounterAdd(1), answer -> {}));
-    while (objects.table().countAside(OBJECT) == 0) {
+    while (objects.table().countEvicted(OBJECT) == 0) {
       step();
     }
 

@@ -11,7 +11,7 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
-import io.miso.node.forgotten.ExportFile;
+import io.miso.node.membership.rejoin.ExportFile;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.sdk.Element;

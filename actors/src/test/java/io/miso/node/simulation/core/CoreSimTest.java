@@ -7,8 +7,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.miso.node.Effort;
 import io.miso.node.TestNodes;
-import io.miso.node.core.AgreedClock;
-import io.miso.node.heap.HeapRoom;
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.runtime.AgreedClock;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Committing;
 import java.io.BufferedReader;
@@ -131,7 +131,7 @@ final class CoreSimTest {
 
   /** A copy warns where peers know more of its events than it does, which some runs bring about on purpose. */
   private static void whileCopiesWarn(Runnable test) {
-    Logger copies = (Logger) LoggerFactory.getLogger("io.miso.node.object.CrdtCore");
+    Logger copies = (Logger) LoggerFactory.getLogger("io.miso.node.engine.CrdtCore");
     copies.setLevel(Level.ERROR);
     try {
       test.run();

@@ -2,14 +2,14 @@ package io.miso.node.simulation.core;
 
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.heap.HeapRoom;
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Replication;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
-import io.miso.node.replication.StreamHandler;
+import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.state.Durability;
-import io.miso.node.state.Replication;
 import io.miso.node.storage.Disk;
 import java.util.EnumSet;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.miso.node.simulation.core;
 
-import io.miso.node.replication.StreamLink;
+import io.miso.node.replication.stream.StreamLink;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a stream from one node to another: dials, and dials again after a while when the stream ends or nobody answers. */

@@ -6,11 +6,11 @@ import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
-import io.miso.node.state.CrdtHandle;
 import java.util.List;
 
 /** A counter, and counters in a map, that last for a short time after each change, and have to be gone soon after the last one. */

@@ -1,6 +1,6 @@
 package io.miso.node.simulation.core;
 
-import io.miso.node.heap.HeapRoom;
+import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.storage.MemoryDisk;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.miso.node.simulation.core;
 
-import io.miso.node.debounce.Debounce.Delta;
-import io.miso.node.dropping.Holders;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.Replication;
+import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.rights.RightsQuestion;
-import io.miso.node.state.Replication;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.miso.node.simulation.core;
 
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.operation.Outcome.Refused;
-import io.miso.node.state.CrdtHandle;
-import io.miso.node.state.Durability;
-import io.miso.node.state.SavedCrdt;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.heap.HeapRoom;
+import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.NodeSettings.Seed;

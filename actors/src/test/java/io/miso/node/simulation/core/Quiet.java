@@ -1,9 +1,9 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.state.CrdtHandle;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -59,7 +59,7 @@ final class Quiet {
           continue;
         }
         for (CrdtHandle copy : life.table().ofFunction(function)) {
-          if (copy.isLeftover()
+          if (copy.isTombstone()
               && !copy.published().state().at(life.timeMs() - dueMs).isLive()) {
             return Optional.of(life + " has what a deletion left of " + copy.key());
           }

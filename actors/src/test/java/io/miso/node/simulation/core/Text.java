@@ -3,7 +3,7 @@ package io.miso.node.simulation.core;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.exchange.Frames;
+import io.miso.node.replication.exchange.Frames;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -2,9 +2,9 @@ package io.miso.node.simulation.core;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.replication.PeerStream;
-import io.miso.node.replication.StreamHandler;
-import io.miso.node.replication.StreamLink;
+import io.miso.node.replication.stream.PeerStream;
+import io.miso.node.replication.stream.StreamHandler;
+import io.miso.node.replication.stream.StreamLink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

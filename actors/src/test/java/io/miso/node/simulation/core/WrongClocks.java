@@ -1,11 +1,11 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
-import io.miso.node.state.CrdtHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -9,10 +9,10 @@ import io.miso.grpc.session.v1.RangeContent;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Refusal.Reason;
 import io.miso.grpc.session.v1.Result;
+import io.miso.node.engine.types.NameFields;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
-import io.miso.node.rules.NameFields;
 
 /** From what the node did to what the client is told. */
 public final class ResultCodec {

@@ -1,0 +1,644 @@
+package io.miso.node.replication.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.node.v1.PeerStatus.Reachability;
+import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.FunctionEntry;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.Heartbeat;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
+import io.miso.grpc.replication.v1.RestoreAnswer;
+import io.miso.node.TestNodes;
+import io.miso.node.discovery.AkkaDetector;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.function.FunctionDirectory;
+import io.miso.node.function.KnownRows;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.HeldCopies;
+import io.miso.node.replication.outbox.Deltas;
+import io.miso.node.replication.outbox.Known;
+import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.RecordedStream;
+import io.miso.node.replication.stream.StreamLink;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class PeerCoreTest {
+  private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
+  private static final CrdtKey COUNTER = new CrdtKey(OBJECT, "counter", CrdtType.PNCOUNTER);
+
+  private FunctionDirectory directory = KnownRows.directory(TestNodes.id(1), "f");
+  private final HeldCopies copies = new HeldCopies();
+  private final List<Long> woken = new ArrayList<>();
+  private final List<Known.Has> acknowledged = new ArrayList<>();
+  private final List<String> ran = new ArrayList<>();
+  private final List<String> ends = new ArrayList<>();
+  private final Peer peer = peer(TestNodes.peer(2));
+  private StreamLink link = link(new RecordedStream());
+
+  @Test
+  void peerWithoutAStream_isWaitedForByNobody() {
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
+    peer.ask(OBJECT, "counter", full -> ran.add("asked " + full), 0);
+    peer.drain(key -> true, () -> ran.add("drained"), 0);
+
+    assertThat(ran).containsExactly("synced false", "asked false", "drained");
+    assertThat(peer.status(0).getReachability()).isEqualTo(Reachability.UNREACHABLE);
+  }
+
+  @Test
+  void suspectedPeer_isWaitedForByNobody_untilItsNextFrame() {
+    RecordedStream wire = attach(0);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 8_000);
+    peer.drain(key -> true, () -> ran.add("drained"), 8_000);
+    peer.ask(OBJECT, "counter", full -> ran.add("asked " + full), 8_000);
+    assertThat(ran).containsExactly("synced false", "drained", "asked false");
+    assertThat(wire.frames(FrameCase.RESTORE_REQUEST))
+        .as("what it holds is joined when it comes")
+        .hasSize(1);
+    assertThat(peer.status(8_000).getReachability()).isEqualTo(Reachability.SUSPECTED);
+
+    peer.heard(Frames.acknowledgement(1, true), 8_000);
+
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced again " + had), 8_001);
+    assertThat(ran).endsWith("synced again true");
+  }
+
+  @Test
+  void silence_isCountedFromTheLastFrame_alsoOnceTheStreamIsGone() {
+    assertThat(peer.status(5_000).getSilentMs()).as("it was never there").isZero();
+    attach(1_000);
+    peer.heard(Frames.acknowledgement(1, true), 3_000);
+    assertThat(peer.status(4_000).getSilentMs()).isEqualTo(1_000);
+
+    peer.detached(6_000);
+    assertThat(peer.status(60_000).getSilentMs()).isEqualTo(57_000);
+    assertThat(peer.status(60_000).getStopped()).isFalse();
+
+    attach(60_000);
+    assertThat(peer.status(60_000).getSilentMs()).isZero();
+  }
+
+  @Test
+  void peerThatSaysThatItLeaves_isStopped_untilItIsBack() {
+    attach(0);
+    link.onFrame(Frames.goodbye(Goodbye.Reason.SHUTTING_DOWN, ""));
+    peer.detached(1_000);
+    assertThat(peer.status(2_000).getStopped()).isTrue();
+
+    attach(3_000);
+    assertThat(peer.status(3_000).getStopped()).isFalse();
+  }
+
+  @Test
+  void whatWaitedWithoutAStream_followsThePeersRow_notAHeartbeat() throws Exception {
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    RecordedStream wire = attach(0);
+
+    peer.take(PeerFrame.getDefaultInstance(), 0);
+    assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 0);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
+  }
+
+  @Test
+  void nothingIsSent_beforeItIsKnownWhatThePeerWants() throws Exception {
+    RecordedStream wire = attach(0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
+
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 0);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
+  }
+
+  /** The peer does not send again what this node knows, whatever way it came. */
+  @Test
+  void rowThatTheStreamLost_isTakenFromWhatElseIsKnown_withTheNextHeartbeat() throws Exception {
+    RecordedStream wire = attach(0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    directory = KnownRows.running(TestNodes.id(1), "f", TestNodes.id(2));
+    peer.take(heartbeat(2), 0);
+    assertThat(wire.frames(FrameCase.BATCH)).as("an older row is not enough").isEmpty();
+
+    peer.take(heartbeat(1), 0);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
+  }
+
+  @Test
+  void streamThatIsReplaced_isClosed_andSendsNoMore() {
+    RecordedStream before = attach(0);
+    RecordedStream after = attach(0);
+
+    peer.ownRow(FunctionRow.newBuilder().setVersion(2).build(), 0);
+
+    assertThat(before.closed).isTrue();
+    assertThat(after.closed).isFalse();
+    assertThat(before.frames(FrameCase.FUNCTION_ROW)).hasSize(1);
+    assertThat(before.frames(FrameCase.GOODBYE))
+        .as("so that the other side waits for the other stream")
+        .hasSize(1);
+    assertThat(after.frames(FrameCase.FUNCTION_ROW)).hasSize(2);
+  }
+
+  @Test
+  void tick_sendsAHeartbeat_untilTheStreamIsTakenForBroken() {
+    RecordedStream wire = attach(0);
+
+    peer.tick(10_000);
+    assertThat(wire.frames(FrameCase.HEARTBEAT)).hasSize(1);
+    assertThat(wire.closed).isFalse();
+    peer.tick(10_001);
+
+    assertThat(wire.frames(FrameCase.HEARTBEAT)).hasSize(1);
+    assertThat(wire.closed).isTrue();
+  }
+
+  @Test
+  void silentPeer_isTakenForLost_withoutWaitingForTheNetworkToNotice() {
+    StreamLink link = link(new RecordedStream());
+    peer.attached(TestNodes.peer(2), link, 0);
+
+    peer.tick(10_001);
+    peer.tick(11_001);
+    link.onClosed(null);
+
+    assertThat(ends).hasSize(1).first().asString().contains("no frame received for 10001 ms");
+    assertThat(peer.status(10_001).getReachability()).isEqualTo(Reachability.UNREACHABLE);
+  }
+
+  @Test
+  void brokenStream_endsSyncAndDrain_atOnce() {
+    attach(0);
+    copies.put(COUNTER, counted(5), true);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
+    peer.drain(key -> true, () -> ran.add("drained"), 0);
+    assertThat(ran).isEmpty();
+
+    peer.detached(0);
+
+    assertThat(ran).containsExactly("synced false", "drained");
+  }
+
+  @Test
+  void questionsAndSyncs_goOn_whereTheStreamEndsBeforeTheOtherOneIsThere() throws Exception {
+    copies.put(COUNTER, counted(5), true);
+    RecordedStream before = attach(0);
+    peer.ask(OBJECT, "early", full -> ran.add("asked early " + full), 0);
+
+    endInFavourOfAnother(1_000);
+    peer.ask(OBJECT, "late", full -> ran.add("asked late " + full), 1_999);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 1_999);
+    peer.tick(1_999);
+    assertThat(ran).isEmpty();
+    assertThat(peer.status(1_999).getReachability()).isEqualTo(Reachability.REACHABLE);
+    RecordedStream after = attach(1_999);
+
+    assertThat(before.frames(FrameCase.RESTORE_REQUEST)).hasSize(1);
+    List<PeerFrame> asked = after.frames(FrameCase.RESTORE_REQUEST);
+    assertThat(asked)
+        .extracting(frame -> frame.getRestoreRequest().getAddress().getName())
+        .containsExactly("early", "late");
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 2_000);
+    peer.take(Frames.acknowledgement(sequenceOf(after, 0), true), 2_000);
+    peer.take(answer(asked.get(0)), 2_000);
+    peer.take(answer(asked.get(1)), 2_000);
+    assertThat(ran).containsExactly("synced true", "asked early true", "asked late true");
+  }
+
+  @Test
+  void streamThatWasToTakeThePlaceOfAnother_isWaitedForNoLongerThanASecond() {
+    copies.put(COUNTER, counted(5), true);
+    attach(0);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
+    peer.ask(OBJECT, "counter", full -> ran.add("asked " + full), 0);
+
+    endInFavourOfAnother(1_000);
+    peer.tick(2_000);
+
+    assertThat(ran).containsExactly("synced false", "asked false");
+    assertThat(peer.status(2_000).getReachability()).isEqualTo(Reachability.UNREACHABLE);
+  }
+
+  @Test
+  void syncGoesOn_whereAnotherStreamTakesThePlaceOfTheOne() throws Exception {
+    attach(0);
+    copies.put(COUNTER, counted(5), true);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
+
+    RecordedStream after = attach(0);
+    assertThat(ran).isEmpty();
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 0);
+    peer.take(
+        Frames.acknowledgement(after.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
+        0);
+
+    assertThat(ran).containsExactly("synced true");
+  }
+
+  /** That it runs the function came from a third node, ahead of its own row. */
+  @Test
+  void peerThatIsSentNothingYet_isNotSaidToHaveAnything() throws Exception {
+    attach(0);
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", false), 0);
+    copies.written(COUNTER, counted(5));
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
+
+    assertThat(ran).containsExactly("synced false");
+  }
+
+  /** Else a peer that needs longer than a caller waits gets the same again and again. */
+  @Test
+  void syncOfWhatIsOnItsWay_sendsNothingTwice() throws Exception {
+    RecordedStream wire = attachTold(0);
+    copies.put(COUNTER, counted(5), true);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("first " + had), 0);
+
+    peer.sync(Covered.all(OBJECT), had -> ran.add("second " + had), 2_000);
+    peer.wake(2_100);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
+    peer.take(
+        Frames.acknowledgement(wire.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
+        2_200);
+    assertThat(ran).containsExactly("first true", "second true");
+  }
+
+  @Test
+  void drain_endsWithTheLastAcknowledgement() throws Exception {
+    RecordedStream wire = attachTold(0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    peer.drain(key -> true, () -> ran.add("drained"), 0);
+    assertThat(ran).isEmpty();
+
+    peer.take(
+        Frames.acknowledgement(wire.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
+        0);
+
+    assertThat(ran).containsExactly("drained");
+  }
+
+  @Test
+  void drain_waitsForWhatItCovers_andForNothingElse() {
+    attach(0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+    peer.drain(key -> key.object().function().equals("g"), () -> ran.add("drained"), 0);
+
+    assertThat(ran).containsExactly("drained");
+  }
+
+  @Test
+  void syncThatStoppedWaiting_isNotToldOfALateAcknowledgement() throws Exception {
+    RecordedStream wire = attachTold(0);
+    copies.put(COUNTER, counted(5), true);
+    Consumer<Boolean> synced = had -> ran.add("synced");
+    peer.sync(Covered.all(OBJECT), synced, 0);
+
+    peer.stopWaiting(synced);
+    peer.take(
+        Frames.acknowledgement(wire.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
+        0);
+
+    assertThat(ran).isEmpty();
+  }
+
+  /** A copy looked up whom to tell just before the peer's row came. */
+  @Test
+  void deltaThatComesAfterThePeerUnregistered_isNotSent() throws Exception {
+    RecordedStream wire = attach(0);
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", false), 0);
+
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(5))), 0);
+
+    assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
+    assertThat(peer.status(0).getUnacknowledged()).isZero();
+  }
+
+  @Test
+  void whatADeletionLeft_isComparedNoMore_untilThePeerShowsThatItDoesNotHaveIt() throws Exception {
+    copies.put(COUNTER, deleted(5), true);
+    RecordedStream wire = attach(0);
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 0);
+    assertThat(compared(wire)).isEqualTo(1);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced"), 0);
+    peer.take(
+        Frames.acknowledgement(wire.frames(FrameCase.BATCH).get(0).getBatch().getSequence(), true),
+        0);
+    peer.tick(2_000);
+    assertThat(compared(wire)).isZero();
+    assertThat(acknowledged).contains(new Known.Has(COUNTER, 1, Known.SOMETIME));
+
+    peer.take(
+        Frames.batch(Batch.newBuilder()
+            .setSequence(1)
+            .addUpdates(Frames.update(COUNTER, counted(5), true))
+            .build()),
+        2_000);
+    peer.heard(PeerFrame.getDefaultInstance(), 15_000);
+    peer.tick(15_000);
+
+    assertThat(compared(wire)).isEqualTo(1);
+  }
+
+  /** It has what was deleted, and would bring it back. */
+  @Test
+  void whoeverOnlyHoldsAFunction_isToldWhatDeletionsLeft_andNothingElse() throws Exception {
+    CrdtKey live = new CrdtKey(OBJECT, "live", CrdtType.PNCOUNTER);
+    copies.put(COUNTER, deleted(5), true);
+    copies.put(live, counted(5), true);
+    RecordedStream wire = new RecordedStream();
+    peer.attached(TestNodes.peer(2), link(wire), 0);
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", false), 0);
+    peer.heard(PeerFrame.getDefaultInstance(), 15_000);
+    peer.tick(15_000);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
+    assertThat(Frames.spelledOut(wire.frames(FrameCase.BATCH).get(0).getBatch()).getUpdatesList())
+        .extracting(Frames::key)
+        .containsExactly(COUNTER);
+    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 15_000);
+    assertThat(acknowledged).extracting(Known.Has::key).contains(COUNTER);
+  }
+
+  @Test
+  void whoeverSendsJustWhatADeletionLeftHere_hasIt() throws Exception {
+    copies.put(COUNTER, deleted(5), true);
+    attachTold(0);
+
+    peer.take(
+        Frames.batch(Batch.newBuilder()
+            .setSequence(1)
+            .addUpdates(Frames.update(COUNTER, deleted(5), true))
+            .build()),
+        0);
+
+    assertThat(acknowledged).contains(new Known.Has(COUNTER, 1, Known.SOMETIME));
+  }
+
+  @Test
+  void whatDeltasBrought_isNotSentAgain_onceTheFunctionIsNoLongerWantedHere() throws Exception {
+    RecordedStream wire = attachTold(0);
+    copies.put(COUNTER, counted(5), true);
+    peer.enqueue(Map.of(COUNTER, new Delta(counted(5), 0, new Versions(0, 1))), 0);
+    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 0);
+
+    peer.ownRow(heldOnly(2), 100);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
+  }
+
+  /** It may have lost what it had. */
+  @Test
+  void copyThatIsToGo_isSentOnceMore_andToldOfTheAcknowledgement() throws Exception {
+    RecordedStream wire = attachTold(0);
+    copies.put(COUNTER, counted(5), true);
+    peer.ownRow(heldOnly(2), 0);
+    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 40);
+    acknowledged.clear();
+    peer.ownRow(heldOnly(3), 1_000);
+    assertThat(wire.frames(FrameCase.BATCH)).as("known").hasSize(1);
+
+    peer.confirm(COUNTER, 3_000);
+    assertThat(acknowledged).isEmpty();
+    peer.take(Frames.acknowledgement(sequenceOf(wire, 1), true), 3_500);
+
+    assertThat(acknowledged).containsExactly(new Known.Has(COUNTER, 1, 3_000));
+  }
+
+  @Test
+  void suspectedPeer_isNotAskedWhetherItHasACopyThatIsToGo() throws Exception {
+    RecordedStream wire = attachTold(0);
+    peer.ownRow(heldOnly(2), 0);
+    copies.put(COUNTER, counted(5), true);
+
+    peer.confirm(COUNTER, 8_000);
+    assertThat(wire.frames(FrameCase.BATCH)).isEmpty();
+    peer.detached(8_000);
+    peer.confirm(COUNTER, 8_000);
+
+    assertThat(peer.status(8_000).getUnacknowledged()).isZero();
+  }
+
+  /** This node's row once the function runs here no more. */
+  private static FunctionRow heldOnly(long version) {
+    return FunctionRow.newBuilder()
+        .setVersion(version)
+        .addFunctions(FunctionEntry.newBuilder().setFunction("f").setHolds(true))
+        .build();
+  }
+
+  /** How many CRDTs the last round compared. */
+  private static long compared(RecordedStream wire) {
+    List<PeerFrame> rounds = wire.frames(FrameCase.DIGESTS);
+    return rounds
+        .get(rounds.size() - 1)
+        .getDigests()
+        .getRanges(0)
+        .getFingerprint()
+        .getCount();
+  }
+
+  private static Crdt<?> deleted(long amount) {
+    PNCounter counter = PNCounter.empty().add(new ReplicaId(9, 9, 1), amount).state();
+    return counter.delete().state();
+  }
+
+  @Test
+  void batches_keepTheirDistance_unlessSomebodyWaits() throws Exception {
+    RecordedStream wire = attachTold(0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1))), 0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(2))), 0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(3))), 0);
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(1);
+    assertThat(woken).containsExactly(1L);
+
+    peer.wake(1);
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(2);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(4), 1)), 1);
+    peer.sync(Covered.all(OBJECT), had -> ran.add("synced"), 1);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(3);
+  }
+
+  @Test
+  void clockThatIsSetBack_holdsNothingUp() throws Exception {
+    RecordedStream wire = attachTold(100_000);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1), 100_000)), 100_000);
+
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(2))), 0);
+
+    assertThat(wire.frames(FrameCase.BATCH)).hasSize(2);
+  }
+
+  private static PeerFrame heartbeat(long rowVersion) {
+    return PeerFrame.newBuilder()
+        .setHeartbeat(Heartbeat.newBuilder().setRowVersion(rowVersion))
+        .build();
+  }
+
+  /** A stream on which the peer said that it runs the function. */
+  private RecordedStream attachTold(long nowMs) throws Exception {
+    RecordedStream wire = attach(nowMs);
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), nowMs);
+    return wire;
+  }
+
+  @Test
+  void lagIsFromTheFirstUpdateToTheAcknowledgement_andUntilThenItsAgeGrows() throws Exception {
+    RecordedStream wire = attachTold(0);
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1), 100)), 300);
+    assertThat(peer.status(350).getOldestUnacknowledgedMs()).isEqualTo(250);
+    assertThat(peer.status(5_100).getOldestUnacknowledgedMs()).isEqualTo(5_000);
+    assertThat(peer.status(5_100).getLag().getCount()).isZero();
+
+    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 5_200);
+    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 5_300);
+
+    PeerStatus status = peer.status(6_000);
+    assertThat(status.getOldestUnacknowledgedMs()).isZero();
+    assertThat(status.getLag().getCount()).isEqualTo(1);
+    assertThat(status.getLag().getSumMs()).isEqualTo(5_100);
+    assertThat(status.getBatchesAcknowledged()).isEqualTo(1);
+    assertThat(status.getTraffic(0).getLag()).isEqualTo(status.getLag());
+  }
+
+  @Test
+  void updateThatWaitedForAStream_isAsOldAsItIs() throws Exception {
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1), 100)), 300);
+    assertThat(peer.status(40_100).getTraffic(0).getOldestUnacknowledgedMs()).isEqualTo(40_000);
+    RecordedStream wire = attach(50_000);
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 50_000);
+
+    peer.take(Frames.acknowledgement(sequenceOf(wire, 0), true), 50_100);
+
+    assertThat(peer.status(50_100).getLag().getMaxMs()).isEqualTo(50_000);
+  }
+
+  @Test
+  void everyFrameOfTheStreamIsCounted_withItsEncodedSize() throws Exception {
+    RecordedStream wire = attach(0);
+    List<PeerFrame> came =
+        List.of(KnownRows.frame(TestNodes.id(2), 1, "f", true), Frames.acknowledgement(77, true));
+    for (PeerFrame frame : came) {
+      peer.heard(frame, 0);
+      peer.take(frame, 0);
+    }
+    peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1))), 0);
+    peer.tick(1_000);
+
+    PeerStatus status = peer.status(1_000);
+    assertThat(wire.sent)
+        .extracting(PeerFrame::getFrameCase)
+        .contains(FrameCase.FUNCTION_ROW, FrameCase.DIGESTS, FrameCase.BATCH, FrameCase.HEARTBEAT);
+    assertThat(status.getFramesSent()).isEqualTo(wire.sent.size());
+    assertThat(status.getFrameBytesSent()).isEqualTo(bytes(wire.sent));
+    assertThat(status.getFramesReceived()).isEqualTo(2);
+    assertThat(status.getFrameBytesReceived()).isEqualTo(bytes(came));
+    assertThat(status.getRepairRounds())
+        .isEqualTo(wire.frames(FrameCase.DIGESTS).size());
+  }
+
+  /** The other side keeps another stream, which this one has not seen yet. */
+  private void endInFavourOfAnother(long nowMs) {
+    link.onFrame(Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, ""));
+    peer.detached(nowMs);
+  }
+
+  private static PeerFrame answer(PeerFrame question) {
+    return Frames.restoreAnswer(RestoreAnswer.newBuilder()
+        .setRequest(question.getRestoreRequest().getRequest())
+        .setComplete(true)
+        .build());
+  }
+
+  private static long bytes(List<PeerFrame> frames) {
+    return frames.stream().mapToLong(frame -> frame.toByteArray().length).sum();
+  }
+
+  private static long sequenceOf(RecordedStream wire, int batch) {
+    return wire.frames(FrameCase.BATCH).get(batch).getBatch().getSequence();
+  }
+
+  private RecordedStream attach(long nowMs) {
+    RecordedStream wire = new RecordedStream();
+    link = link(wire);
+    peer.attached(TestNodes.peer(2), link, nowMs);
+    assertThat(peer.uses(link)).isTrue();
+    return wire;
+  }
+
+  private StreamLink link(RecordedStream wire) {
+    StreamLink link = new StreamLink(true, new Silent());
+    link.bind(wire);
+    return link;
+  }
+
+  private Peer peer(PeerIdentity identity) {
+    return new Peer(
+        TestNodes.settings(""),
+        identity,
+        () -> directory.view(),
+        copies,
+        new PeerTraffic(100, new PeerTraffic.PeerEvents()),
+        AkkaDetector.liveness(TestNodes.settings("").peers()),
+        new Peer.Effects() {
+          @Override
+          public void wakeAfter(long ms) {
+            woken.add(ms);
+          }
+
+          @Override
+          public int peers() {
+            return 1;
+          }
+
+          @Override
+          public void acknowledged(CrdtKey key, long version, long asOfMs) {
+            acknowledged.add(new Known.Has(key, version, asOfMs));
+          }
+
+          @Override
+          public void whenSafe(Consumer<Boolean> action) {
+            action.accept(true);
+          }
+        });
+  }
+
+  private static Crdt<?> counted(long amount) {
+    return PNCounter.empty().add(new ReplicaId(9, 9, 1), amount).state();
+  }
+
+  /** The core is told of frames by the test itself. */
+  private final class Silent implements StreamLink.Receiver {
+    @Override
+    public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
+      assertThat(frame.getFrameCase()).isEqualTo(FrameCase.GOODBYE);
+    }
+
+    @Override
+    public void closed(StreamLink link, @Nullable Throwable cause) {
+      ends.add(String.valueOf(cause));
+    }
+  }
+}

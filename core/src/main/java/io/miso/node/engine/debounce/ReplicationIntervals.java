@@ -1,0 +1,141 @@
+package io.miso.node.engine.debounce;
+
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.LimitException;
+import io.miso.node.settings.Limit;
+import io.miso.node.settings.LimitCounts;
+import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How long the changes of a CRDT wait before they are sent: its own interval, else that of its function, else that of the node. May
+ * change at any time; whoever changes it tells the copies. Thread-safe.
+ */
+public final class ReplicationIntervals {
+  /** Longer ones are taken for a slip of whoever sets them. */
+  public static final Duration LONGEST = NodeSettings.Replication.LONGEST_INTERVAL;
+
+  private final LimitCounts limits;
+  private final Duration ofNode;
+  private final int mostFunctions;
+  private final int mostCrdtsPerFunction;
+  private final ConcurrentHashMap<String, Duration> ofFunctions;
+  private final ConcurrentHashMap<String, ConcurrentHashMap<CrdtKey, Duration>> ofCrdts =
+      new ConcurrentHashMap<>();
+  private final Set<String> configured;
+
+  /** The functions and CRDTs that {@link #evictUnused} found unused in its last run. */
+  private final Set<Object> unused = ConcurrentHashMap.newKeySet();
+
+  public ReplicationIntervals(NodeSettings settings, LimitCounts limits) {
+    this.limits = limits;
+    ofNode = settings.replication().interval();
+    ofFunctions = new ConcurrentHashMap<>(settings.replication().intervals());
+    configured = settings.replication().intervals().keySet();
+    mostFunctions = settings.limits().functions();
+    mostCrdtsPerFunction = settings.limits().crdtsPerObject();
+  }
+
+  public Duration of(CrdtKey key) {
+    String function = key.object().function();
+    Map<CrdtKey, Duration> ofItsCrdts = ofCrdts.get(function);
+    Duration own = ofItsCrdts == null ? null : ofItsCrdts.get(key);
+    return own != null ? own : ofFunctions.getOrDefault(function, ofNode);
+  }
+
+  /**
+   * For all CRDTs of a function that have none of their own.
+   *
+   * @param interval null for that of the node
+   * @throws LimitException where there are too many functions with an interval of their own
+   */
+  public void set(String function, @Nullable Duration interval) {
+    set(ofFunctions, function, interval, mostFunctions, Limit.FUNCTIONS);
+  }
+
+  /**
+   * For one CRDT.
+   *
+   * @param interval null for that of its function
+   * @throws LimitException where too many CRDTs of the function have an interval of their own
+   */
+  public void set(CrdtKey key, @Nullable Duration interval) {
+    String function = key.object().function();
+    if (interval == null) {
+      ofCrdts.computeIfPresent(function, (f, known) -> {
+        known.remove(key);
+        return known.isEmpty() ? null : known;
+      });
+    } else if (!ofCrdts.containsKey(function) && ofCrdts.size() >= mostFunctions) {
+      throw tooMany(mostFunctions, Limit.FUNCTIONS);
+    } else {
+      ofCrdts.compute(function, (f, known) -> {
+        ConcurrentHashMap<CrdtKey, Duration> ofItsCrdts =
+            known == null ? new ConcurrentHashMap<>() : known;
+        set(ofItsCrdts, key, interval, mostCrdtsPerFunction, Limit.CRDTS_PER_OBJECT);
+        return ofItsCrdts;
+      });
+    }
+  }
+
+  /**
+   * Removes the intervals of functions and CRDTs that were unused at two calls in a row, so that they do not fill the limits. Intervals stay while their
+   * table is at most half full, because a program may set one long before it writes.
+   */
+  public void evictUnused(Predicate<String> functionIsUsed, Predicate<CrdtKey> crdtIsUsed) {
+    Set<Object> found = new HashSet<>();
+    if (ofFunctions.size() > mostFunctions / 2) {
+      evictUnused(ofFunctions, functionIsUsed.or(configured::contains), found);
+    }
+    boolean manyFunctions = ofCrdts.size() > mostFunctions / 2;
+    for (String function : ofCrdts.keySet()) {
+      ofCrdts.computeIfPresent(function, (name, intervals) -> {
+        if (manyFunctions || intervals.size() > mostCrdtsPerFunction / 2) {
+          evictUnused(intervals, crdtIsUsed, found);
+        }
+        return intervals.isEmpty() ? null : intervals;
+      });
+    }
+    unused.retainAll(found);
+  }
+
+  private <K> void evictUnused(Map<K, Duration> intervals, Predicate<K> isUsed, Set<Object> found) {
+    intervals.keySet().removeIf(key -> {
+      if (isUsed.test(key)) {
+        return false;
+      }
+      boolean isFirstTime = unused.add(key);
+      if (isFirstTime) {
+        found.add(key);
+      }
+      return !isFirstTime;
+    });
+  }
+
+  private <K> void set(
+      ConcurrentHashMap<K, Duration> intervals,
+      K key,
+      @Nullable Duration interval,
+      int most,
+      Limit limit) {
+    if (interval == null) {
+      intervals.remove(key);
+    } else if (!intervals.containsKey(key) && intervals.size() >= most) {
+      throw tooMany(most, limit);
+    } else {
+      unused.remove(key);
+      intervals.put(key, interval);
+    }
+  }
+
+  private LimitException tooMany(int most, Limit limit) {
+    return new LimitException("replication interval limit reached: " + most + " intervals are set "
+        + limits.refusedBy(limit));
+  }
+}

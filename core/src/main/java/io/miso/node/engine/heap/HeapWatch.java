@@ -1,0 +1,141 @@
+package io.miso.node.engine.heap;
+
+import io.miso.node.identity.NodeClock;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks at the heap of this process again and again, and tells a {@link HeapRoom}. */
+public final class HeapWatch implements Runnable {
+
+  /** So often {@link #run} is to be called: a node that writes as fast as it can fills some percent of a small heap in a second. */
+  public static final Duration INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * As much as copies take that are changed in a few seconds and not again. Where less is left, or half of what may be in use, those that nobody uses leave memory at once.
+   */
+  private static final long SPARE_BYTES = 256L << 20;
+
+  /** Copies leave one after the other while there are some that nobody uses. */
+  private static final long LEAVING_MS = 2_000;
+
+  /** Of a small CRDT with its actor, and what is under way of it. */
+  private static final long ACTOR_BYTES = 4_096;
+
+  /** For so many there is room in what the limit leaves free. */
+  private static final long FEWEST_ACTORS = 1_000;
+
+  /** Of the serial collector, which waits until all of it is used, and stops the process then anyway. */
+  private static final String FILLED_POOL = "Tenured Gen";
+
+  /** The part of what may be in use that actors leave free. The less a collection leaves, the less of the heap is ever resident, and the rarer collections are. */
+  private static final int MARGIN = 3;
+
+  /** Where states take all the rest, actors get such a part of the heap, or they would come too slowly. */
+  private static final int LEAST_PART = 12;
+
+  /** The part that they leave free even then, for what else comes until the next collection. */
+  private static final int LEAST_MARGIN = 10;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
+
+  private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
+      .filter(pool -> pool.getType() == MemoryType.HEAP)
+      .filter(MemoryPoolMXBean::isUsageThresholdSupported)
+      .toList();
+  private final List<GarbageCollectorMXBean> collectors =
+      ManagementFactory.getGarbageCollectorMXBeans().stream()
+          .filter(collector -> pools.stream()
+              .anyMatch(pool -> List.of(collector.getMemoryPoolNames()).contains(pool.getName())))
+          .toList();
+  private final HeapRoom room;
+  private final HeapGauge gauge;
+  private final NodeClock clock;
+  private final int percent;
+  private final long budget;
+  private long left;
+  private long leftMs;
+
+  /**
+   * Of this process.
+   *
+   * @param percent of the largest heap that may be in use after a collection
+   * @param budget how much may be in use before it is tight; 0 where that follows from the percentage
+   */
+  public HeapWatch(HeapRoom room, int percent, long budget, NodeClock clock) {
+    this.room = room;
+    this.gauge =
+        new HeapGauge(percent, pools.stream().anyMatch(pool -> pool.getName().equals(FILLED_POOL)));
+    this.clock = clock;
+    this.percent = percent;
+    this.budget = budget;
+  }
+
+  @Override
+  public void run() {
+    lookForLeaving();
+    gauge.reserve(room.reserved());
+    HeapUse use = use();
+    if (gauge.look(use, clock.steadyMillis(), room.isEmptying())) {
+      System.gc();
+      use = use();
+      gauge.look(use, clock.steadyMillis(), room.isEmptying());
+    }
+    boolean wasFull = room.isFull();
+    long allowed = use.most() / 100 * percent;
+    if (use.most() > 0 && use.collections() != room.seen().use().collections()) {
+      long modest = Math.max(
+          actorsWithin(allowed - allowed / MARGIN, use), use.most() / LEAST_PART / ACTOR_BYTES);
+      long safe = actorsWithin(allowed - allowed / LEAST_MARGIN, use);
+      room.allow(Math.max(FEWEST_ACTORS, Math.min(modest, safe)));
+    }
+    room.see(use, gauge.isFull());
+    room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
+    if (gauge.isFull() && !wasFull) {
+      LOG.warn(
+          "heap limit exceeded: {} MB live after GC, limit is {}% of {} MB (miso.limits.heap). Rejecting writes that need more memory;"
+              + " reads and removals continue. Delete data or raise -Xmx.",
+          (use.live() + room.reserved()) >> 20, percent, use.most() >> 20);
+    } else if (!gauge.isFull() && wasFull) {
+      LOG.info("heap usage is below the limit again; accepting all writes");
+    }
+  }
+
+  /** With how many actors so many bytes are in use. */
+  private long actorsWithin(long bytes, HeapUse use) {
+    return room.actors() + (bytes - use.live()) / ACTOR_BYTES;
+  }
+
+  private void lookForLeaving() {
+    long count = room.leftCount();
+    long nowMs = clock.steadyMillis();
+    if (count != left) {
+      left = count;
+      leftMs = nowMs;
+    }
+    room.emptying(left > 0 && nowMs - leftMs < LEAVING_MS);
+  }
+
+  private HeapUse use() {
+    long used = 0;
+    long live = 0;
+    long most = 0;
+    for (MemoryPoolMXBean pool : pools) {
+      MemoryUsage now = pool.getUsage();
+      MemoryUsage collected = pool.getCollectionUsage();
+      used += now.getUsed();
+      live += collected == null ? now.getUsed() : collected.getUsed();
+      most += Math.max(0, now.getMax());
+    }
+    long collections = collectors.stream()
+        .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+        .sum();
+    return new HeapUse(used, live, most, collections);
+  }
+}

@@ -1,0 +1,29 @@
+package io.miso.node.engine.replica;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
+import java.util.function.BooleanSupplier;
+
+/** Decides when a replica with deadlines next needs attention (docs/adr/0032-expiry.md). */
+public final class ExpiryTimer {
+  /** How often a replica retries a purge that has to wait until the peers are in sync. */
+  private static final long RETRY_MS = 10 * 60_000;
+
+  private ExpiryTimer() {}
+
+  /** Returns when the next deadline passes or a purge is due, or {@link Deadlines#NEVER}. The state must be {@link Crdt#asOf} the given time. */
+  public static long nextMs(Crdt<?> state, long timeMs) {
+    long purgeMs = state.purgeDueMs(true);
+    if (purgeMs <= timeMs) {
+      purgeMs = Math.min(state.purgeDueMs(false), timeMs + RETRY_MS);
+    }
+    return Math.min(state.nextMs(timeMs), purgeMs);
+  }
+
+  /** Returns the state after any purge that is due. */
+  public static Crdt<?> purged(Crdt<?> state, long nowMs, BooleanSupplier peersInSync) {
+    return state.expires() && state.purgeDueMs(true) <= nowMs
+        ? state.purged(nowMs, peersInSync.getAsBoolean())
+        : state;
+  }
+}

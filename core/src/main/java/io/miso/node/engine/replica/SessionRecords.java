@@ -1,0 +1,263 @@
+package io.miso.node.engine.replica;
+
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Steps;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What sessions did to one copy, so that nothing is applied twice: for each session the number of the last operation applied, and the results
+ * that the client has not confirmed, which the session bounds. Operations are noted by the CRDT's actor alone, or the object's where there is none; any thread
+ * may look, and forget.
+ *
+ * <p>Each note has the version of the copy that has the effect: what is written to the disk with a state is what led to it.
+ */
+public final class SessionRecords {
+
+  /** Steps that are to be noted before what they changed is published. */
+  record Performed(Steps steps, List<StepResult> results) {}
+
+  /**
+   * What is on disk of one session.
+   *
+   * @param last the number of the last operation applied
+   * @param results of the last operations
+   * @param requests by number
+   */
+  public record Saved(
+      SessionId session,
+      long last,
+      List<StepResult> results,
+      Map<Long, List<StepResult>> requests) {}
+
+  /** Looks need no record; other steps get none where their CRDT could not be had, so they were not applied. */
+  private static final StepResult UNRECORDED = StepResult.of(
+      new Refused(
+          Reason.UNAVAILABLE,
+          "",
+          "operation not applied: later operations on this CRDT were applied first. Submit it again as a new operation."));
+
+  /** As above: of the results of a batch one that was looked at. */
+  private static final StepResult READ_AGAIN = StepResult.of(
+      new Refused(
+          Reason.UNAVAILABLE,
+          "",
+          "the batch was applied, but this read result was lost when the connection broke; repeat only the read"));
+
+  private record Noted<T>(T result, long version) {}
+
+  private static final class Kept {
+    private long last;
+    private final Deque<Noted<StepResult>> results = new ArrayDeque<>();
+
+    /** By number; most sessions have none. */
+    private Map<Long, Noted<List<StepResult>>> requests = Map.of();
+
+    boolean isAwaited() {
+      return !results.isEmpty() || !requests.isEmpty();
+    }
+
+    long firstResult() {
+      return last - results.size() + 1;
+    }
+
+    StepResult result(long number) {
+      long index = number - firstResult();
+      return index < 0
+          ? StepResult.of(new Refused(
+              Reason.INVALID,
+              "",
+              "operation " + number + " was resent after its result had been confirmed"))
+          : results.stream().skip(index).findFirst().orElseThrow().result();
+    }
+
+    void confirmed(long number) {
+      for (long i = Math.min(results.size(), number - firstResult() + 1); i > 0; i--) {
+        results.removeFirst();
+      }
+      last = Math.max(last, number);
+    }
+
+    void add(long number, StepResult result, long version) {
+      while (last < number - 1) {
+        results.addLast(new Noted<>(UNRECORDED, version));
+        last++;
+      }
+      if (number > last) {
+        // A state would be kept alive for nothing: it is looked at again.
+        results.addLast(
+            new Noted<>(result instanceof StepResult.State ? StepResult.DONE : result, version));
+        last = number;
+      }
+    }
+
+    void add(SessionRequest request, List<StepResult> answer, long version) {
+      requests = requests.isEmpty() ? new TreeMap<>() : requests;
+      requests.keySet().removeIf(number -> number <= request.confirmed());
+      List<StepResult> small = answer.stream()
+          .map(each -> each instanceof StepResult.State ? READ_AGAIN : each)
+          .toList();
+      requests.put(request.number(), new Noted<>(small, version));
+    }
+
+    Saved upTo(SessionId session, long version) {
+      List<StepResult> told = new ArrayList<>(results.size());
+      for (Noted<StepResult> each : results) {
+        if (each.version() > version) {
+          break;
+        }
+        told.add(each.result());
+      }
+      Map<Long, List<StepResult>> answers = new TreeMap<>();
+      requests.forEach((number, answer) -> {
+        if (answer.version() <= version) {
+          answers.put(number, answer.result());
+        }
+      });
+      return new Saved(session, firstResult() + told.size() - 1, told, answers);
+    }
+  }
+
+  /** There are many copies, and most have none. */
+  private Map<SessionId, Kept> records = Map.of();
+
+  private volatile boolean any;
+
+  public boolean isEmpty() {
+    return !any;
+  }
+
+  /** What was on disk with the first state of this copy. */
+  public synchronized void load(Collection<Saved> saved) {
+    for (Saved each : saved) {
+      Kept record = kept(each.session());
+      record.last = each.last();
+      each.results().forEach(result -> record.results.add(new Noted<>(result, 0)));
+      record.requests = new TreeMap<>();
+      each.requests()
+          .forEach((number, answer) -> record.requests.put(number, new Noted<>(answer, 0)));
+    }
+  }
+
+  /** What a client may ask for again of all that led to a version of the copy. */
+  public synchronized List<Saved> upTo(long version) {
+    List<Saved> saved = new ArrayList<>();
+    records.forEach((session, record) -> {
+      if (record.isAwaited()) {
+        Saved each = record.upTo(session, version);
+        if (!each.results().isEmpty() || !each.requests().isEmpty()) {
+          saved.add(each);
+        }
+      }
+    });
+    return saved;
+  }
+
+  /**
+   * Answers steps: those applied already from the record, the others by performing them. A look is performed in any case. {@link #note}
+   * has to follow before anybody sees what they changed.
+   */
+  Performed perform(Steps steps, Function<Step, StepResult> performer) {
+    Kept record = known(steps.session());
+    List<StepResult> results = new ArrayList<>(steps.steps().size());
+    long number = steps.first();
+    for (Step step : steps.steps()) {
+      results.add(
+          record != null && number <= record.last && !(step instanceof Step.Look)
+              ? record.result(number)
+              : performer.apply(step));
+      number++;
+    }
+    return new Performed(steps, results);
+  }
+
+  /** The steps are applied; a version of the copy will have their changes. */
+  synchronized void note(Performed performed, long version) {
+    Steps steps = performed.steps();
+    Kept record = kept(steps.session());
+    record.confirmed(steps.confirmed());
+    long number = steps.first();
+    for (StepResult result : performed.results()) {
+      record.add(number++, result, version);
+    }
+  }
+
+  /** A request is done; a version of the copy will have what it changed here. */
+  synchronized void note(SessionRequest request, List<StepResult> answer, long version) {
+    kept(request.session()).add(request, answer, version);
+  }
+
+  /** What a request that changed this copy came to; null where it did not. */
+  public synchronized @Nullable List<StepResult> answerTo(SessionRequest request) {
+    Kept record = records.get(request.session());
+    Noted<List<StepResult>> answer = record == null ? null : record.requests.get(request.number());
+    return answer == null ? null : answer.result();
+  }
+
+  /** Whether some of these steps were applied already. */
+  public boolean haveSomeOf(Steps steps) {
+    Kept record = known(steps.session());
+    return record != null && steps.first() <= record.last;
+  }
+
+  /** Whether there are results that a client has not confirmed, so that it may ask for them again. */
+  public synchronized boolean areAwaited() {
+    return any && records.values().stream().anyMatch(Kept::isAwaited);
+  }
+
+  /** The client has the results up to a number. */
+  synchronized void confirmed(SessionId session, long number) {
+    Kept record = records.get(session);
+    if (record != null) {
+      record.confirmed(number);
+    }
+  }
+
+  /** The client has the response to a request. */
+  public synchronized void confirmed(SessionRequest request) {
+    Kept record = records.get(request.session());
+    if (record != null && !record.requests.isEmpty()) {
+      record.requests.remove(request.number());
+    }
+  }
+
+  /** The session is over. */
+  synchronized void remove(SessionId session) {
+    if (any) {
+      records.remove(session);
+      any = !records.isEmpty();
+    }
+  }
+
+  /** All other sessions are over. */
+  public synchronized void retain(Predicate<SessionId> isKnown) {
+    if (any) {
+      records.keySet().removeIf(session -> !isKnown.test(session));
+      any = !records.isEmpty();
+    }
+  }
+
+  private synchronized @Nullable Kept known(SessionId session) {
+    return records.get(session);
+  }
+
+  private Kept kept(SessionId session) {
+    records = records.isEmpty() ? new HashMap<>() : records;
+    any = true;
+    return records.computeIfAbsent(session, each -> new Kept());
+  }
+}

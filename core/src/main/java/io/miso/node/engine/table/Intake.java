@@ -1,0 +1,80 @@
+package io.miso.node.engine.table;
+
+import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.types.Growth;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What of the states that peers send is taken: all while there is room on the heap, else what does not make it grow. Thread-safe. */
+public final class Intake {
+
+  /** A state or delta that a peer sent. */
+  public record Incoming(CrdtKey key, Crdt<?> state) {}
+
+  /**
+   * What of a batch is to be joined.
+   *
+   * @param untaken the rest, for the peer to hear of; the sequence is not set
+   */
+  public record Taken(List<Incoming> states, BatchRefusal untaken) {}
+
+  /** Where all is taken. */
+  public static final BatchRefusal NOTHING = BatchRefusal.getDefaultInstance();
+
+  private final CrdtTable table;
+  private final HeapRoom room;
+
+  public Intake(CrdtTable table, HeapRoom room) {
+    this.table = table;
+    this.room = room;
+  }
+
+  /**
+   * Takes all where there is room on the heap. Another state that is joined at the same time may change what is refused, by no more than itself.
+   *
+   * @param states those of the batch, in its order
+   * @param always whether a CRDT is taken whatever it weighs: one that this node asked for, or a function would read it as empty
+   */
+  public Taken take(Batch batch, List<Incoming> states, Predicate<CrdtKey> always) {
+    if (!room.isFull()) {
+      return new Taken(states, NOTHING);
+    }
+    List<Incoming> taken = new ArrayList<>();
+    BatchRefusal.Builder untaken = BatchRefusal.newBuilder();
+    for (int i = 0; i < states.size(); i++) {
+      Incoming theirs = states.get(i);
+      @Nullable CrdtHandle here = table.get(theirs.key());
+      @Nullable
+      Published mine = here == null || here.published().version() == 0 ? null : here.published();
+      // What a deletion left has to be everywhere before it can go.
+      boolean isTombstone = batch.getUpdates(i).getFull() && !theirs.state().isLive();
+      if (always.test(theirs.key())
+          || (mine == null ? isTombstone : hasRoomToJoin(here, mine, theirs.state()))) {
+        taken.add(theirs);
+      } else if (mine == null) {
+        untaken.addLacking(KeyHash.of(theirs.key()));
+      } else {
+        untaken.addGrowing(KeyHash.of(theirs.key()));
+      }
+    }
+    return new Taken(taken, untaken.build());
+  }
+
+  /** What makes no state grow may still need an actor, and a peer that has much to tell could fill the rest of the heap with them. */
+  private boolean hasRoomToJoin(@Nullable CrdtHandle here, Published mine, Crdt<?> theirs) {
+    boolean hasActor = here != null && here.isStarted();
+    return (hasActor || !room.hasTooManyActors()) && !Growth.isOf(mine.state(), theirs);
+  }
+
+  public static int count(BatchRefusal untaken) {
+    return untaken.getLackingCount() + untaken.getGrowingCount();
+  }
+}

@@ -1,0 +1,79 @@
+package io.miso.node.engine.table;
+
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.replica.CrdtCommand;
+import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import java.util.Map;
+
+/** What objects ask of the overlay. Thread-safe, nothing blocks. */
+public interface Replication {
+
+  /**
+   * Hands deltas of local updates to the peers that run the function.
+   *
+   * @param deltas of CRDTs of one object; several were changed together, and leave in one batch where it has room for them
+   */
+  void publish(Map<CrdtKey, Delta> deltas);
+
+  /** Has a peer asked whether it has all of a CRDT; answered by {@link CrdtCommand.Acknowledged} where it does. */
+  void confirm(NodeId peer, CrdtKey key);
+
+  /**
+   * Asks every reachable holder for what it has, joins what comes and then runs {@code proceed}: after the first full state, after the
+   * last answer, or when the restore timeout is over, whichever is first.
+   *
+   * @param name a CRDT's name; empty for everything in the object
+   */
+  void restore(ObjectKey object, String name, Runnable proceed);
+
+  /** Whether there is nobody to ask about a function, so that a {@link #restore} is over before it began; it is counted as one then. */
+  default boolean restoresAtOnce(String function) {
+    return false;
+  }
+
+  /** State of a function came into being here. */
+  void held(String function);
+
+  /** The last copy of a function was dropped. */
+  void released(String function);
+
+  /** Has a peer asked for rights; the action, which must only send a message, runs once its answer is joined, or at once where it cannot be asked. */
+  default void askForRights(RightsQuestion question, Runnable answered) {
+    answered.run();
+  }
+
+  /** Tells a peer that a copy here is about to go: it may ask for its rights. */
+  default void offerRights(NodeId peer, CrdtKey key) {}
+
+  /** Whether a peer is of a release that takes all beginnings of a bounded counter for one (docs/adr/0025-beginnings-and-rights.md). */
+  default boolean hasOlderPeers() {
+    return false;
+  }
+
+  /** Returns true if all peers support expiry. */
+  default boolean allExpire() {
+    return true;
+  }
+
+  /** Returns true if all peers support the expiry of map fields. */
+  default boolean allEndFields() {
+    return true;
+  }
+
+  /** Returns true if a peer applies deadlines by the rules of release 0.2. */
+  default boolean hasLegacyExpiryPeers() {
+    return false;
+  }
+
+  /** Returns true if every peer that holds the function has been connected for long enough to exchange all changes. */
+  default boolean holdersInSync(String function) {
+    return holders(function).holding().isEmpty();
+  }
+
+  /** Who else has a function, as this node knows it now. */
+  Holders holders(String function);
+}

@@ -1,5 +1,0 @@
-/** What nodes ask each other, and what they answer: states for a restore, rights, summaries of large states. In: questions, and the copies here. Out: frames. */
-@NullMarked
-package io.miso.node.exchange;
-
-import org.jspecify.annotations.NullMarked;

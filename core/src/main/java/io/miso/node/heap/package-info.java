@@ -1,5 +1,0 @@
-/** How full the heap is, so that a node refuses what would make it grow before it ends for want of memory. In: what the collector tells. Out: whether there is room. */
-@NullMarked
-package io.miso.node.heap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,246 @@
+package io.miso.node.membership;
+
+import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.identity.NodeId;
+import io.miso.node.membership.PeerFinder.Candidate;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.PeerStream;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Runner;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.Seed;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Node discovery: has every finder look for nodes, and performs what {@link Dialling} and {@link Membership} decide: one stream to each node, which its
+ * {@link io.miso.node.replication.peer.PeerCore} takes over. Nobody is told to leave for being alone.
+ */
+public final class NodesCore implements Core<Consumer<NodesCore>> {
+  /** Nodes that start together take a moment to find each other; that is worth no line. */
+  private static final Duration UNREACHABLE_NOTICE = Duration.ofSeconds(3);
+
+  /** First operations wait no longer for nodes where they were before: they may be gone, or elsewhere. */
+  private static final Duration PATIENCE_WITH_OLD_ADDRESSES = Duration.ofSeconds(3);
+
+  private final OverlayScope scope;
+  private final Runner<Consumer<NodesCore>> runner;
+  private final Handshake handshake;
+  private final PeerStreams streams;
+  private final Dialling dialling;
+  private final Membership membership;
+  private final Notices notices;
+  private final NewStreams newStreams = new NewStreams();
+  private boolean leaving;
+
+  private NodesCore(OverlayScope scope, Runner<Consumer<NodesCore>> runner) {
+    this.scope = scope;
+    this.runner = runner;
+    NodeSettings settings = scope.settings();
+    this.handshake =
+        new Handshake(scope.self(), scope.incarnation(), scope.random().nextLong(), settings);
+    this.streams = new PeerStreams(scope.self(), settings.peers().maxConnected());
+    this.notices = new Notices(settings.peers().maxKnown(), scope.clock()::steadyMillis);
+    AddressBook book = new AddressBook(settings.peers(), scope.random());
+    this.dialling = new Dialling(scope.self(), book, scope.firstRound(), streams, new Dials());
+    this.membership = new Membership(
+        handshake, settings, streams, dialling, notices, new Peers(), scope.limits());
+    scope.transport().acceptWith(newStreams::accepted);
+    scope.firstRound().expectLooks(scope.finders().size());
+    scope.listen((finder, found) -> runner.tell(nodes -> nodes.looked(finder, found, null)));
+    later("first round", settings.restore().firstRoundTimeout(), this::firstRoundTimedOut);
+    later("no peer yet", settings.discovery().noPeerNotice(), this::noPeerYet);
+    runner.tellEvery("look", settings.discovery().interval(), NodesCore::lookAgain);
+    dialling.introduced(scope.before());
+    later("those of before", PATIENCE_WITH_OLD_ADDRESSES, () -> dialling.settled(scope.before()));
+    look(true);
+  }
+
+  public static Function<Runner<Consumer<NodesCore>>, Core<Consumer<NodesCore>>> of(
+      OverlayScope scope) {
+    return runner -> new NodesCore(scope, runner);
+  }
+
+  @Override
+  public void handle(Consumer<NodesCore> message) {
+    message.accept(this);
+  }
+
+  /** A peer knows of other nodes. */
+  public void introduced(KnownNodes nodes) {
+    dialling.introduced(nodes);
+  }
+
+  /** A peer's function row is merged. */
+  public void rowReceived(PeerIdentity peer) {
+    membership.rowReceived(peer.id());
+  }
+
+  /** A peer said goodbye for good. */
+  public void departed(PeerIdentity peer) {
+    membership.departed(peer);
+  }
+
+  /** This node goes: says goodbye to every peer; the action runs once that is done. */
+  public void leave(Runnable left) {
+    leaving = true;
+    membership.leave();
+    scope.leaveFinders().thenRun(left);
+  }
+
+  private void lookAgain() {
+    if (!leaving) {
+      look(false);
+    }
+  }
+
+  private void look(boolean isFirst) {
+    for (PeerFinder finder : scope.finders()) {
+      var unused = finder.look().handle((candidates, failure) -> {
+        runner.tell(nodes -> {
+          nodes.looked(finder, failure == null ? candidates : List.of(), failure);
+          if (isFirst) {
+            scope.firstRound().looked();
+          }
+        });
+        return null;
+      });
+    }
+  }
+
+  private void looked(PeerFinder finder, List<Candidate> candidates, @Nullable Throwable failure) {
+    notices.looked(finder, failure);
+    for (Candidate candidate : candidates) {
+      dialling.found(candidate, finder.configured());
+    }
+  }
+
+  /** After a failure nobody said that the node goes, and finders have threads of their own. */
+  @Override
+  public void stopped() {
+    var unused = scope.leaveFinders();
+  }
+
+  private void startHandshakeTimer(StreamLink link) {
+    later(link, scope.settings().peers().handshakeTimeout(), () -> {
+      if (membership.timedOut(link)) {
+        startHandshakeTimer(link);
+      }
+    });
+  }
+
+  private void firstRoundTimedOut() {
+    scope.firstRound().timeOut();
+    notices.firstRoundOver(streams.peers(), scope.finders());
+  }
+
+  private void noPeerYet() {
+    if (streams.peers().isEmpty()) {
+      notices.noPeerYet(scope.settings().discovery());
+    }
+  }
+
+  private void stillUnreachable(Seed address, String cause) {
+    if (dialling.stillUnreachable(address)) {
+      notices.unreachable(address, cause);
+    }
+  }
+
+  /** One action for one subject. */
+  private void later(Object subject, Duration delay, Runnable action) {
+    runner.tellAfter(subject, delay, nodes -> action.run());
+  }
+
+  /** Streams that no peer's core takes yet: their first frame comes here, and their end. */
+  private final class NewStreams implements StreamLink.Receiver {
+    /** A peer opened a stream. */
+    private StreamLink accepted(PeerStream stream) {
+      StreamLink link = new StreamLink(false, this);
+      link.bind(stream);
+      runner.tell(nodes -> {
+        if (membership.opened(link)) {
+          startHandshakeTimer(link);
+        }
+      });
+      return link;
+    }
+
+    @Override
+    public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
+      runner.tell(nodes -> {
+        runner.cancel(link);
+        membership.firstFrame(link, frame, handled);
+      });
+    }
+
+    @Override
+    public void closed(StreamLink link, @Nullable Throwable cause) {
+      runner.tell(nodes -> {
+        runner.cancel(link);
+        membership.ended(link, cause);
+      });
+    }
+  }
+
+  private final class Dials implements Dialling.Effects {
+    @Override
+    public void dial(Seed address) {
+      StreamLink link = new StreamLink(true, newStreams);
+      long number = streams.dialled(link, address);
+      startHandshakeTimer(link);
+      link.bind(scope.transport().dial(address, own -> handshake.hello(own, number), link));
+    }
+
+    @Override
+    public void dialLater(Seed address, Duration delay) {
+      NodesCore.this.later(address, delay, () -> dialling.due(address));
+    }
+
+    @Override
+    public void remember(Seed address, @Nullable Throwable cause) {
+      String why = Causes.describe(cause);
+      later(
+          List.of("unreachable", address),
+          UNREACHABLE_NOTICE,
+          () -> stillUnreachable(address, why));
+    }
+  }
+
+  private final class Peers implements Membership.Effects {
+    @Override
+    public Seed ownAddressTowards(Seed peer) {
+      return scope.transport().ownAddressTowards(peer);
+    }
+
+    @Override
+    public void attach(PeerIdentity peer, StreamLink link, Runnable attached) {
+      scope.peers().tell(peers -> peers.attach(peer, link, attached));
+    }
+
+    @Override
+    public void introduce(PeerFrame knownNodes) {
+      scope.peers().tell(peers -> peers.tellAll(knownNodes));
+    }
+
+    @Override
+    public void remove(NodeId id, boolean forGood) {
+      scope.peers().tell(peers -> peers.remove(id));
+      scope.functions().tell(functions -> functions.forget(id, forGood));
+    }
+
+    @Override
+    public void nodeIdIsCopied() {
+      scope.births().renew(new NodeId(scope.random().nextLong(), scope.random().nextLong()));
+    }
+
+    @Override
+    public void later(Object subject, Duration delay, Runnable action) {
+      NodesCore.this.later(subject, delay, action);
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.miso.node.membership;
+
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.node.membership.Handshake.Verdict;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.Discovery;
+import io.miso.node.settings.NodeSettings.Seed;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What node discovery tells the operator: once where it would repeat itself, and with what to do. */
+public final class Notices {
+  /** Operators know node discovery, not its parts. */
+  private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.discovery.NodeDiscovery");
+
+  /** Of one reason, about what comes from one host. */
+  private static final int LINES_PER_HOST = 10;
+
+  private final int maxRemembered;
+  private final Map<String, Set<String>> said = new HashMap<>();
+  private final Set<String> failing = new HashSet<>();
+  private boolean saidForgotten;
+  private final Arrivals arrivals;
+  private final LongSupplier nowMs;
+
+  /**
+   * @param maxRemembered how many subjects of lines are remembered, and so reported
+   * @param nowMs of a steady clock
+   */
+  public Notices(int maxRemembered, LongSupplier nowMs) {
+    this.maxRemembered = maxRemembered;
+    this.arrivals = new Arrivals(maxRemembered);
+    this.nowMs = nowMs;
+  }
+
+  /** A node that was never met. Several may be on one machine. */
+  void connected(PeerIdentity peer) {
+    int untold = arrivals.came(peer.address().host(), peer.id(), LINES_PER_HOST, nowMs.getAsLong());
+    if (untold >= 0) {
+      LOG.info("peer {} connected{}", peer, besides(untold));
+    }
+  }
+
+  /** It is back under the id it had. */
+  void back(PeerIdentity peer) {
+    LOG.info("peer {} reconnected", peer);
+  }
+
+  void lost(PeerIdentity peer, String cause) {
+    if (arrivals.wasAnnounced(peer.id())) {
+      LOG.info("peer {} is unreachable ({}); retrying until it reconnects", peer, cause);
+    }
+  }
+
+  /** Another stream is to come in a moment, so that nobody has to know. */
+  void betweenStreams(PeerIdentity peer) {
+    LOG.debug("replacing a duplicate stream to peer {}", peer);
+  }
+
+  void left(PeerIdentity peer) {
+    if (arrivals.wasAnnounced(peer.id())) {
+      LOG.info("peer {} left", peer);
+    }
+  }
+
+  void replaced(PeerIdentity old, PeerIdentity by) {
+    int untold = arrivals.came(by.address().toString(), by.id(), 1, nowMs.getAsLong());
+    if (untold >= 0) {
+      LOG.info(
+          "peer {} reconnected as a new node: id {} replaces {}{}",
+          by,
+          by.id(),
+          old.id(),
+          besides(untold));
+    }
+  }
+
+  private static String besides(int untold) {
+    return untold == 0
+        ? ""
+        : "; " + untold
+            + " more connected from there since the last such message, each with a new id. A node without its"
+            + " data directory gets a new id at every start.";
+  }
+
+  /** Two nodes that live say the same address. */
+  void sameAddress(PeerIdentity one, PeerIdentity other) {
+    boolean ordered = one.id().compareTo(other.id()) < 0;
+    PeerIdentity first = ordered ? one : other;
+    PeerIdentity second = ordered ? other : one;
+    if (isNew("same address", first.id() + " " + second.id())) {
+      LOG.warn(
+          "nodes {} ({}) and {} ({}) both advertise the address {}, so only one of them is reachable there."
+              + " Give each node its own address with MISO_NODE_IP and MISO_GRPC_PORT.",
+          first.id(),
+          first.name(),
+          second.id(),
+          second.name(),
+          first.address());
+    }
+  }
+
+  /** Names are labels. */
+  void sameName(PeerIdentity one, String other) {
+    if (isNew("same name", one.name())) {
+      LOG.info(
+          "{} and {} have the same name. This is harmless, but logs and status output cannot distinguish them;"
+              + " give each node its own MISO_NODE_NAME.",
+          one,
+          other);
+    }
+  }
+
+  /** The peer's stream is closed for what it did. */
+  void misbehaved(PeerIdentity peer, String fault, Duration pause) {
+    LOG.warn(
+        "peer {} {}; closing its stream and rejecting new ones for {} s. Check that both nodes run the same release.",
+        peer,
+        fault,
+        pause.toSeconds());
+  }
+
+  /** Somebody who did not pass the handshake. */
+  void strangerMisbehaved(String remote, String fault) {
+    if (isNew("stranger " + host(remote), fault)) {
+      LOG.warn("{} opened a stream and {}; closing it", remote, fault);
+    }
+  }
+
+  void forgotten(PeerIdentity peer, int maxGone) {
+    if (!saidForgotten) {
+      LOG.warn(
+          "more than {} peers are offline (miso.peers.max-disconnected): dropping {}, which has been offline longest."
+              + " Further peers will be dropped in the same way without a message.",
+          maxGone,
+          peer);
+    }
+    saidForgotten = true;
+  }
+
+  /** Told once until it works again. */
+  public void looked(PeerFinder finder, @Nullable Throwable failure) {
+    if (failure == null) {
+      failing.remove(finder.name());
+    } else if (failing.add(finder.name())) {
+      LOG.warn(
+          "peer discovery via {} failed: {}. Retrying; check miso.discovery.",
+          finder.name(),
+          Causes.describe(failure));
+    }
+  }
+
+  /** This node refused another. */
+  void refused(String remote, Verdict.Rejected rejected) {
+    boolean first = rejected.reason() == Goodbye.Reason.TOO_MANY_PEERS
+        // Who is one too many is another one each time.
+        ? isNew(rejected.reason().name(), "")
+        : isNew(rejected.reason() + host(remote), rejected.who());
+    if (first) {
+      LOG.warn("rejected {} at {}: {}", rejected.who(), remote, rejected.detail());
+    }
+  }
+
+  void refusedBy(String remote, Goodbye goodbye) {
+    if (isNew("refused by " + host(remote), remote + goodbye.getReason())) {
+      LOG.warn(
+          "{} rejected this node, reporting: {} ({}); {}",
+          remote,
+          shortened(goodbye.getDetail()),
+          goodbye.getReason(),
+          switch (goodbye.getReason()) {
+            case TOO_MANY_PEERS -> "retrying";
+            case COPIED_NODE_ID ->
+              "meanwhile this node writes under a new id, so no update is lost";
+            default -> "check MISO_CLUSTER_NAME and the releases of both nodes";
+          });
+    }
+  }
+
+  /** Whether nothing was said of the subject yet; what cannot be remembered any more counts as said. */
+  private boolean isNew(String kind, String subject) {
+    Set<String> subjects = said.get(kind);
+    if (subjects == null) {
+      if (said.size() >= maxRemembered) {
+        return false;
+      }
+      subjects = new HashSet<>();
+      said.put(kind, subjects);
+    }
+    return subjects.size() < LINES_PER_HOST && subjects.add(subject);
+  }
+
+  /** Ports change with every connection. */
+  private static String host(String remote) {
+    int colon = remote.lastIndexOf(':');
+    return colon < 0 ? remote : remote.substring(0, colon);
+  }
+
+  private static String shortened(String text) {
+    return text.length() <= NodeSettings.LONGEST_NODE_NAME
+        ? text
+        : text.substring(0, NodeSettings.LONGEST_NODE_NAME) + "...";
+  }
+
+  /** First operations wait no longer. A node with no way to find others is alone on purpose, and waits to be found. */
+  public void firstRoundOver(List<PeerIdentity> peers, List<PeerFinder> finders) {
+    if (peers.isEmpty() && !finders.isEmpty()) {
+      LOG.info(
+          "no peer reached yet: until one connects, reads return only this node's data, which may be stale");
+    }
+  }
+
+  public void noPeerYet(Discovery discovery) {
+    NoPeerNotice notice = NoPeerNotice.of(discovery);
+    LOG.atLevel(notice.level()).log(notice.text());
+  }
+
+  public void unreachable(Seed address, String cause) {
+    LOG.warn(
+        "seed {} is unreachable ({}). Retrying; check MISO_SEEDS and that a node runs there.",
+        address,
+        cause);
+  }
+}

@@ -1,0 +1,108 @@
+package io.miso.node.membership.rejoin;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
+import io.miso.crdt.Crdt;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.identity.NodeId;
+import io.miso.node.inspection.ReadableValue;
+import io.miso.node.operation.CrdtKey;
+import io.miso.surroundings.OwnerAlone;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * States for people and for programs: JSON lines, one CRDT each, with its value, its expiry times and its state as the {@code CrdtState} of {@code
+ * state.proto}. Readable for its owner alone; it has its name once all of it is on disk.
+ */
+public final class ExportFile {
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
+  private static final boolean POSIX =
+      FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+
+  private ExportFile() {}
+
+  /** The file of one event: named after the node, by the id under which it held the states, and the time. */
+  public static Path in(Path directory, NodeId node, long atMs) {
+    String name = "miso-export-" + node.hex() + "-" + TIME.format(Instant.ofEpochMilli(atMs));
+    return directory.resolve(name + ".jsonl");
+  }
+
+  /**
+   * Writes the states, or nothing under that name.
+   *
+   * @throws IOException where the directory cannot be made or the file not be written
+   */
+  public static void write(Path file, Map<CrdtKey, Crdt<?>> states) throws IOException {
+    Path directory = file.toAbsolutePath().getParent();
+    Files.createDirectories(directory);
+    Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+    Files.deleteIfExists(unfinished);
+    try {
+      writeAll(unfinished, states);
+      Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      Files.deleteIfExists(unfinished);
+      throw e;
+    }
+    if (POSIX) {
+      // The name is in the directory, which goes to disk by itself.
+      try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
+        names.force(true);
+      }
+    }
+  }
+
+  private static void writeAll(Path file, Map<CrdtKey, Crdt<?>> states) throws IOException {
+    try (FileChannel channel = FileChannel.open(
+        file,
+        Set.<OpenOption>of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+        OwnerAlone.with("rw-------"))) {
+      OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
+      lines(states, out);
+      out.flush();
+      channel.force(true);
+    }
+  }
+
+  private static void lines(Map<CrdtKey, Crdt<?>> states, OutputStream out) throws IOException {
+    try (JsonGenerator json = JSON.createGenerator(out)) {
+      json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+      json.setPrettyPrinter(new MinimalPrettyPrinter("\n"));
+      for (Map.Entry<CrdtKey, Crdt<?>> each : states.entrySet()) {
+        line(each.getKey(), each.getValue(), json);
+      }
+      json.writeRaw('\n');
+    }
+  }
+
+  private static void line(CrdtKey key, Crdt<?> state, JsonGenerator json) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("function", key.object().function());
+    json.writeStringField("object", key.object().objectId());
+    json.writeStringField("name", key.name());
+    json.writeStringField("type", key.type().label());
+    json.writeFieldName("value");
+    ReadableValue.write(state, json);
+    ReadableValue.writeExpiry(state.endMs(), json);
+    json.writeBinaryField("state", StateCodec.encode(state).toByteArray());
+    json.writeEndObject();
+  }
+}

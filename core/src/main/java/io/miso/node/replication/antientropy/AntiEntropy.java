@@ -1,0 +1,426 @@
+package io.miso.node.replication.antientropy;
+
+import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.Digests;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.digest.CopyDigest;
+import io.miso.node.replication.digest.DigestEntry;
+import io.miso.node.replication.digest.FunctionDigests;
+import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.Withheld;
+import io.miso.node.replication.outbox.Known;
+import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.outbox.Packing;
+import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.settings.NodeSettings;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Finds what deltas did not bring to one peer, and has it sent: pure. Copies of functions that both nodes want are compared when the
+ * stream opens, when one of them begins to want a function, and periodically. What this node only holds is offered to a peer that wants
+ * it until the peer has it all.
+ */
+public final class AntiEntropy {
+  private static final double JITTER = 0.25;
+
+  /** After the first round of a stream, which leaves out what is just changing. */
+  private static final long FOLLOW_UP_MS = 1_000;
+
+  private final NodeSettings.Replication settings;
+  private final Outbox outbox;
+  private final PeerTraffic traffic;
+  private final Copies copies;
+  private final RandomGenerator random;
+  private final Consumer<PeerFrame> peer;
+  private final Acknowledgements acknowledged;
+  private final Sharing sharing;
+  private final Offers offers;
+  private final Leftovers leftovers;
+  private final Withheld withheld;
+  private final Reconciliation reconciliation;
+
+  /** What of the copies that are compared the peer was not seen to have. */
+  private final Unsettled differing = new Unsettled();
+
+  private Set<CrdtKey> onTheirWay = Set.of();
+  private boolean takesLeftovers;
+  private long nowMs;
+  private long nextRoundMs;
+  private long nextOffersMs;
+
+  /** Of how many copies something was known or withheld after {@link #forgetDropped}. */
+  private int remembered;
+
+  /** Who is told what the peer has of copies that may be needed no more. */
+  @FunctionalInterface
+  public interface Acknowledgements {
+    /** The peer had this version at that time or later. */
+    void acknowledged(CrdtKey key, long version, long asOfMs);
+  }
+
+  /**
+   * @param peer takes frames for the peer
+   * @param acknowledged told which versions the peer has of copies that may be needed no more
+   */
+  public AntiEntropy(
+      NodeSettings.Replication settings,
+      FunctionRow own,
+      Outbox outbox,
+      PeerTraffic traffic,
+      Copies copies,
+      RandomGenerator random,
+      Consumer<PeerFrame> peer,
+      Acknowledgements acknowledged) {
+    this.settings = settings;
+    this.sharing = new Sharing(own);
+    this.outbox = outbox;
+    this.traffic = traffic;
+    this.copies = copies;
+    this.withheld = new Withheld(settings.repairInterval());
+    this.offers = new Offers(outbox, copies, sharing, withheld);
+    this.reconciliation = new Reconciliation(new PeerView(), (outbox.bounds().mostAside() + 1) / 2);
+    this.random = random;
+    this.peer = peer;
+    this.acknowledged = acknowledged;
+    this.leftovers = new Leftovers(outbox, copies, acknowledged);
+    outbox.known().whenForgotten(this::reopen);
+  }
+
+  private void reopen(CrdtKey key) {
+    differing.reopen(key);
+    leftovers.reopen(key);
+    offers.reopen(key);
+  }
+
+  private final class PeerView implements Reconciliation.View {
+    @Override
+    public boolean isOnItsWay(CopyDigest copy) {
+      return onTheirWay.contains(copy.key()) || nowMs < copy.quietAtMs();
+    }
+
+    @Override
+    public boolean isKnown(CopyDigest copy) {
+      return outbox.known().has(copy.key(), copy.version());
+    }
+
+    @Override
+    public void repair(CopyDigest copy) {
+      withheld.has(copy.key());
+      if (!copy.live() || !withheld.isInVain(copy.key(), nowMs)) {
+        traffic.repaired();
+        outbox.addFull(copy.key());
+      }
+    }
+
+    @Override
+    public void repairAll(CopyDigest copy) {
+      // By its clock it is over. Who has some of it lacks the rest.
+      if (copy.expires() && isKnown(copy)) {
+        return;
+      }
+      if (withheld.isFull() && copy.live()) {
+        withhold(copy.key());
+      } else {
+        repair(copy);
+      }
+    }
+
+    @Override
+    public void same(CopyDigest copy) {
+      outbox.known().same(copy.key(), copy.version());
+      if (!copy.live()) {
+        acknowledged.acknowledged(copy.key(), copy.version(), Known.SOMETIME);
+      }
+    }
+
+    @Override
+    public void same(DigestTable table, long first, long last) {
+      table.functions().forEach((function, digests) -> {
+        differing.settle(function, digests.live(), first, last, this::learned);
+        digests.leftovers().iterator(first, last).forEachRemaining(this::learned);
+      });
+    }
+
+    private boolean learned(DigestEntry entry) {
+      if (!entry.isEvicted()) {
+        entry.copies().forEach(this::same);
+      }
+      return true;
+    }
+  }
+
+  /** Until its row comes, nothing is known of what the peer wants. */
+  public void streamLost() {
+    withheld.clear().forEach(outbox.known()::forget);
+    reconciliation.mayFindMore();
+    sharing.peerUnknown();
+    forgetUnshared();
+  }
+
+  public void ownRow(FunctionRow row, long now) {
+    Set<String> before = sharing.compared();
+    sharing.own(row);
+    changed(before, now);
+  }
+
+  /** The peer's row, or a newer one. What it does not want is not sent. */
+  public void peerRow(FunctionRow row, long now) {
+    Set<String> before = sharing.compared();
+    if (!sharing.isPeerKnown()) {
+      schedule(now);
+    }
+    sharing.peer(row);
+    outbox.dropUnsent(key -> !sharing.wantedThere(key.object().function()));
+    outbox.known().forgetIf(key -> !isFor(key));
+    changed(before, now);
+  }
+
+  /** Whether the peer is told of a CRDT. */
+  private boolean isFor(CrdtKey key) {
+    String function = key.object().function();
+    return sharing.wantedThere(function)
+        || (broughtTo().contains(function) && copies.isTombstone(key));
+  }
+
+  /** Functions of which the peer is told what deletions left, and nothing else. */
+  private Set<String> broughtTo() {
+    return takesLeftovers ? sharing.onlyHeldThere() : Set.of();
+  }
+
+  private void changed(Set<String> before, long now) {
+    if (!before.containsAll(sharing.compared())) {
+      startRound(now);
+      nextRoundMs = now + FOLLOW_UP_MS;
+    }
+    forgetUnshared();
+    offers.offer();
+  }
+
+  private void forgetUnshared() {
+    differing.retain(sharing.compared());
+    leftovers.retain(union(sharing.compared(), broughtTo()));
+    offers.forgetUnshared();
+  }
+
+  private static Set<String> union(Set<String> one, Set<String> other) {
+    Set<String> all = new TreeSet<>(one);
+    all.addAll(other);
+    return all;
+  }
+
+  /** A stream to the peer opened. */
+  public void attached(PeerIdentity peer) {
+    takesLeftovers = peer.takesLeftovers();
+  }
+
+  /** What deletions left, here and in what the peer sends. */
+  public Leftovers leftovers() {
+    return leftovers;
+  }
+
+  /** As below, on a node that has room. */
+  public void tick(long now) {
+    tick(now, false);
+  }
+
+  /**
+   * Compares and offers, where it is time to.
+   *
+   * @param isFull whether the heap here is: then copies go on differing, however often they are compared
+   */
+  public void tick(long now, boolean isFull) {
+    long interval = settings.repairInterval().toMillis();
+    if (!sharing.isPeerKnown()) {
+      return;
+    }
+    long mostAside = outbox.bounds().mostAside();
+    boolean goesOn = reconciliation.mayHaveLeftSome()
+        && !isFull
+        && !withheld.isFull()
+        && outbox.waiting() <= mostAside / 8;
+    if (goesOn || now >= nextRoundMs || nextRoundMs - now > 2 * interval) {
+      startRound(now);
+    }
+    if (outbox.waiting() >= mostAside) {
+      reconciliation.mayFindMore();
+    }
+    outbox
+        .undelivered()
+        .caughtUp(function -> sharing.compared().contains(function)
+            ? reconciliation.findsNoMore()
+            : !sharing.offers(function));
+    differing.letGo(function -> copies.digests(function).live());
+    if (outbox.known().size() + withheld.size() > remembered + mostAside) {
+      forgetDropped();
+    }
+    // Rounds that the peer begins put off those of this node, for ever where it is always first.
+    if (now >= nextOffersMs || nextOffersMs - now > interval) {
+      nextOffersMs = now + interval;
+      offers.offer();
+      leftovers.bring(broughtTo());
+      leftovers.acknowledge(union(sharing.compared(), union(sharing.offered(), broughtTo())));
+      forgetDropped();
+    }
+  }
+
+  /** Whether the peer was seen to have the same of a copy that is on disk alone. */
+  public boolean isSame(String function, DigestEntry aside) {
+    return differing.isSettled(function, aside);
+  }
+
+  /** Of copies that were dropped here, or left memory, something would be known for ever. */
+  private void forgetDropped() {
+    long held = Stream.of(sharing.compared(), sharing.offered(), broughtTo())
+        .flatMap(Set::stream)
+        .distinct()
+        .mapToLong(copies::here)
+        .sum();
+    if (outbox.known().size() > held) {
+      outbox.known().forgetIf(key -> !copies.isHere(key));
+    }
+    if (withheld.size() > held) {
+      withheld.forgetIf(key -> !copies.isHere(key));
+    }
+    remembered = outbox.known().size() + withheld.size();
+  }
+
+  /** Whether the peer's row came on this stream. */
+  public boolean isPeerKnown() {
+    return sharing.isPeerKnown();
+  }
+
+  /** Whether the peer is known not to want updates of the function. */
+  public boolean isUnwanted(String function) {
+    return sharing.unwantedThere(function);
+  }
+
+  public void take(Digests frame, long now) {
+    if (Reconciliation.isStart(frame)) {
+      schedule(now);
+    }
+    prepare(now);
+    reconciliation
+        .take(frame, table(), now)
+        .ifPresent(answer -> peer.accept(Frames.digests(answer)));
+  }
+
+  /**
+   * The peer says whether its heap is full. Then nothing waits for it any more that it may not have at all; once there is room, it gets what it did not
+   * take.
+   *
+   * @param asked whether the peer asked for a CRDT
+   */
+  public void full(boolean isFull, Predicate<CrdtKey> asked, long now) {
+    if (isFull == withheld.isFull()) {
+      return;
+    }
+    if (isFull) {
+      withheld.begin();
+      outbox.dropWhole(
+          key -> outbox.known().get(key) == null && !copies.isTombstone(key) && !asked.test(key));
+      return;
+    }
+    // What came to be known since it was refused may be of a time before.
+    withheld.clear().forEach(outbox.known()::forget);
+    if (sharing.isPeerKnown()) {
+      startRound(now);
+      nextRoundMs = now + FOLLOW_UP_MS;
+      offers.offer();
+    }
+  }
+
+  /** What the peer is not sent because its heap is full. */
+  public Withheld withheld() {
+    return withheld;
+  }
+
+  /** Whether the peer has no room for what it lacks of a copy, as far as is known. With a small one it is tried: another value may be as small as the last. */
+  public boolean isInVain(Copies.Copy copy, long now) {
+    CrdtKey key = copy.key();
+    Crdt<?> state = copy.latest().state();
+    return withheld.isInVain(key, now)
+        && copy.latest().isLive()
+        && (withheld.isLacking(key) || state.weight() > Packing.DIRECT_BYTES)
+        && !outbox.known().has(key, copy.latest().version());
+  }
+
+  /** Of changes, those that the peer is sent: of a CRDT that it does not have a full one is told once there is room, or what a deletion left. */
+  public Map<CrdtKey, Delta> sent(Map<CrdtKey, Delta> deltas) {
+    if (!withheld.isFull()) {
+      return deltas;
+    }
+    Map<CrdtKey, Delta> sent = new LinkedHashMap<>();
+    deltas.forEach((key, delta) -> {
+      boolean isNew = delta.versions().from() == 0 && outbox.known().get(key) == null;
+      if (copies.isTombstone(key)) {
+        withheld.has(key);
+        sent.put(key, delta);
+      } else if (isNew || withheld.isLacking(key)) {
+        withhold(key);
+      } else {
+        sent.put(key, delta);
+      }
+    });
+    return sent;
+  }
+
+  private void withhold(CrdtKey key) {
+    outbox.known().forget(key);
+    withheld.lacks(key);
+  }
+
+  private void startRound(long now) {
+    schedule(now);
+    if (!sharing.compared().isEmpty()) {
+      prepare(now);
+      traffic.repairRound();
+      peer.accept(Frames.digests(reconciliation.start(table())));
+    }
+  }
+
+  private void schedule(long now) {
+    long interval = settings.repairInterval().toMillis();
+    nextRoundMs = now + Math.round(interval * (1 + JITTER * (2 * random.nextDouble() - 1)));
+  }
+
+  private void prepare(long now) {
+    nowMs = now;
+    onTheirWay = outbox.unacknowledgedKeys();
+  }
+
+  private DigestTable table() {
+    Map<String, FunctionDigests> compared = new TreeMap<>();
+    sharing.compared().forEach(function -> compared.put(function, leftovers.compared(function)));
+    return new DigestTable(compared);
+  }
+
+  /** The peer is to say once more that it has a copy, which is to go: what it had it may have lost. */
+  public void confirm(CrdtKey key) {
+    if (sharing.offers(key.object().function())) {
+      outbox.known().forget(key);
+      outbox.addFull(key);
+    }
+  }
+
+  /** Tells copies that may be needed no more what the peer just acknowledged of them. */
+  public void tellAcknowledged() {
+    for (Known.Has has : outbox.known().takeAcknowledged()) {
+      if (sharing.offers(has.key().object().function()) || copies.isTombstone(has.key())) {
+        acknowledged.acknowledged(has.key(), has.version(), has.asOfMs());
+      }
+    }
+  }
+}

@@ -1,0 +1,331 @@
+package io.miso.node.replication.antientropy;
+
+import io.miso.grpc.replication.v1.DigestList;
+import io.miso.grpc.replication.v1.DigestRange;
+import io.miso.grpc.replication.v1.Digests;
+import io.miso.grpc.replication.v1.Fingerprint;
+import io.miso.node.replication.digest.CopyDigest;
+import io.miso.node.replication.digest.DigestEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds out which copies of two nodes differ, by range-based set reconciliation (Meyer, "Range-Based Set Reconciliation", SRDS 2023): equal
+ * ranges of key hashes cost a fingerprint, others are split until they are short enough to be listed. Pure, and each frame is answered from
+ * the state at that time alone, so frames may be lost, or come twice or late: the next round repairs what that leaves.
+ *
+ * <p>A CRDT that differs because of a change that is on its way, or of which the peer is known to have all, is left out, but for no longer
+ * than a change is on its way and not twice in succession: a link that delivers nothing must not hide behind changes that keep coming.
+ *
+ * <p>Where very much differs, a frame is followed in part, and the next one from another place: what never rests must not hide what stands behind it.
+ */
+public final class Reconciliation {
+
+  /** What is known of the peer, and what comes of a frame. */
+  public interface View {
+
+    /** Whether changes of the copy are on their way to the peer. */
+    boolean isOnItsWay(CopyDigest copy);
+
+    /** Whether the peer is known to have all of the copy. */
+    boolean isKnown(CopyDigest copy);
+
+    /** The peer lacks something of the copy. */
+    void repair(CopyDigest copy);
+
+    /** The peer has nothing of the copy. */
+    default void repairAll(CopyDigest copy) {
+      repair(copy);
+    }
+
+    /** The peer has the same. */
+    void same(CopyDigest copy);
+
+    /** The peer has the same of all with hashes from first to last, both included. */
+    void same(DigestTable table, long first, long last);
+  }
+
+  /** Lists of so many cost about as much as the next level of fingerprints. */
+  private static final int LISTED = 48;
+
+  private static final int PARTS = 16;
+
+  /** Of one frame; the rest waits for the next round. */
+  private static final int MOST_RANGES = 4096;
+
+  /** The fractions of its multiples spread evenly, whichever of them are taken in step. */
+  private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
+  private static final long LAST = -1;
+
+  private final View view;
+  private final long mostAside;
+
+  /** Hashes that are left out, and until when. */
+  private final Map<Long, Long> leftOut = new HashMap<>();
+
+  private long nowMs;
+
+  /** How many frames were followed in part. */
+  private long partial;
+
+  /** How many more copies that are on disk alone this frame may list or repair. */
+  private long asideLeft;
+
+  /** How many of them this round has repaired. */
+  private long asideRepaired;
+
+  /** How many rounds began since one did. */
+  private long fruitless;
+
+  public Reconciliation(View view) {
+    this(view, Long.MAX_VALUE);
+  }
+
+  /** @param mostAside about so many copies that are on disk alone are listed, or read to be repaired, for one frame */
+  Reconciliation(View view, long mostAside) {
+    this.view = view;
+    this.mostAside = mostAside;
+  }
+
+  /** Whether this round repaired so much of what is on disk alone that it may have left some. */
+  boolean mayHaveLeftSome() {
+    return asideRepaired > mostAside / LISTED;
+  }
+
+  /** Whether the last two rounds and this one found nothing on disk alone that the peer lacks. */
+  boolean findsNoMore() {
+    return fruitless > 2 && asideRepaired == 0;
+  }
+
+  /** What rounds found so far says nothing of what the peer lacks now. */
+  void mayFindMore() {
+    fruitless = 0;
+  }
+
+  private void begin() {
+    fruitless = asideRepaired == 0 ? fruitless + 1 : 1;
+    asideRepaired = 0;
+  }
+
+  /** The first frame of a round. */
+  public Digests start(DigestTable table) {
+    begin();
+    leftOut.keySet().removeIf(hash -> table.get(hash) == null);
+    return Digests.newBuilder().addRanges(fingerprint(table, 0, LAST)).build();
+  }
+
+  /** Whether a frame begins a round of the peer. */
+  static boolean isStart(Digests frame) {
+    return frame.getRangesCount() == 1
+        && frame.getRanges(0).hasFingerprint()
+        && frame.getRanges(0).getFirst() == 0
+        && frame.getRanges(0).getLast() == LAST;
+  }
+
+  /** Follows a frame of the peer; the answer, where there is one. */
+  Optional<Digests> take(Digests frame, DigestTable table, long now) {
+    nowMs = now;
+    Digests.Builder answer = Digests.newBuilder();
+    asideLeft = mostAside;
+    if (isStart(frame)) {
+      begin();
+    }
+    int count = frame.getRangesCount();
+    int from = (int) (partial * GOLDEN_RATIO % 1 * count);
+    for (int i = 0; i < count; i++) {
+      if (Math.max(i, answer.getRangesCount()) >= MOST_RANGES || asideLeft <= 0) {
+        partial++;
+        break;
+      }
+      DigestRange range = frame.getRanges((from + i) % count);
+      switch (range.getContentCase()) {
+        case FINGERPRINT -> compare(range, table, answer);
+        case EQUAL -> {
+          if (range.getEqual().equals(table.fingerprint(range.getFirst(), range.getLast()))) {
+            same(table, range.getFirst(), range.getLast());
+          }
+        }
+        case ALL -> compareAll(range, table, answer);
+        case DIFFERING -> repairDiffering(range.getDiffering(), table);
+        case CONTENT_NOT_SET -> {
+          // Of a later version.
+        }
+      }
+    }
+    return answer.getRangesCount() == 0 ? Optional.empty() : Optional.of(answer.build());
+  }
+
+  private void compare(DigestRange range, DigestTable table, Digests.Builder answer) {
+    long first = range.getFirst();
+    long last = range.getLast();
+    Fingerprint theirs = range.getFingerprint();
+    Fingerprint mine = table.fingerprint(first, last);
+    if (mine.equals(theirs)) {
+      same(table, first, last);
+      answer.addRanges(of(range).setEqual(mine));
+    } else if (theirs.getCount() == 0) {
+      table.within(first, last).forEach(this::lacking);
+    } else if (mine.getCount() <= LISTED) {
+      answer.addRanges(of(range).setAll(list(table.within(first, last))));
+    } else if (theirs.getCount() <= LISTED) {
+      // It is the peer that lists what it has.
+      answer.addRanges(fingerprint(table, first, last));
+    } else {
+      split(first, last, table, answer);
+    }
+  }
+
+  private void split(long first, long last, DigestTable table, Digests.Builder answer) {
+    long step = Long.divideUnsigned(last - first, PARTS) + 1;
+    long from = first;
+    while (Long.compareUnsigned(last - from, step) >= 0) {
+      answer.addRanges(fingerprint(table, from, from + step - 1));
+      from += step;
+    }
+    answer.addRanges(fingerprint(table, from, last));
+  }
+
+  private void compareAll(DigestRange range, DigestTable table, Digests.Builder answer) {
+    DigestList theirs = range.getAll();
+    Set<Integer> busy = new HashSet<>(theirs.getBusyList());
+    Map<Long, Integer> listed = new HashMap<>();
+    DigestList.Builder differing = DigestList.newBuilder();
+    List<Long> equal = new ArrayList<>();
+    int count = Math.min(theirs.getHashesCount(), theirs.getDigestsCount());
+    for (int i = 0; i < count; i++) {
+      long hash = theirs.getHashes(i);
+      listed.put(hash, i);
+      DigestEntry mine = table.get(hash);
+      if (mine == null) {
+        differing.addHashes(hash).addDigests(0);
+      } else if (mine.digest() == theirs.getDigests(i)) {
+        leftOut.remove(hash);
+        if (!mine.isEvicted()) {
+          mine.copies().forEach(view::same);
+          if (mine.copies().stream().anyMatch(copy -> !copy.live())) {
+            equal.add(hash);
+          }
+        }
+      } else {
+        if (isOnItsWay(mine)) {
+          differing.addBusy(differing.getHashesCount());
+        }
+        differing.addHashes(hash).addDigests(mine.digest());
+        repair(mine, busy.contains(i));
+      }
+    }
+    for (DigestEntry mine : table.within(range.getFirst(), range.getLast())) {
+      if (!listed.containsKey(mine.hash())) {
+        lacking(mine);
+      }
+    }
+    if (differing.getHashesCount() > 0) {
+      answer.addRanges(of(range).setDiffering(differing));
+    }
+    // What a deletion left goes once the peer knows as well that this node has it.
+    equal.forEach(hash -> answer.addRanges(DigestRange.newBuilder()
+        .setFirst(hash)
+        .setLast(hash)
+        .setEqual(table.fingerprint(hash, hash))));
+  }
+
+  private void repairDiffering(DigestList theirs, DigestTable table) {
+    Set<Integer> busy = new HashSet<>(theirs.getBusyList());
+    int count = Math.min(theirs.getHashesCount(), theirs.getDigestsCount());
+    for (int i = 0; i < count; i++) {
+      DigestEntry mine = table.get(theirs.getHashes(i));
+      if (mine != null && theirs.getDigests(i) == 0) {
+        lacking(mine);
+      } else if (mine != null && mine.digest() != theirs.getDigests(i)) {
+        repair(mine, busy.contains(i));
+      }
+    }
+  }
+
+  private void same(DigestTable table, long first, long last) {
+    leftOut
+        .keySet()
+        .removeIf(hash ->
+            Long.compareUnsigned(first, hash) <= 0 && Long.compareUnsigned(hash, last) <= 0);
+    view.same(table, first, last);
+  }
+
+  /** Where the peer has nothing at all, no change that is on its way is enough. */
+  private void lacking(DigestEntry entry) {
+    leftOut.remove(entry.hash());
+    if (!entry.isEvicted() || asideLeft > 0) {
+      toRepair(entry).forEach(view::repairAll);
+    }
+  }
+
+  private List<CopyDigest> toRepair(DigestEntry entry) {
+    if (entry.isEvicted()) {
+      asideLeft--;
+      asideRepaired++;
+    }
+    return entry.copies();
+  }
+
+  /** @param changing whether the peer has changes of it that are on their way here */
+  private void repair(DigestEntry entry, boolean changing) {
+    if (changing) {
+      return;
+    }
+    Long until = leftOut.get(entry.hash());
+    if (until == null && isExcused(entry)) {
+      leftOut.put(entry.hash(), Math.max(nowMs + 1, settledMs(entry)));
+    } else if (until == null || nowMs >= until) {
+      leftOut.remove(entry.hash());
+      toRepair(entry).forEach(view::repair);
+    }
+  }
+
+  /** What is on disk alone has not changed for long. */
+  private boolean isExcused(DigestEntry entry) {
+    return !entry.isEvicted()
+        && (entry.copies().stream().anyMatch(view::isOnItsWay)
+            || entry.copies().stream().allMatch(view::isKnown));
+  }
+
+  /** Whether the peer is to be told that changes are on their way, as they are for as long as they may take. */
+  private boolean isOnItsWay(DigestEntry entry) {
+    Long until = leftOut.get(entry.hash());
+    return !entry.isEvicted()
+        && (until == null || nowMs < until)
+        && entry.copies().stream().anyMatch(view::isOnItsWay);
+  }
+
+  private static long settledMs(DigestEntry entry) {
+    return entry.copies().stream().mapToLong(copy -> copy.quietAtMs()).max().orElse(0);
+  }
+
+  private DigestList list(List<DigestEntry> entries) {
+    DigestList.Builder list = DigestList.newBuilder();
+    for (DigestEntry entry : entries) {
+      if (isOnItsWay(entry)) {
+        list.addBusy(list.getHashesCount());
+      }
+      asideLeft -= entry.isEvicted() ? 1 : 0;
+      list.addHashes(entry.hash()).addDigests(entry.digest());
+    }
+    return list.build();
+  }
+
+  private static DigestRange.Builder of(DigestRange range) {
+    return DigestRange.newBuilder().setFirst(range.getFirst()).setLast(range.getLast());
+  }
+
+  private static DigestRange fingerprint(DigestTable table, long first, long last) {
+    return DigestRange.newBuilder()
+        .setFirst(first)
+        .setLast(last)
+        .setFingerprint(table.fingerprint(first, last))
+        .build();
+  }
+}

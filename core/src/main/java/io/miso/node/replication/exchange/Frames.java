@@ -1,0 +1,190 @@
+package io.miso.node.replication.exchange;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.BatchAcknowledgement;
+import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.Digests;
+import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.GoneNode;
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.NodeAddress;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RestoreAnswer;
+import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.grpc.replication.v1.SummaryAnswer;
+import io.miso.grpc.replication.v1.SummaryRequest;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.outbox.Packing.Outgoing;
+import io.miso.node.replication.stream.PeerIdentity;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Frames from what they say. */
+public final class Frames {
+  private Frames() {}
+
+  public static PeerFrame goodbye(Goodbye.Reason reason, String detail) {
+    return PeerFrame.newBuilder()
+        .setGoodbye(Goodbye.newBuilder().setReason(reason).setDetail(detail))
+        .build();
+  }
+
+  /** Of whom this node knows. */
+  public static PeerFrame knownNodes(List<PeerIdentity> peers) {
+    KnownNodes.Builder nodes = KnownNodes.newBuilder();
+    for (PeerIdentity peer : peers) {
+      nodes.addNodes(NodeAddress.newBuilder()
+          .setNodeId(peer.id().toBytes())
+          .setHost(peer.address().host())
+          .setPort(peer.address().port()));
+    }
+    return PeerFrame.newBuilder().setKnownNodes(nodes).build();
+  }
+
+  /** A node never comes back. */
+  public static PeerFrame gone(GoneNode gone) {
+    return PeerFrame.newBuilder()
+        .setFunctionTable(FunctionTable.newBuilder().addGone(gone))
+        .build();
+  }
+
+  public static PeerFrame batch(Batch batch) {
+    return PeerFrame.newBuilder().setBatch(batch).build();
+  }
+
+  /**
+   * A batch was taken.
+   *
+   * @param isSaved whether what was in it is as safe as this node's settings want it
+   */
+  public static PeerFrame acknowledgement(long sequence, boolean isSaved) {
+    return PeerFrame.newBuilder()
+        .setBatchAcknowledgement(
+            BatchAcknowledgement.newBuilder().setSequence(sequence).setUnsaved(!isSaved))
+        .build();
+  }
+
+  /**
+   * Some of a batch was not taken.
+   *
+   * @param untaken what was not taken
+   */
+  public static PeerFrame refusal(long sequence, boolean isSaved, BatchRefusal untaken) {
+    return PeerFrame.newBuilder()
+        .setBatchRefusal(untaken.toBuilder().setSequence(sequence).setUnsaved(!isSaved))
+        .build();
+  }
+
+  /**
+   * A heartbeat that tells more.
+   *
+   * @param isFull whether the heap of this node is
+   * @param timeMs that of this node
+   */
+  public static PeerFrame heartbeat(PeerFrame heartbeat, boolean isFull, long timeMs) {
+    return PeerFrame.newBuilder()
+        .setHeartbeat(heartbeat.getHeartbeat().toBuilder().setFull(isFull).setTimeMs(timeMs))
+        .build();
+  }
+
+  public static PeerFrame restoreRequest(long request, ObjectKey object, String name) {
+    return PeerFrame.newBuilder()
+        .setRestoreRequest(
+            RestoreRequest.newBuilder().setRequest(request).setAddress(address(object, name)))
+        .build();
+  }
+
+  public static PeerFrame restoreAnswer(RestoreAnswer answer) {
+    return PeerFrame.newBuilder().setRestoreAnswer(answer).build();
+  }
+
+  public static PeerFrame digests(Digests digests) {
+    return PeerFrame.newBuilder().setDigests(digests).build();
+  }
+
+  public static PeerFrame summaryRequest(Outgoing.Question question) {
+    CrdtKey key = question.key();
+    return PeerFrame.newBuilder()
+        .setSummaryRequest(SummaryRequest.newBuilder()
+            .setAddress(address(key.object(), key.name()))
+            .setType(key.type().number())
+            .setDigest(question.digest())
+            .setNumber(question.number()))
+        .build();
+  }
+
+  public static PeerFrame summaryAnswer(SummaryAnswer answer) {
+    return PeerFrame.newBuilder().setSummaryAnswer(answer).build();
+  }
+
+  public static CrdtUpdate update(CrdtKey key, Crdt<?> state, boolean full) {
+    return update(address(key.object(), key.name()), state, full);
+  }
+
+  public static CrdtUpdate update(CrdtAddress address, Crdt<?> state, boolean full) {
+    return CrdtUpdate.newBuilder()
+        .setAddress(address)
+        .setState(StateCodec.encode(state))
+        .setFull(full)
+        .build();
+  }
+
+  /** Of an update that was decoded before. */
+  public static CrdtKey key(CrdtUpdate update) {
+    int field = update.getState().getTypeCase().getNumber();
+    return key(update.getAddress(), CrdtType.ofNumber(field - StateCodec.FIRST_TYPE_FIELD));
+  }
+
+  public static CrdtKey key(CrdtAddress address, CrdtType type) {
+    return new CrdtKey(object(address), address.getName(), type);
+  }
+
+  static ObjectKey object(CrdtAddress address) {
+    return new ObjectKey(address.getFunction(), address.getObjectId());
+  }
+
+  /**
+   * An address in a batch, without what goes without saying: the id of a default object alone is longer than the delta of a counter.
+   *
+   * @param before the object of the update before; null for the first
+   */
+  public static CrdtAddress shortAddress(CrdtKey key, @Nullable ObjectKey before) {
+    CrdtAddress.Builder address = CrdtAddress.newBuilder().setName(key.name());
+    ObjectKey object = key.object();
+    if (!object.equals(before)) {
+      address
+          .setFunction(object.function())
+          .setObjectId(object.isDefault() ? "" : object.objectId());
+    }
+    return address.build();
+  }
+
+  /** The same batch with whole addresses in the place of {@link #shortAddress short} ones. */
+  public static Batch spelledOut(Batch batch) {
+    Batch.Builder whole = Batch.newBuilder().setSequence(batch.getSequence());
+    @Nullable ObjectKey object = null;
+    for (CrdtUpdate update : batch.getUpdatesList()) {
+      CrdtAddress told = update.getAddress();
+      if (object == null || !told.getFunction().isEmpty()) {
+        object = ObjectKey.of(told.getFunction(), told.getObjectId());
+      }
+      whole.addUpdates(update.toBuilder().setAddress(address(object, told.getName())));
+    }
+    return whole.build();
+  }
+
+  public static CrdtAddress address(ObjectKey object, String name) {
+    return CrdtAddress.newBuilder()
+        .setFunction(object.function())
+        .setObjectId(object.objectId())
+        .setName(name)
+        .build();
+  }
+}

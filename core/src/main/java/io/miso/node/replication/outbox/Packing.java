@@ -1,0 +1,350 @@
+package io.miso.node.replication.outbox;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.outbox.Packing.Outgoing.Item;
+import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
+import io.miso.node.replication.outbox.Packing.Outgoing.Question;
+import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What of an outbox goes out next: pure. Questions first, since their answers take their time; then what waits, oldest first, and parts
+ * of what is large in the room that is left.
+ */
+public final class Packing {
+
+  /** About what a summary takes: a state that is no larger is sent without asking. */
+  public static final int DIRECT_BYTES = 2048;
+
+  /** The peer may start an actor for each before it can look at its heap again. */
+  private static final int MOST_ITEMS = 1_000;
+
+  private final Outbox.Bounds bounds;
+  private final Pending pending;
+  private final Transfers transfers;
+  private final InFlight inFlight;
+  private final AcknowledgementWaiters waits;
+  private final Undelivered undelivered;
+
+  Packing(
+      Outbox.Bounds bounds,
+      Pending pending,
+      Transfers transfers,
+      InFlight inFlight,
+      AcknowledgementWaiters waits,
+      Undelivered undelivered) {
+    this.bounds = bounds;
+    this.pending = pending;
+    this.transfers = transfers;
+    this.inFlight = inFlight;
+    this.waits = waits;
+    this.undelivered = undelivered;
+  }
+
+  /**
+   * What to send next, where there is room for it and something waits.
+   *
+   * @param snapshots the latest full state of a CRDT; null where this node has no copy of it any more
+   */
+  Optional<Outgoing> next(Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots, long nowMs) {
+    while (true) {
+      Optional<Outgoing> question = question(snapshots, nowMs);
+      if (question.isPresent() || inFlight.size() >= bounds.window()) {
+        return question;
+      }
+      int large = pending.largeCount();
+      List<Item> items = pack(snapshots, nowMs);
+      if (!items.isEmpty()) {
+        return Optional.of(ship(items, nowMs));
+      }
+      if (pending.largeCount() == large) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  private Optional<Outgoing> question(
+      Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots, long nowMs) {
+    while (true) {
+      Optional<CrdtKey> next = transfers.hasRoom()
+          ? pending.takeLarge(key -> !transfers.isActive(key))
+          : Optional.empty();
+      if (next.isEmpty()) {
+        return Optional.empty();
+      }
+      CrdtKey key = next.get();
+      Outbox.Snapshot snapshot = snapshots.apply(key);
+      if (snapshot != null && !snapshot.state().isEmpty()) {
+        waits.transferring(key);
+        undelivered.transferring(key);
+        long number = transfers.asked(key, snapshot.version(), nowMs);
+        return Optional.of(new Question(key, number, snapshot.state().digest()));
+      }
+      waits.untold(key, snapshot == null);
+      undelivered.settled(key);
+    }
+  }
+
+  private List<Item> pack(Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots, long nowMs) {
+    Map<CrdtKey, Item> items = new LinkedHashMap<>();
+    List<CrdtKey> done = new ArrayList<>();
+    long weight = 0;
+    for (Map.Entry<CrdtKey, Optional<Pending.Changes>> entry : pending.entries()) {
+      CrdtKey key = entry.getKey();
+      if (weight >= bounds.batchBytes() || items.size() >= MOST_ITEMS) {
+        break;
+      }
+      if (items.containsKey(key)) {
+        continue;
+      }
+      Item item = item(key, entry.getValue(), snapshots);
+      if (item == null) {
+        done.add(key);
+        waits.untold(key, snapshots.apply(key) == null);
+        undelivered.settled(key);
+      } else if (isLarge(item)) {
+        if (startTransfer(item, nowMs)) {
+          done.add(key);
+        }
+      } else {
+        List<Item> together = together(item, snapshots);
+        long more = weight(together);
+        if (!items.isEmpty() && weight + more > bounds.batchBytes()) {
+          break;
+        }
+        weight += more;
+        together.forEach(each -> items.put(each.key(), each));
+      }
+    }
+    done.forEach(pending::remove);
+    items.keySet().forEach(pending::remove);
+    List<Item> packed = new ArrayList<>(items.values());
+    addParts(packed, weight);
+    return packed;
+  }
+
+  /** The item, and those that were changed with it, unless they are too large for one batch. */
+  private List<Item> together(Item first, Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots) {
+    List<Item> together = new ArrayList<>();
+    together.add(first);
+    for (CrdtKey key : pending.boundTo(first.key())) {
+      Item item = item(key, pending.get(key), snapshots);
+      if (item != null && !isLarge(item)) {
+        together.add(item);
+      }
+    }
+    return weight(together) <= bounds.batchBytes() ? together : List.of(first);
+  }
+
+  private static long weight(List<Item> items) {
+    return items.stream().mapToLong(Item::weight).sum();
+  }
+
+  private static @Nullable Item item(
+      CrdtKey key,
+      Optional<Pending.Changes> delta,
+      Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots) {
+    Outbox.Snapshot latest = snapshots.apply(key);
+    Outbox.Snapshot snapshot = latest == null || latest.state().isEmpty() ? null : latest;
+    // A delta from before a deletion must not come after what the deletion left was dropped there.
+    if (delta.isPresent()
+        && (snapshot == null
+            || (snapshot.isLive()
+                && delta.get().versions().areOfOneCopy(Versions.upTo(snapshot.version()))))) {
+      return new Item(key, delta.get().state(), Kind.DELTA, delta.get().versions());
+    }
+    return snapshot == null
+        ? null
+        : new Item(key, snapshot.state(), Kind.FULL, Versions.upTo(snapshot.version()));
+  }
+
+  private boolean isLarge(Item item) {
+    long most = item.kind() == Kind.FULL
+        ? Math.min(DIRECT_BYTES, bounds.batchBytes())
+        : bounds.batchBytes();
+    return item.weight() > most;
+  }
+
+  /** False where the CRDT has to wait for its turn. */
+  private boolean startTransfer(Item item, long nowMs) {
+    CrdtKey key = item.key();
+    if (item.kind() == Kind.FULL) {
+      pending.markLarge(key);
+      return true;
+    }
+    if (transfers.isActive(key) || !transfers.hasRoom()) {
+      return false;
+    }
+    waits.transferring(key);
+    undelivered.transferring(key);
+    Crdt<?> delta = item.state();
+    transfers.start(key, 0, delta, delta.context(), bounds.batchBytes(), nowMs);
+    return true;
+  }
+
+  private void addParts(List<Item> items, long packed) {
+    long weight = packed;
+    while (weight < bounds.batchBytes()) {
+      // One that is larger than a batch goes alone.
+      long room = items.isEmpty() ? Long.MAX_VALUE : bounds.batchBytes() - weight;
+      Optional<Item> part = transfers.nextPart(inFlight.nextSequence(), room);
+      if (part.isEmpty()) {
+        return;
+      }
+      items.add(part.get());
+      weight += part.get().weight();
+    }
+  }
+
+  private Shipment ship(List<Item> items, long nowMs) {
+    long sequence = inFlight.nextSequence();
+    inFlight.add(items, nowMs);
+    for (Item item : items) {
+      if (!item.kind().isPart()) {
+        waits.shipped(item.key(), sequence);
+        undelivered.shipped(item.key(), sequence);
+      }
+    }
+    return new Shipment(sequence, items);
+  }
+
+  /** Batches that the peer has not acknowledged: pure. */
+  static final class InFlight {
+
+    /** What was in a batch. */
+    record Flight(List<Item> items, long sentAtMs) {}
+
+    private static final Flight NONE = new Flight(List.of(), 0);
+
+    private final TreeMap<Long, Flight> flights = new TreeMap<>();
+    private long lastSequence;
+
+    int size() {
+      return flights.size();
+    }
+
+    OptionalLong sentAtMs(long sequence) {
+      @Nullable Flight flight = flights.get(sequence);
+      return flight == null ? OptionalLong.empty() : OptionalLong.of(flight.sentAtMs());
+    }
+
+    /** The number of the next batch. Numbers never come again. */
+    long nextSequence() {
+      return lastSequence + 1;
+    }
+
+    /** Sent with the next number. */
+    void add(List<Item> items, long nowMs) {
+      flights.put(++lastSequence, new Flight(List.copyOf(items), nowMs));
+    }
+
+    /** A batch, which is not in flight any more; one of nothing where it was not. */
+    Flight remove(long sequence) {
+      Flight flight = flights.remove(sequence);
+      return flight == null ? NONE : flight;
+    }
+
+    List<Long> all() {
+      return List.copyOf(flights.keySet());
+    }
+
+    /** Numbers of batches sent before the time. */
+    List<Long> sentBefore(long timeMs) {
+      return flights.entrySet().stream()
+          .filter(flight -> flight.getValue().sentAtMs() < timeMs)
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+
+    /** Numbers of batches that hold something that matches. */
+    List<Long> with(Predicate<CrdtKey> matches) {
+      return flights.entrySet().stream()
+          .filter(flight -> flight.getValue().items().stream().map(Item::key).anyMatch(matches))
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+
+    void drop(Predicate<CrdtKey> matches) {
+      flights.replaceAll((sequence, flight) -> new Flight(
+          flight.items().stream().filter(item -> !matches.test(item.key())).toList(),
+          flight.sentAtMs()));
+    }
+
+    /** In the order in which they were sent. */
+    Stream<Item> items() {
+      return flights.values().stream().map(Flight::items).flatMap(Collection::stream);
+    }
+
+    Stream<CrdtKey> keys() {
+      return items().map(Item::key);
+    }
+  }
+
+  /** What is to be sent to a peer next. */
+  public sealed interface Outgoing {
+
+    /** A batch. */
+    record Shipment(long sequence, List<Item> items) implements Outgoing {}
+
+    /**
+     * The peer is to be asked what it has of a large state.
+     *
+     * @param digest of this node's
+     */
+    record Question(CrdtKey key, long number, long digest) implements Outgoing {}
+
+    /**
+     * A state in a batch.
+     *
+     * @param versions which changes of the copy it brings; unknown of a part
+     */
+    record Item(CrdtKey key, Crdt<?> state, Kind kind, Versions versions) {
+
+      /** Tags and lengths around an item and the replica in its state. */
+      private static final int OVERHEAD = 40;
+
+      /** See {@link #weight(CrdtKey, Crdt)}. */
+      public long weight() {
+        return weight(key, state);
+      }
+
+      /** About what an item takes in a batch: small states weigh less than the names that lead to them. */
+      public static long weight(CrdtKey key, Crdt<?> state) {
+        return state.weight()
+            + key.object().function().length()
+            + key.object().objectId().length()
+            + key.name().length()
+            + OVERHEAD;
+      }
+    }
+
+    /** What an item is of the state of its CRDT. */
+    enum Kind {
+      DELTA,
+      FULL,
+      PART_OF_DELTA,
+      PART_OF_FULL;
+
+      boolean isPart() {
+        return this == PART_OF_DELTA || this == PART_OF_FULL;
+      }
+
+      public boolean isOfFull() {
+        return this == FULL || this == PART_OF_FULL;
+      }
+    }
+  }
+}

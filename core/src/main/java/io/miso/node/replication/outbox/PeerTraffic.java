@@ -1,0 +1,397 @@
+package io.miso.node.replication.outbox;
+
+import io.miso.grpc.node.v1.FunctionTraffic;
+import io.miso.grpc.node.v1.LagBucket;
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.node.v1.ReplicationLag;
+import io.miso.grpc.node.v1.StateTraffic;
+import io.miso.grpc.replication.v1.FunctionEntry;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
+import io.miso.node.replication.stream.PeerIdentity;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts of what was exchanged with one peer, and how long that took. Sizes are encoded ones, which a message computes once and needs
+ * again when it is written. Not thread-safe: the peer's actor owns it.
+ */
+public final class PeerTraffic {
+
+  /** Frames or batches that went one way, and their bytes. */
+  private static final class Messages {
+    private long count;
+    private long bytes;
+
+    private void add(long size) {
+      count++;
+      bytes += size;
+    }
+  }
+
+  private final Messages framesSent = new Messages();
+  private final Messages framesReceived = new Messages();
+  private final Messages batchesSent = new Messages();
+  private final Messages batchesReceived = new Messages();
+  private long batchesSentAgain;
+  private long batchesAcknowledged;
+  private long batchesUnsent;
+  private long fullStatesSent;
+  private long questions;
+  private long repairRounds;
+  private long repaired;
+  private long refused;
+  private final StateCounts sent = new StateCounts();
+  private final StateCounts received = new StateCounts();
+  private final Lag lag = new Lag();
+  private final FunctionCounts functions;
+
+  private final PeerEvents events;
+
+  /** @param mostFunctions of which it counts what was exchanged of each */
+  public PeerTraffic(int mostFunctions, PeerEvents events) {
+    this.events = events;
+    this.functions = new FunctionCounts(mostFunctions);
+  }
+
+  /** What this node runs, keeps or holds now. */
+  public void ownRow(FunctionRow row) {
+    functions.here(row.getFunctionsList().stream()
+        .map(FunctionEntry::getFunction)
+        .collect(Collectors.toSet()));
+  }
+
+  /** Any frame, those that are counted as something else as well. */
+  public void frameSent(PeerFrame frame) {
+    framesSent.add(frame.getSerializedSize());
+  }
+
+  /** Any frame, those that are counted as something else as well. */
+  public void frameReceived(PeerFrame frame) {
+    framesReceived.add(frame.getSerializedSize());
+  }
+
+  /**
+   * A batch went out.
+   *
+   * @param again whether some of it went out before
+   */
+  public void batchSent(long bytes, boolean again) {
+    batchesSent.add(bytes);
+    batchesSentAgain += again ? 1 : 0;
+  }
+
+  public void batchAcknowledged(PeerIdentity by, int crdts, long tookMs) {
+    batchesAcknowledged++;
+    events.answered(by, crdts, tookMs);
+  }
+
+  /** A batch is too large for the peer. */
+  public void batchUnsent() {
+    batchesUnsent++;
+  }
+
+  public void batchReceived(long bytes) {
+    batchesReceived.add(bytes);
+  }
+
+  /**
+   * A state went out.
+   *
+   * @param again whether some of it went out before
+   */
+  public void stateSent(String function, Kind kind, boolean again, long bytes) {
+    As as = again ? As.AGAIN : countedAs(kind);
+    sent.add(as, bytes);
+    functions.of(function).ifPresent(exchanged -> exchanged.sent.add(as, bytes));
+    fullStatesSent += kind.isOfFull() ? 1 : 0;
+  }
+
+  public void stateReceived(String function, boolean full, long bytes) {
+    As as = full ? As.FULL : As.DELTA;
+    received.add(as, bytes);
+    functions.of(function).ifPresent(exchanged -> exchanged.received.add(as, bytes));
+  }
+
+  /** The peer acknowledged a change, so long after the first local update in it. */
+  public void delivered(String function, long lagMs) {
+    events.acknowledged(lagMs);
+    lag.add(lagMs);
+    functions.of(function).ifPresent(exchanged -> exchanged.lag.add(lagMs));
+  }
+
+  /** The peer is asked what it has of a large state. */
+  public void asked() {
+    questions++;
+  }
+
+  /** This node began a comparison. */
+  public void repairRound() {
+    repairRounds++;
+  }
+
+  /** A comparison found a CRDT to differ. */
+  public void repaired() {
+    repaired++;
+  }
+
+  /** States of the peer were not taken for want of room on the heap. */
+  public void refused(int states) {
+    refused += states;
+  }
+
+  public void into(PeerStatus.Builder status, Undelivered undelivered, long nowMs) {
+    OptionalLong oldestMs = undelivered.oldestMs();
+    Map<String, Long> ages = new HashMap<>(undelivered.oldestMsByFunction());
+    ages.replaceAll((function, sinceMs) -> nowMs - sinceMs);
+    status
+        .setBatchesSent(batchesSent.count)
+        .setBatchesReceived(batchesReceived.count)
+        .setBatchesSentAgain(batchesSentAgain)
+        .setBatchesAcknowledged(batchesAcknowledged)
+        .setBatchesUnsent(batchesUnsent)
+        .setStateBytesSent(batchesSent.bytes)
+        .setStateBytesReceived(batchesReceived.bytes)
+        .setFullStatesSent(fullStatesSent)
+        .setLag(lag.status())
+        .setOldestUnacknowledgedMs(oldestMs.isPresent() ? nowMs - oldestMs.getAsLong() : 0)
+        .setSent(sent.status())
+        .setReceived(received.status())
+        .setRepairRounds(repairRounds)
+        .setCrdtsRepaired(repaired)
+        .setStatesRefused(refused)
+        .setQuestionsAsked(questions)
+        .setFramesSent(framesSent.count)
+        .setFramesReceived(framesReceived.count)
+        .setFrameBytesSent(framesSent.bytes)
+        .setFrameBytesReceived(framesReceived.bytes)
+        .addAllTraffic(functions.status(ages));
+  }
+
+  private static As countedAs(Kind kind) {
+    return switch (kind) {
+      case DELTA, PART_OF_DELTA -> As.DELTA;
+      case FULL -> As.FULL;
+      case PART_OF_FULL -> As.DIFFERENCE;
+    };
+  }
+
+  /**
+   * Counts of what was exchanged of each function with one peer. A peer may name any number of functions: those that this node knows are
+   * counted, and of others no more than there is room for, since a function is known only after its first state came. Not thread-safe.
+   */
+  static final class FunctionCounts {
+
+    /** Of one function. */
+    static final class Exchanged {
+      final StateCounts sent = new StateCounts();
+      final StateCounts received = new StateCounts();
+      final Lag lag = new Lag();
+    }
+
+    private final int most;
+    private final Map<String, Exchanged> byFunction = new TreeMap<>();
+    private final Set<String> here = new HashSet<>();
+
+    FunctionCounts(int most) {
+      this.most = most;
+    }
+
+    /** Which functions this node runs, keeps or holds now. The counts of one that is gone go with it. */
+    void here(Set<String> functions) {
+      here.removeAll(functions);
+      byFunction.keySet().removeAll(here);
+      here.clear();
+      here.addAll(functions);
+    }
+
+    /** Nothing where there are too many. */
+    Optional<Exchanged> of(String function) {
+      if (byFunction.size() >= most && !byFunction.containsKey(function)) {
+        byFunction.keySet().retainAll(here);
+        if (byFunction.size() >= most) {
+          return Optional.empty();
+        }
+      }
+      return Optional.of(byFunction.computeIfAbsent(function, f -> new Exchanged()));
+    }
+
+    /**
+     * What was exchanged of the functions that this node knows.
+     *
+     * @param oldestMs age of the oldest local update that is not acknowledged, by function
+     */
+    List<FunctionTraffic> status(Map<String, Long> oldestMs) {
+      Set<String> known = new TreeSet<>(byFunction.keySet());
+      known.retainAll(here);
+      known.addAll(oldestMs.keySet());
+      List<FunctionTraffic> all = new ArrayList<>();
+      for (String function : known) {
+        Exchanged exchanged = byFunction.getOrDefault(function, new Exchanged());
+        all.add(FunctionTraffic.newBuilder()
+            .setFunction(function)
+            .setStatesSent(exchanged.sent.count())
+            .setStatesReceived(exchanged.received.count())
+            .setLag(exchanged.lag.status())
+            .setOldestUnacknowledgedMs(oldestMs.getOrDefault(function, 0L))
+            .setSent(exchanged.sent.status())
+            .setReceived(exchanged.received.status())
+            .build());
+      }
+      return all;
+    }
+  }
+
+  /** How long changes took until a peer acknowledged them. Not thread-safe. */
+  static final class Lag {
+    /** The last bucket has no bound. */
+    private static final long[] BOUNDS_MS = {
+      50, 100, 200, 400, 800, 1_600, 3_200, 6_400, 12_800, 60_000
+    };
+
+    private final long[] buckets = new long[BOUNDS_MS.length + 1];
+    private long count;
+    private long sumMs;
+    private long maxMs;
+
+    void add(long lagMs) {
+      count++;
+      sumMs += lagMs;
+      maxMs = Math.max(maxMs, lagMs);
+      int bucket = 0;
+      while (bucket < BOUNDS_MS.length && lagMs > BOUNDS_MS[bucket]) {
+        bucket++;
+      }
+      buckets[bucket]++;
+    }
+
+    ReplicationLag status() {
+      ReplicationLag.Builder status =
+          ReplicationLag.newBuilder().setCount(count).setSumMs(sumMs).setMaxMs(maxMs);
+      for (int i = 0; i < buckets.length; i++) {
+        long upToMs = i < BOUNDS_MS.length ? BOUNDS_MS[i] : 0;
+        status.addBuckets(LagBucket.newBuilder().setUpToMs(upToMs).setCount(buckets[i]));
+      }
+      return status.build();
+    }
+  }
+
+  /** What a state is counted as. */
+  enum As {
+    DELTA,
+    FULL,
+    DIFFERENCE,
+    AGAIN
+  }
+
+  /** States that went one way, by what they were, and their encoded bytes. Not thread-safe. */
+  static final class StateCounts {
+
+    private final StateTraffic.Builder counted = StateTraffic.newBuilder();
+
+    void add(As as, long size) {
+      switch (as) {
+        case DELTA ->
+          counted.setDeltas(counted.getDeltas() + 1).setDeltaBytes(counted.getDeltaBytes() + size);
+        case FULL ->
+          counted
+              .setFullStates(counted.getFullStates() + 1)
+              .setFullStateBytes(counted.getFullStateBytes() + size);
+        case DIFFERENCE ->
+          counted
+              .setDifferences(counted.getDifferences() + 1)
+              .setDifferenceBytes(counted.getDifferenceBytes() + size);
+        case AGAIN ->
+          counted.setAgain(counted.getAgain() + 1).setAgainBytes(counted.getAgainBytes() + size);
+      }
+    }
+
+    /** All states. */
+    long count() {
+      return counted.getDeltas()
+          + counted.getFullStates()
+          + counted.getDifferences()
+          + counted.getAgain();
+    }
+
+    StateTraffic status() {
+      return counted.build();
+    }
+  }
+
+  /** Tells whoever measures or traces a node, where somebody does, what its peers did for it. Thread-safe. */
+  public static final class PeerEvents {
+
+    /** Told by actors: it has to be quick. */
+    public interface Observer {
+
+      /** A peer acknowledged a change, so long after the first local update in it. */
+      void acknowledged(long lagMs);
+
+      /** Peers were asked for what they have of a CRDT or an object. */
+      void restored(Restored result);
+    }
+
+    /** Told by actors: it has to be quick. */
+    public interface BatchObserver {
+
+      /** A peer answered a batch with the states of so many CRDTs, so long after it was sent. */
+      void answered(PeerIdentity peer, int crdts, long tookMs);
+    }
+
+    /** What came of asking. */
+    public enum Restored {
+      /** Somebody had something. */
+      FOUND,
+      /** Nobody had, or there was nobody to ask. */
+      NOTHING,
+      /** Somebody did not answer in time, and nobody else had anything. */
+      TIMEOUT
+    }
+
+    private volatile @Nullable Observer observer;
+    private volatile @Nullable BatchObserver ofBatches;
+
+    /** Takes the place of whom was told before; null tells nobody. */
+    public void tell(@Nullable Observer told) {
+      observer = told;
+    }
+
+    /** Takes the place of whom was told before; null tells nobody. */
+    public void tellOfBatches(@Nullable BatchObserver told) {
+      ofBatches = told;
+    }
+
+    public void answered(PeerIdentity peer, int crdts, long tookMs) {
+      @Nullable BatchObserver told = ofBatches;
+      if (told != null) {
+        told.answered(peer, crdts, tookMs);
+      }
+    }
+
+    public void acknowledged(long lagMs) {
+      @Nullable Observer told = observer;
+      if (told != null) {
+        told.acknowledged(lagMs);
+      }
+    }
+
+    public void restored(Restored result) {
+      @Nullable Observer told = observer;
+      if (told != null) {
+        told.restored(result);
+      }
+    }
+  }
+}

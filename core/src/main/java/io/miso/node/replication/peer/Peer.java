@@ -1,0 +1,499 @@
+package io.miso.node.replication.peer;
+
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.node.v1.PeerStatus.Reachability;
+import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.grpc.replication.v1.RightsRequest;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.rights.GiveRights;
+import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.Intake;
+import io.miso.node.function.FunctionView;
+import io.miso.node.function.RowExchange;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.antientropy.AntiEntropy;
+import io.miso.node.replication.digest.DigestEntry;
+import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.RestoreExchange;
+import io.miso.node.replication.exchange.RightsExchange;
+import io.miso.node.replication.exchange.SummaryExchange;
+import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.peer.Shipping.BatchRateLimiter;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.settings.NodeSettings;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The conversation with one peer: what it is told, when, and over which stream. Pure but for the stream, which takes its frames; time
+ * is an input. What was not acknowledged outlives a broken stream; what was asked does not.
+ */
+public final class Peer {
+
+  /** What a peer asks of its surroundings. */
+  public interface Effects {
+
+    /** Has {@link Peer#wake} called after so long. */
+    void wakeAfter(long ms);
+
+    /** How many peers this node has. */
+    int peers();
+
+    /** The peer had this version of a copy that may be needed no more, at that time or later. */
+    void acknowledged(CrdtKey key, long version, long asOfMs);
+
+    /**
+     * Runs the action once what was joined and written before is as safe here as it gets.
+     *
+     * @param action told whether that is as safe as the settings want it
+     */
+    void whenSafe(Consumer<Boolean> action);
+
+    /** Whether the heap of this node is full. */
+    default boolean isFull() {
+      return false;
+    }
+
+    /** The time of this node, in milliseconds since the epoch; 0 where it is not told. */
+    default long timeMs() {
+      return 0;
+    }
+
+    /** The peer has this time now. */
+    default void hasTime(long millis) {}
+
+    /** Has a copy here give rights; the action runs once it has, or at once where there is no copy. */
+    default void give(CrdtKey key, GiveRights gift, Runnable given) {
+      given.run();
+    }
+
+    /** The peer offers its rights in a counter. */
+    default void offered(CrdtKey key) {}
+  }
+
+  private final Copies copies;
+  private final PeerTraffic traffic;
+  private final Effects effects;
+  private final Outbox outbox;
+  private final Shipping shipping;
+  private final BatchRateLimiter pace;
+  private final StreamInUse stream;
+  private final AntiEntropy antiEntropy;
+  private final RestoreExchange restores = new RestoreExchange();
+  private final RightsExchange rights = new RightsExchange();
+  private final RowExchange rows;
+  private final TheirRow theirRow;
+  private PeerIdentity identity;
+  private long attachedAtMs;
+
+  public Peer(
+      NodeSettings settings,
+      PeerIdentity identity,
+      Supplier<FunctionView> view,
+      Copies copies,
+      PeerTraffic traffic,
+      Liveness liveness,
+      Effects effects) {
+    NodeSettings.Replication replication = settings.replication();
+    this.identity = identity;
+    this.theirRow = new TheirRow(view);
+    this.rows = new RowExchange(settings, view, identity.rowReceiver());
+    this.copies = copies;
+    this.traffic = traffic;
+    this.effects = effects;
+    this.outbox = new Outbox(Outbox.Bounds.of(replication, identity.maxFrameBytes()));
+    this.shipping = new Shipping(identity, outbox, copies, traffic, this::isUnwanted);
+    this.pace = new BatchRateLimiter(replication.batchesPerSecond());
+    this.stream = new StreamInUse(liveness, traffic);
+    // By ids, which are random: no two pairs keep step, and a simulation stays repeatable.
+    FunctionRow ownRow = view.get().ownRow();
+    traffic.ownRow(ownRow);
+    SplittableRandom jitter =
+        new SplittableRandom(identity.id().low() + 31L * ownRow.getNodeId().hashCode());
+    this.antiEntropy = new AntiEntropy(
+        replication, ownRow, outbox, traffic, copies, jitter, this::send, effects::acknowledged);
+  }
+
+  public PeerIdentity identity() {
+    return identity;
+  }
+
+  /** How much waits for it here. */
+  Outbox.Load load() {
+    return outbox.load();
+  }
+
+  /** Whether this is the stream in use; frames and ends of those before mean nothing any more. */
+  public boolean uses(StreamLink link) {
+    return link == stream.link();
+  }
+
+  /** A stream passed the handshake; it replaces the one before. */
+  public void attached(PeerIdentity who, StreamLink link, long nowMs) {
+    attachedAtMs = nowMs;
+    StreamLink before = stream.link();
+    if (before != null) {
+      replaced();
+      before.end(Frames.goodbye(Goodbye.Reason.DUPLICATE_STREAM, ""));
+    }
+    if (who.incarnation() != identity.incarnation()) {
+      outbox.peerRestarted();
+    }
+    identity = who;
+    shipping.attached(who);
+    antiEntropy.attached(who);
+    stream.opened(link, nowMs);
+    pace.reset();
+    if (effects.isFull()) {
+      // Before the row, after which the peer sends states.
+      send(heartbeat());
+    }
+    rows.attached(who.rowReceiver(), nowMs).forEach(this::send);
+    restores.again().forEach(this::send);
+    rights.again().forEach(this::send);
+  }
+
+  /** The stream ended. Where another one is to take its place, who waits for the peer waits on. */
+  public void detached(long nowMs) {
+    if (stream.ended(nowMs)) {
+      replaced();
+    } else {
+      lost();
+    }
+  }
+
+  /** Closes the stream, if there is one. */
+  public void close() {
+    stream.close();
+    lost();
+  }
+
+  /** A frame came. */
+  public void heard(PeerFrame frame, long nowMs) {
+    stream.heard(frame, nowMs);
+  }
+
+  /** Deltas of one function for this peer, unless it said meanwhile that it does not want them. Several go in one batch. */
+  public void enqueue(Map<CrdtKey, Delta> deltas, long nowMs) {
+    String function = deltas.keySet().iterator().next().object().function();
+    if (!antiEntropy.isUnwanted(function)) {
+      outbox.add(antiEntropy.sent(deltas));
+      ship(nowMs);
+    }
+  }
+
+  /** The peer is to say whether it has all of a copy, which this node is to drop; one that nobody waits for is not asked. */
+  public void confirm(CrdtKey key, long nowMs) {
+    if (reachable(nowMs)) {
+      antiEntropy.confirm(key);
+      ship(nowMs);
+    }
+  }
+
+  /** This node's own row changed. */
+  public void ownRow(FunctionRow changed, long nowMs) {
+    traffic.ownRow(changed);
+    send(rows.row(changed, nowMs));
+    antiEntropy.ownRow(changed, nowMs);
+    ship(nowMs);
+  }
+
+  /** Sends a frame where there is a stream for it. */
+  public void send(PeerFrame frame) {
+    stream.send(frame);
+  }
+
+  /**
+   * Has the peer told what this node holds now of what is covered.
+   *
+   * @param over told true once the peer has it; false where nobody waits for this peer, its stream breaks before, it has no room, or
+   *     it is sent nothing, since it has not said itself yet that it wants the function
+   */
+  public void sync(Covered covered, Consumer<Boolean> over, long nowMs) {
+    if (!reachable(nowMs) || isUnwanted(covered.object().function())) {
+      over.accept(false);
+      return;
+    }
+    boolean inVain = false;
+    Map<CrdtKey, Long> joined = new LinkedHashMap<>();
+    for (Copies.Copy copy : copies.covered(covered)) {
+      if (antiEntropy.isInVain(copy, nowMs)) {
+        inVain = true;
+      } else {
+        joined.put(copy.key(), copy.latest().joinedVersion());
+      }
+    }
+    if (covered.crdt() == null) {
+      for (DigestEntry aside : copies.aside(covered.object())) {
+        if (!antiEntropy.isSame(covered.object().function(), aside)) {
+          aside.copies().forEach(copy -> joined.put(copy.key(), copy.version()));
+        }
+      }
+    }
+    outbox.bring(joined);
+    if (inVain) {
+      over.accept(false);
+    } else {
+      outbox.whenAcknowledged(covered, over);
+    }
+    ship(nowMs);
+  }
+
+  /** Whether the peer is there, and has no room for more. */
+  public boolean isFull() {
+    return stream.isOpen() && antiEntropy.withheld().isFull();
+  }
+
+  /**
+   * Whether a full node takes whatever the peer sends of a CRDT: where it asked for it, and has no answer yet, or where the peer would take the refusal for a batch that was
+   * lost, and send it again and again, after the CRDT was deleted as well.
+   */
+  public boolean isAlwaysTaken(CrdtKey key) {
+    return !identity.knowsRefusals() || restores.isAsked(key);
+  }
+
+  /** Ends a wait of {@link #sync} without telling. */
+  public void stopWaiting(Consumer<Boolean> over) {
+    outbox.stopWaiting(over);
+  }
+
+  /** Runs the action once what waits and is covered is acknowledged, or nobody waits for this peer any more. Never where some was left to comparisons: the caller has a timeout. */
+  public void drain(Predicate<CrdtKey> covers, Runnable drained, long nowMs) {
+    if (reachable(nowMs)) {
+      outbox.whenAcknowledged(covers, acknowledged -> {
+        if (!acknowledged || !outbox.undelivered().hasShed(covers)) {
+          drained.run();
+        }
+      });
+      ship(nowMs);
+    } else {
+      drained.run();
+    }
+  }
+
+  /** Asks the peer for what it holds; without a stream it has nothing. A suspected one is asked, but nobody waits for its answer. */
+  public void ask(ObjectKey object, String name, Consumer<Boolean> answered, long nowMs) {
+    boolean waits = reachable(nowMs);
+    if (stream.isOpen() || waits) {
+      send(restores.ask(object, name, waits ? answered : late -> {}));
+    }
+    if (!waits) {
+      answered.accept(false);
+    }
+  }
+
+  /**
+   * Asks the peer for rights in a bounded counter.
+   *
+   * @param answered run once its answer is joined; at once where nobody waits for this peer, or it knows no such question
+   */
+  public void askForRights(RightsQuestion question, Runnable answered, long nowMs) {
+    if (identity.givesRights() && reachable(nowMs)) {
+      send(rights.ask(question, answered));
+    } else {
+      answered.run();
+    }
+  }
+
+  /** A copy here is about to go: the peer may ask for its rights. */
+  public void offerRights(CrdtKey key) {
+    if (identity.givesRights()) {
+      send(RightsExchange.offer(key));
+    }
+  }
+
+  /** As below, where all that the frame brought is taken. */
+  public void take(PeerFrame frame, long nowMs) throws MalformedStateException {
+    take(frame, Intake.NOTHING, nowMs);
+  }
+
+  /**
+   * Follows a frame, after what it brought is merged or joined.
+   *
+   * @param untaken what of a batch was not joined, as the heap is full
+   * @throws MalformedStateException if a state in it is none that this node can read
+   */
+  public void take(PeerFrame frame, BatchRefusal untaken, long nowMs)
+      throws MalformedStateException {
+    switch (frame.getFrameCase()) {
+      case FUNCTION_ROW ->
+        theirRow
+            .taken(frame.getFunctionRow())
+            .ifPresent(taken -> antiEntropy.peerRow(taken, nowMs));
+      case BATCH -> {
+        Map<CrdtKey, Long> left = antiEntropy.leftovers().received(frame.getBatch());
+        long sequence = frame.getBatch().getSequence();
+        whenSafe(isSaved -> {
+          antiEntropy.leftovers().compare(left);
+          send(
+              Intake.count(untaken) == 0
+                  ? Frames.acknowledgement(sequence, isSaved)
+                  : Frames.refusal(sequence, isSaved, untaken));
+        });
+      }
+      case BATCH_REFUSAL -> {
+        antiEntropy.full(true, shipping::isAsked, nowMs);
+        shipping.refused(frame.getBatchRefusal(), antiEntropy.withheld(), nowMs);
+      }
+      case BATCH_ACKNOWLEDGEMENT -> shipping.acknowledged(frame.getBatchAcknowledgement(), nowMs);
+      case RESTORE_REQUEST -> answer(frame.getRestoreRequest(), nowMs);
+      case RESTORE_ANSWER -> restores.answered(frame.getRestoreAnswer());
+      case RIGHTS_REQUEST -> give(frame.getRightsRequest());
+      case RIGHTS_ANSWER -> rights.answered(frame.getRightsAnswer());
+      case RIGHTS_OFFER -> effects.offered(RightsExchange.counter(frame.getRightsOffer()));
+      case DIGESTS -> antiEntropy.take(frame.getDigests(), nowMs);
+      case SUMMARY_REQUEST ->
+        send(Frames.summaryAnswer(SummaryExchange.answer(frame.getSummaryRequest(), copies)));
+      case SUMMARY_ANSWER -> shipping.answered(frame.getSummaryAnswer(), nowMs);
+      case HEARTBEAT -> {
+        antiEntropy.full(frame.getHeartbeat().getFull(), shipping::isAsked, nowMs);
+        rows.heard(frame.getHeartbeat(), nowMs).forEach(this::send);
+        if (frame.getHeartbeat().getTimeMs() > 0) {
+          effects.hasTime(frame.getHeartbeat().getTimeMs());
+        }
+        theirRow
+            .missed(frame.getHeartbeat(), antiEntropy.isPeerKnown(), identity)
+            .ifPresent(missed -> antiEntropy.peerRow(missed, nowMs));
+      }
+      case FUNCTION_TABLE, KNOWN_NODES, GOODBYE, HELLO, FRAME_NOT_SET -> {
+        // Of the overlay, or of a later version: nothing to tell.
+        return;
+      }
+    }
+    antiEntropy.tellAcknowledged();
+    ship(nowMs);
+  }
+
+  /** What a function was answered here just now may be what it looks for there: that is waited for, and nothing else. */
+  private void answer(RestoreRequest request, long nowMs) {
+    if (copies.areSaved(request.getAddress())) {
+      shipping.answer(request, this::send);
+      return;
+    }
+    whenSafe(isSaved -> {
+      shipping.answer(request, this::send);
+      ship(nowMs);
+    });
+  }
+
+  /** What is given is told once it is on disk, and by the state alone. */
+  private void give(RightsRequest request) throws MalformedStateException {
+    effects.give(
+        RightsExchange.counter(request),
+        RightsExchange.gift(request),
+        () -> whenSafe(isSaved -> send(RightsExchange.answer(request, copies))));
+  }
+
+  /** Runs the action where the stream is still the same. */
+  private void whenSafe(Consumer<Boolean> action) {
+    StreamLink from = stream.link();
+    effects.whenSafe(isSaved -> {
+      if (from == stream.link()) {
+        action.accept(isSaved);
+      }
+    });
+  }
+
+  /** The heartbeat is due. The stream of a peer that was silent for too long is taken for broken instead, which leads to a new one. */
+  public void tick(long nowMs) {
+    outbox.shed(copies::isHere);
+    StreamLink open = stream.link();
+    if (open == null) {
+      if (stream.isNextMissing(nowMs)) {
+        lost();
+      }
+      return;
+    }
+    if (stream.lost(nowMs)) {
+      detached(nowMs);
+      open.abandon(new TimeoutException("no frame received for " + stream.silentMs(nowMs) + " ms"));
+    } else {
+      send(heartbeat());
+      outbox.resendOverdue(nowMs);
+      antiEntropy.tick(nowMs, effects.isFull());
+      ship(nowMs);
+    }
+  }
+
+  /** Returns how long the current stream has been open, or 0 if there is none. */
+  public long connectedForMs(long nowMs) {
+    return stream.link() == null ? 0 : nowMs - attachedAtMs;
+  }
+
+  private PeerFrame heartbeat() {
+    return Frames.heartbeat(rows.heartbeat(), effects.isFull(), effects.timeMs());
+  }
+
+  /** The gap between two batches is over. */
+  public void wake(long nowMs) {
+    pace.woken();
+    ship(nowMs);
+  }
+
+  public PeerStatus status(long nowMs) {
+    PeerStatus.Builder status = PeerStatus.newBuilder()
+        .setNode(identity.label())
+        .setReachability(stream.reachability(nowMs))
+        .setSilentMs(stream.silentMs(nowMs))
+        .setStopped(stream.isStopped())
+        .setEncrypted(stream.isEncrypted())
+        .setUnacknowledged(outbox.unacknowledged())
+        .setFull(isFull())
+        .setWithheld(antiEntropy.withheld().size());
+    traffic.into(status, outbox.undelivered(), nowMs);
+    return status.build();
+  }
+
+  private boolean isUnwanted(String function) {
+    return antiEntropy.isUnwanted(function);
+  }
+
+  /** Nothing is sent before it is known what the peer wants: it may have changed since the last stream. */
+  private void ship(long nowMs) {
+    while (stream.isOpen()
+        && antiEntropy.isPeerKnown()
+        && (outbox.isAwaited() || !pace.waits(nowMs, effects))) {
+      Optional<PeerFrame> frame = shipping.next(nowMs);
+      if (frame.isEmpty()) {
+        return;
+      }
+      if (frame.get().hasBatch()) {
+        pace.sent(nowMs, effects);
+      }
+      send(frame.get());
+    }
+  }
+
+  /** What was under way goes out on the next stream, questions too. */
+  private void replaced() {
+    outbox.streamReplaced();
+    antiEntropy.streamLost();
+  }
+
+  private void lost() {
+    outbox.streamLost();
+    antiEntropy.streamLost();
+    restores.streamLost();
+    rights.streamLost();
+  }
+
+  private boolean reachable(long nowMs) {
+    return stream.reachability(nowMs) == Reachability.REACHABLE;
+  }
+}

@@ -1,0 +1,486 @@
+package io.miso.node.replication.peer;
+
+import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.engine.Objects;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.rights.GiveRights;
+import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake;
+import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.function.FunctionDirectory;
+import io.miso.node.function.FunctionDiscoveryStrategy;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.stream.PeerFaultException;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import io.miso.node.settings.LimitCounts;
+import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the conversation with one {@link Peer}: hands it what this node and the peer's frames say, and has what the peer sent merged or joined before
+ * it counts. Lives as long as the peer is known.
+ */
+public final class PeerCore implements Core<PeerCore.Command> {
+  /** What it is told. */
+  @FunctionalInterface
+  public interface Command {
+    void on(PeerCore core);
+  }
+
+  /** Deltas for this peer; several were changed together. */
+  record Enqueue(Map<CrdtKey, Delta> deltas) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.enqueue(deltas, core.now());
+    }
+  }
+
+  /** Has the peer say whether it has all of a copy; told to the copy where it does. */
+  record Confirm(CrdtKey key) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.confirm(key, core.now());
+    }
+  }
+
+  /** Asks for rights in a bounded counter; the action, which must only send a message, runs once the answer is joined. */
+  record AskForRights(RightsQuestion question, Runnable answered) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.askForRights(question, answered, core.now());
+    }
+  }
+
+  /** A copy here is about to go: the peer may ask for its rights. */
+  record OfferRights(CrdtKey key) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.offerRights(key);
+    }
+  }
+
+  /** A stream passed the handshake; it replaces the one before. */
+  record Attached(PeerIdentity identity, StreamLink link) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.attached(identity, link, core.now());
+    }
+  }
+
+  /** This node's own row changed. */
+  record OwnRow(FunctionRow row) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.ownRow(row, core.now());
+    }
+  }
+
+  /** Tells the peer about other nodes. */
+  record Tell(PeerFrame frame) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.send(frame);
+    }
+  }
+
+  /** Answers once the peer has what this node holds now of what is covered, or cannot be reached. */
+  record Sync(Covered covered, Consumer<SyncAnswer> reply, CompletableFuture<Void> cancelled)
+      implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.sync(this);
+    }
+  }
+
+  /**
+   * How a sync went with this peer.
+   *
+   * @param acknowledged false where it could not be reached, from the start or before it acknowledged, or where it is full
+   * @param full whether it has no room for all of it
+   */
+  record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {}
+
+  /** Asks the peer for what it holds; the answer says whether it had anything, after it was joined. */
+  record Ask(ObjectKey object, String name, Consumer<Boolean> answered) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.ask(object, name, answered, core.now());
+    }
+  }
+
+  /** Runs the action, which must only send a message, once what waits and is covered is acknowledged or the peer cannot be reached. */
+  record Drain(Predicate<CrdtKey> covers, Runnable drained) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.drain(covers, drained, core.now());
+    }
+  }
+
+  record GetStatus(CompletableFuture<PeerStatus> reply) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      reply.complete(core.peer.status(core.now()));
+    }
+  }
+
+  /** The peer is gone for good. */
+  record Stop() implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.runner.stop();
+    }
+  }
+
+  /** After this long without an interruption, the two nodes are assumed to have exchanged the changes of an earlier partition. */
+  private static final long IN_SYNC_AFTER_MS = 15 * 60_000;
+
+  /** A batch with fewer holds up nothing. */
+  private static final int MANY_STATES = 100;
+
+  private final Scope scope;
+  private final PeersCore.Listeners listeners;
+  private final Runner<Command> runner;
+  private final PeerTraffic traffic;
+  private final Intake intake;
+  private final Peer peer;
+
+  private PeerCore(
+      Scope scope,
+      PeerTable table,
+      PeerIdentity identity,
+      PeersCore.Listeners listeners,
+      Runner<Command> runner) {
+    this.scope = scope;
+    this.listeners = listeners;
+    this.runner = runner;
+    this.traffic = new PeerTraffic(scope.settings().limits().functions(), scope.events());
+    this.intake = new Intake(scope.objects().table(), scope.heap());
+    this.peer = new Peer(
+        scope.settings(),
+        identity,
+        scope.directory()::view,
+        Copies.in(scope.objects().table()),
+        traffic,
+        scope.liveness().get(),
+        new Effects(table, identity));
+    runner.tellEvery(
+        "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));
+  }
+
+  private void tick(PeerTable table) {
+    peer.tick(now());
+    table.setInSync(peer.identity().id(), peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
+  }
+
+  static Function<Runner<Command>, Core<Command>> of(
+      Scope scope, PeerTable table, PeerIdentity identity, PeersCore.Listeners listeners) {
+    return runner -> new PeerCore(scope, table, identity, listeners, runner);
+  }
+
+  @Override
+  public void handle(Command command) {
+    command.on(this);
+  }
+
+  /** For who looks on. */
+  Peer peer() {
+    return peer;
+  }
+
+  private long now() {
+    return scope.clock().steadyMillis();
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  private void sync(Sync sync) {
+    NodeInfo info = peer.identity().info();
+    Consumer<Boolean> over =
+        had -> sync.reply().accept(new SyncAnswer(info, had, !had && peer.isFull()));
+    peer.sync(sync.covered(), over, now());
+    sync.cancelled()
+        .whenComplete((done, error) -> runner.tell(core -> core.peer.stopWaiting(over)));
+  }
+
+  /** Frames of an attached link go there. */
+  static StreamLink.Receiver receiver(Mailbox<Command> peer) {
+    return new StreamLink.Receiver() {
+      @Override
+      public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
+        peer.tell(core -> core.take(link, frame, handled));
+      }
+
+      @Override
+      public void closed(StreamLink link, @Nullable Throwable cause) {
+        peer.tell(core -> {
+          if (core.peer.uses(link)) {
+            core.peer.detached(core.now());
+          }
+        });
+      }
+    };
+  }
+
+  private void take(StreamLink link, PeerFrame frame, Runnable handled) {
+    if (!peer.uses(link)) {
+      handled.run();
+      return;
+    }
+    peer.heard(frame, now());
+    if (isGone() && !isOfTheOverlay(frame)) {
+      handled.run();
+      return;
+    }
+    try {
+      merge(link, frame, handled);
+    } catch (MalformedStateException e) {
+      handled.run();
+      malformed(link, e);
+    }
+  }
+
+  /**
+   * What deletions left may be collected without a node that is gone: what it has may be just that, and would come back with it. It hears
+   * that it is gone and starts over (docs/adr/0015-forgotten-nodes.md).
+   */
+  private boolean isGone() {
+    return scope.directory().view().isGone(peer.identity().id());
+  }
+
+  private static boolean isOfTheOverlay(PeerFrame frame) {
+    return switch (frame.getFrameCase()) {
+      case FUNCTION_ROW, FUNCTION_TABLE, HEARTBEAT, KNOWN_NODES, GOODBYE -> true;
+      default -> false;
+    };
+  }
+
+  private static void malformed(StreamLink link, MalformedStateException e) {
+    link.end(
+        Frames.goodbye(Goodbye.Reason.MALFORMED, String.valueOf(e.getMessage())),
+        new PeerFaultException("sent a malformed state (" + e.getMessage() + ")"));
+  }
+
+  /**
+   * Has what the frame brings merged or joined: all that is taken of it, or nothing where any of it is malformed. A row that is merged counts in every
+   * flush, so nothing falls between.
+   */
+  private void merge(StreamLink link, PeerFrame frame, Runnable handled)
+      throws MalformedStateException {
+    Runnable counted = () -> runner.tell(core -> core.count(link, frame, Intake.NOTHING, handled));
+    switch (frame.getFrameCase()) {
+      case FUNCTION_ROW, FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);
+      case BATCH -> {
+        Batch told = frame.getBatch();
+        traffic.batchReceived(told.getSerializedSize());
+        Batch batch = Frames.spelledOut(told);
+        Intake.Taken taken = intake.take(
+            batch, decode(batch.getUpdatesList(), told.getUpdatesList()), peer::isAlwaysTaken);
+        BatchRefusal untaken = taken.untaken();
+        traffic.refused(Intake.count(untaken));
+        Runnable next =
+            taken.states().size() < MANY_STATES ? handled : () -> readOn(handled, now());
+        scope
+            .objects()
+            .join(
+                taken.states(),
+                () -> runner.tell(core -> core.count(link, Frames.batch(batch), untaken, next)));
+      }
+      case RESTORE_ANSWER ->
+        scope.objects().join(decode(frame.getRestoreAnswer().getUpdatesList()), counted);
+      case RIGHTS_ANSWER ->
+        scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
+      default -> count(link, frame, Intake.NOTHING, handled);
+    }
+  }
+
+  /** A peer that has much to tell is heard no faster than the actors end that its states need. */
+  private void readOn(Runnable next, long sinceMs) {
+    if (scope.heap().isCrowded() && now() - sinceMs < HeapRoom.CROWDED_PATIENCE_MS) {
+      runner.tellAfter(next, HeapRoom.LOOK_AGAIN, core -> core.readOn(next, sinceMs));
+    } else {
+      next.run();
+    }
+  }
+
+  /** The peer's own row, or all that it knows. */
+  private FunctionTable rows(PeerFrame frame) {
+    return frame.hasFunctionRow()
+        ? FunctionTable.newBuilder()
+            .addRows(frame.getFunctionRow().toBuilder()
+                .setNodeId(peer.identity().id().toBytes()))
+            .build()
+        : frame.getFunctionTable();
+  }
+
+  private List<Incoming> decode(List<CrdtUpdate> updates) throws MalformedStateException {
+    return decode(updates, updates);
+  }
+
+  /** @param told the same as they came, for their sizes */
+  private List<Incoming> decode(List<CrdtUpdate> updates, List<CrdtUpdate> told)
+      throws MalformedStateException {
+    List<Incoming> incoming = new ArrayList<>(updates.size());
+    for (CrdtUpdate update : updates) {
+      Crdt<?> state = StateCodec.decode(update.getState());
+      incoming.add(new Incoming(Frames.key(update.getAddress(), state.type()), state));
+    }
+    for (int i = 0; i < updates.size(); i++) {
+      traffic.stateReceived(
+          incoming.get(i).key().object().function(),
+          told.get(i).getFull(),
+          told.get(i).getSerializedSize());
+    }
+    return incoming;
+  }
+
+  /** What a frame brought is merged or joined, as far as it is taken, so that the frame counts. */
+  private void count(StreamLink link, PeerFrame frame, BatchRefusal untaken, Runnable handled) {
+    handled.run();
+    if (!peer.uses(link)) {
+      return;
+    }
+    try {
+      if (!frame.hasFunctionRow() || !isGone()) {
+        peer.take(frame, untaken, now());
+      }
+    } catch (MalformedStateException e) {
+      malformed(link, e);
+      return;
+    }
+    switch (frame.getFrameCase()) {
+      case FUNCTION_ROW -> listeners.rowReceived().accept(peer.identity());
+      case HEARTBEAT -> scope.rows().alive(peer.identity().id());
+      case KNOWN_NODES -> listeners.introduced().accept(frame.getKnownNodes());
+      case GOODBYE -> {
+        if (frame.getGoodbye().getForGood()) {
+          listeners.departed().accept(peer.identity());
+        }
+        link.close();
+      }
+      default -> {
+        // Of no concern to the overlay.
+      }
+    }
+  }
+
+  @Override
+  public void stopped() {
+    peer.close();
+  }
+
+  /** Performs what the peer decides. */
+  private final class Effects implements Peer.Effects {
+    private final PeerTable table;
+    private final PeerIdentity identity;
+
+    private Effects(PeerTable table, PeerIdentity identity) {
+      this.table = table;
+      this.identity = identity;
+    }
+
+    @Override
+    public void wakeAfter(long ms) {
+      runner.tellAfter("wake", Duration.ofMillis(ms), core -> core.peer.wake(core.now()));
+    }
+
+    @Override
+    public int peers() {
+      return table.size();
+    }
+
+    @Override
+    public void acknowledged(CrdtKey key, long version, long asOfMs) {
+      scope.objects().acknowledged(identity.id(), key, version, asOfMs);
+    }
+
+    @Override
+    public boolean isFull() {
+      return scope.heap().isFull();
+    }
+
+    @Override
+    public long timeMs() {
+      return scope.clock().millis();
+    }
+
+    @Override
+    public void hasTime(long millis) {
+      scope.clock().hasTime(peer.identity().id(), millis);
+    }
+
+    @Override
+    public void whenSafe(Consumer<Boolean> action) {
+      if (scope.durability().keeps()) {
+        scope.durability().whenSafe(isSafe -> runner.tell(core -> action.accept(isSafe)));
+      } else {
+        action.accept(true);
+      }
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+    public void give(CrdtKey key, GiveRights gift, Runnable given) {
+      gift.reply().thenRun(() -> runner.tell(core -> given.run()));
+      scope.objects().give(key, gift);
+    }
+
+    @Override
+    public void offered(CrdtKey key) {
+      scope.objects().offered(key, identity.id());
+    }
+  }
+
+  /**
+   * What the conversations with all peers of a node share.
+   *
+   * @param rows takes what peers say of functions
+   * @param liveness tells of one peer whether it was silent for too long
+   * @param firstRound done when the first discovery round is over, as far as a function waits for it; always completes, bounded
+   */
+  public record Scope(
+      NodeSettings settings,
+      NodeClock clock,
+      FunctionDirectory directory,
+      FunctionDiscoveryStrategy.Receiver rows,
+      Objects objects,
+      Supplier<Liveness> liveness,
+      Function<String, CompletionStage<Void>> firstRound,
+      Durability durability,
+      LimitCounts limits,
+      HeapRoom heap,
+      PeerEvents events) {}
+}

@@ -1,0 +1,252 @@
+package io.miso.node.replication.peer;
+
+import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.Replication;
+import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.function.FunctionDirectory;
+import io.miso.node.function.FunctionView;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.runtime.Mailbox;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands deltas to exactly the peers that run the function. What it needs is started after the objects, which need it: what comes before waits for that.
+ */
+public final class PeerReplication implements Replication {
+  private final FunctionDirectory directory;
+  private final PeerTable table;
+  private final CrdtTable copies;
+  private final CompletableFuture<Mailbox<Consumer<PeersCore>>> peers = new CompletableFuture<>();
+  private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
+  private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
+  private volatile PeerCore.@Nullable Scope scope;
+
+  public PeerReplication(FunctionDirectory directory, PeerTable table, CrdtTable copies) {
+    this.directory = directory;
+    this.table = table;
+    this.copies = copies;
+  }
+
+  /**
+   * What was needed is there.
+   *
+   * @param firstHeld told of a function when state of it came into being here
+   * @param lastReleased told of a function when its last copy was dropped here
+   */
+  public void started(
+      Mailbox<Consumer<PeersCore>> started,
+      PeerCore.Scope ofPeers,
+      Consumer<String> firstHeld,
+      Consumer<String> lastReleased) {
+    scope = ofPeers;
+    peers.complete(started);
+    held.complete(firstHeld);
+    released.complete(lastReleased);
+  }
+
+  @Override
+  public void publish(Map<CrdtKey, Delta> deltas) {
+    String function = deltas.keySet().iterator().next().object().function();
+    List<NodeId> interested = directory.view().interestedPeers(function);
+    if (!interested.isEmpty()) {
+      copies.share(deltas.keySet());
+    }
+    for (NodeId node : interested) {
+      @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
+      if (peer != null) {
+        peer.tell(new PeerCore.Enqueue(deltas));
+      }
+    }
+  }
+
+  @Override
+  public void confirm(NodeId node, CrdtKey key) {
+    @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
+    if (peer != null) {
+      peer.tell(new PeerCore.Confirm(key));
+    }
+  }
+
+  @Override
+  public void askForRights(RightsQuestion question, Runnable answered) {
+    @Nullable Mailbox<PeerCore.Command> peer = table.get(question.giver());
+    if (peer == null) {
+      answered.run();
+    } else {
+      peer.tell(new PeerCore.AskForRights(question, answered));
+    }
+  }
+
+  @Override
+  public void offerRights(NodeId node, CrdtKey key) {
+    @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
+    if (peer != null) {
+      peer.tell(new PeerCore.OfferRights(key));
+    }
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  public void restore(ObjectKey object, String name, Runnable proceed) {
+    peers.thenAccept(all -> all.tell(core -> core.restore(object, name, proceed)));
+  }
+
+  @Override
+  public boolean restoresAtOnce(String function) {
+    PeerCore.Scope known = scope;
+    if (known == null
+        || !known.firstRound().apply(function).toCompletableFuture().isDone()
+        || !RestoreCore.holders(known, table, function).isEmpty()) {
+      return false;
+    }
+    known.events().restored(Restored.NOTHING);
+    return true;
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  public void held(String function) {
+    held.thenAccept(told -> told.accept(function));
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  public void released(String function) {
+    released.thenAccept(told -> told.accept(function));
+  }
+
+  @Override
+  public Holders holders(String function) {
+    FunctionView view = directory.view();
+    return new Holders(
+        view.wantsHere(function), view.interestedPeers(function), view.holdingPeers(function));
+  }
+
+  @Override
+  public boolean hasOlderPeers() {
+    return table.hasOlder();
+  }
+
+  @Override
+  public boolean allExpire() {
+    return table.allExpire();
+  }
+
+  @Override
+  public boolean allEndFields() {
+    return table.allEndFields();
+  }
+
+  @Override
+  public boolean hasLegacyExpiryPeers() {
+    return table.hasLegacyExpiry;
+  }
+
+  @Override
+  public boolean holdersInSync(String function) {
+    return table.inSync.containsAll(directory.view().holdingPeers(function));
+  }
+
+  /** The peers this node knows, for status. */
+  public PeerTable table() {
+    return table;
+  }
+
+  /** The ways to the peers by node id, so that a delta finds its own without passing through anybody else. Thread-safe. */
+  public static final class PeerTable {
+    private static final int MOST_REMEMBERED = 20;
+
+    private final ConcurrentHashMap<NodeId, Mailbox<PeerCore.Command>> peers =
+        new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<NodeId, PeerIdentity> identities = new ConcurrentHashMap<>();
+    private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
+
+    /** Cached, because every write reads it. */
+    private volatile boolean hasLegacyExpiry;
+
+    @Nullable
+    Mailbox<PeerCore.Command> get(NodeId node) {
+      return peers.get(node);
+    }
+
+    /** Who a node said it is when it was last connected. */
+    public @Nullable PeerIdentity identity(NodeId node) {
+      return identities.get(node);
+    }
+
+    /** Whether a peer takes all beginnings of a bounded counter for one. */
+    boolean hasOlder() {
+      return identities.values().stream().anyMatch(identity -> !identity.givesRights());
+    }
+
+    /** Returns true if all peers support expiry. */
+    boolean allExpire() {
+      return identities.values().stream().allMatch(PeerIdentity::knowsExpiry);
+    }
+
+    /** Returns true if all peers support the expiry of map fields. */
+    boolean allEndFields() {
+      return identities.values().stream().allMatch(PeerIdentity::knowsFieldEnds);
+    }
+
+    /** Where to find some of them again: few, as they are written again and again; what was known before where there are none yet. */
+    public KnownNodes some(KnownNodes before) {
+      List<PeerIdentity> some = identities.values().stream()
+          .sorted(Comparator.comparing(PeerIdentity::id))
+          .limit(MOST_REMEMBERED)
+          .toList();
+      return some.isEmpty() ? before : Frames.knownNodes(some).getKnownNodes();
+    }
+
+    void put(PeerIdentity identity, Mailbox<PeerCore.Command> peer) {
+      identities.put(identity.id(), identity);
+      peers.put(identity.id(), peer);
+      identitiesChanged();
+    }
+
+    private synchronized void identitiesChanged() {
+      hasLegacyExpiry = !identities.values().stream().allMatch(PeerIdentity::knowsWriteTimes);
+    }
+
+    void setInSync(NodeId node, boolean isInSync) {
+      if (isInSync) {
+        inSync.add(node);
+      } else {
+        inSync.remove(node);
+      }
+    }
+
+    @Nullable
+    Mailbox<PeerCore.Command> remove(NodeId node) {
+      identities.remove(node);
+      inSync.remove(node);
+      identitiesChanged();
+      return peers.remove(node);
+    }
+
+    public int size() {
+      return peers.size();
+    }
+
+    /** In the order of the ids, so that one input has one outcome. */
+    Map<NodeId, Mailbox<PeerCore.Command>> all() {
+      return new TreeMap<>(peers);
+    }
+  }
+}

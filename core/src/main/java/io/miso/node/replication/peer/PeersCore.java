@@ -1,0 +1,198 @@
+package io.miso.node.replication.peer;
+
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.node.v1.PeerStatus.Reachability;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.BusyException;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SyncResult;
+import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.Restore;
+import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import io.miso.node.settings.Limit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The peers of a node: starts and ends the conversation with each, and what asks several of them, restores and syncs. */
+public final class PeersCore implements Core<Consumer<PeersCore>> {
+  /**
+   * Who hears of what peers say about the overlay; called from any thread.
+   *
+   * @param rowReceived a peer's row is merged
+   * @param introduced a peer knows of nodes
+   * @param departed a peer said goodbye for good
+   */
+  public record Listeners(
+      Consumer<PeerIdentity> rowReceived,
+      Consumer<KnownNodes> introduced,
+      Consumer<PeerIdentity> departed) {}
+
+  private final PeerCore.Scope scope;
+  private final PeerTable table;
+  private final Listeners listeners;
+  private final Runner<Consumer<PeersCore>> runner;
+  private int syncs;
+
+  private PeersCore(
+      PeerCore.Scope scope,
+      PeerTable table,
+      Listeners listeners,
+      Runner<Consumer<PeersCore>> runner) {
+    this.scope = scope;
+    this.table = table;
+    this.listeners = listeners;
+    this.runner = runner;
+  }
+
+  public static Function<Runner<Consumer<PeersCore>>, Core<Consumer<PeersCore>>> of(
+      PeerCore.Scope scope, PeerTable table, Listeners listeners) {
+    return runner -> new PeersCore(scope, table, listeners, runner);
+  }
+
+  @Override
+  public void handle(Consumer<PeersCore> message) {
+    message.accept(this);
+  }
+
+  /** A stream to a peer passed the handshake; the action, which must only send a message, runs once its frames are taken. */
+  public void attach(PeerIdentity identity, StreamLink link, Runnable attached) {
+    @Nullable Mailbox<PeerCore.Command> known = table.get(identity.id());
+    Mailbox<PeerCore.Command> peer = known == null ? start(identity) : known;
+    table.put(identity, peer);
+    peer.tell(new PeerCore.Attached(identity, link));
+    link.handTo(PeerCore.receiver(peer));
+    attached.run();
+  }
+
+  private Mailbox<PeerCore.Command> start(PeerIdentity identity) {
+    Mailbox<PeerCore.Command> peer =
+        runner.start("peer", PeerCore.of(scope, table, identity, listeners));
+    runner.whenOver(peer, peers -> {
+      if (peer.equals(table.get(identity.id()))) {
+        table.remove(identity.id());
+      }
+    });
+    return peer;
+  }
+
+  /** A peer is gone for good. */
+  public void remove(NodeId node) {
+    @Nullable Mailbox<PeerCore.Command> peer = table.remove(node);
+    if (peer != null) {
+      peer.tell(new PeerCore.Stop());
+    }
+  }
+
+  /** This node's own row changed. */
+  public void ownRow(FunctionRow row) {
+    table.all().values().forEach(peer -> peer.tell(new PeerCore.OwnRow(row)));
+  }
+
+  /** Tells every peer about nodes. */
+  public void tellAll(PeerFrame frame) {
+    table.all().values().forEach(peer -> peer.tell(new PeerCore.Tell(frame)));
+  }
+
+  /** See {@link io.miso.node.engine.table.Replication#restore}. */
+  void restore(ObjectKey object, String name, Runnable proceed) {
+    var unused = runner.<Consumer<Restore>>start(
+        "restore", own -> new RestoreCore(scope, table, object, name, proceed, own));
+  }
+
+  /** Asks all holders of an object; answers how many could not be reached, once what the others sent is joined. */
+  public void askAll(ObjectKey object, CompletableFuture<Integer> unreached) {
+    List<CompletableFuture<Boolean>> reached = new ArrayList<>();
+    for (NodeId holder : scope.directory().view().holdingPeers(object.function())) {
+      @Nullable Mailbox<PeerCore.Command> peer = table.get(holder);
+      reached.add(peer == null ? CompletableFuture.completedFuture(false) : ask(peer, object));
+    }
+    whenAll(
+        reached,
+        () ->
+            unreached.complete((int) reached.stream().filter(one -> !one.join()).count()));
+  }
+
+  /** Whether the peer was there to answer. */
+  private static CompletableFuture<Boolean> ask(Mailbox<PeerCore.Command> peer, ObjectKey object) {
+    CompletableFuture<PeerStatus> status = new CompletableFuture<>();
+    peer.tell(new PeerCore.Ask(object, "", had -> peer.tell(new PeerCore.GetStatus(status))));
+    return status.thenApply(now -> now.getReachability() == Reachability.REACHABLE);
+  }
+
+  /**
+   * See {@link io.miso.node.operation.NodeOperations#sync} and {@link io.miso.node.operation.NodeOperations#deliver}.
+   *
+   * @param enough is over once so many peers acknowledged; 0 waits for all
+   * @param reply gives up the wait where it is cancelled
+   */
+  public void sync(
+      Covered covered, int enough, Duration timeout, CompletableFuture<SyncResult> reply) {
+    if (syncs >= scope.settings().limits().syncs()) {
+      reply.completeExceptionally(new BusyException("sync limit reached: " + syncs
+          + " syncs are in progress on this node " + scope.limits().refusedBy(Limit.SYNCS)));
+      return;
+    }
+    syncs++;
+    Mailbox<Runnable> sync = runner.start(
+        "sync", own -> new SyncCore(scope, table, covered, enough, timeout, reply, own));
+    runner.whenOver(sync, peers -> peers.syncs--);
+  }
+
+  /** Answers once every reachable peer acknowledged what waits for it and is covered. */
+  public void drain(Predicate<CrdtKey> covers, Runnable drained) {
+    askEach(
+        (peer, one) -> peer.tell(new PeerCore.Drain(covers, () -> one.complete(null))),
+        all -> drained.run());
+  }
+
+  /** Has what is pending of a function go out; the action, which must only send a message, runs once every reachable peer has it. */
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  public void handOver(String function, Runnable handedOver) {
+    scope
+        .objects()
+        .flush(function)
+        .thenRun(() -> runner.tell(
+            peers -> peers.drain(key -> key.object().function().equals(function), handedOver)));
+  }
+
+  /** Answers how things stand with each peer, by node id. */
+  public void status(CompletableFuture<List<PeerStatus>> reply) {
+    this.<PeerStatus>askEach(
+        (peer, one) -> peer.tell(new PeerCore.GetStatus(one)), reply::complete);
+  }
+
+  private <T> void askEach(
+      BiConsumer<Mailbox<PeerCore.Command>, CompletableFuture<T>> question,
+      Consumer<List<T>> answered) {
+    List<CompletableFuture<T>> answers = new ArrayList<>();
+    for (Mailbox<PeerCore.Command> peer : table.all().values()) {
+      CompletableFuture<T> one = new CompletableFuture<>();
+      answers.add(one);
+      question.accept(peer, one);
+    }
+    whenAll(
+        answers,
+        () -> answered.accept(answers.stream().map(CompletableFuture::join).toList()));
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // what follows does not fail
+  private static <T> void whenAll(List<CompletableFuture<T>> all, Runnable action) {
+    CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenRun(action);
+  }
+}

@@ -1,0 +1,83 @@
+package io.miso.node.replication.peer;
+
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Restore;
+import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one {@link Restore}, after the first discovery round: its timer, and its way to the holders. */
+final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
+  private final PeerCore.Scope scope;
+  private final PeerTable table;
+  private final ObjectKey object;
+  private final String name;
+  private final Runnable proceed;
+  private final Runner<Consumer<Restore>> runner;
+  private final Restore restore;
+
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  RestoreCore(
+      PeerCore.Scope scope,
+      PeerTable table,
+      ObjectKey object,
+      String name,
+      Runnable proceed,
+      Runner<Consumer<Restore>> runner) {
+    this.scope = scope;
+    this.table = table;
+    this.object = object;
+    this.name = name;
+    this.proceed = proceed;
+    this.runner = runner;
+    this.restore = new Restore(scope.settings().restore().timeout(), this);
+    scope
+        .firstRound()
+        .apply(object.function())
+        .whenComplete((done, failure) ->
+            runner.tell(all -> all.begin(holders(scope, table, object.function()))));
+  }
+
+  @Override
+  public void handle(Consumer<Restore> message) {
+    message.accept(restore);
+    if (restore.isOver()) {
+      scope.events().restored(restore.result());
+      runner.stop();
+    }
+  }
+
+  /** Who can be asked about a function. */
+  static List<NodeId> holders(PeerCore.Scope scope, PeerTable table, String function) {
+    return scope.directory().view().holdingPeers(function).stream()
+        .filter(node -> table.get(node) != null)
+        .toList();
+  }
+
+  @Override
+  public void startDeadline(Duration timeout) {
+    runner.tellAfter("deadline", timeout, Restore::deadlinePassed);
+  }
+
+  @Override
+  public void ask(NodeId holder) {
+    Consumer<Boolean> answered = hadState -> runner.tell(asking -> asking.answered(hadState));
+    @Nullable Mailbox<PeerCore.Command> peer = table.get(holder);
+    if (peer == null) {
+      answered.accept(false);
+    } else {
+      peer.tell(new PeerCore.Ask(object, name, answered));
+    }
+  }
+
+  @Override
+  public void proceed() {
+    proceed.run();
+  }
+}

@@ -1,0 +1,265 @@
+package io.miso.node.replication.peer;
+
+import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.BatchAcknowledgement;
+import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RestoreAnswer;
+import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.grpc.replication.v1.SummaryAnswer;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.RestoreExchange;
+import io.miso.node.replication.exchange.SummaryExchange;
+import io.miso.node.replication.exchange.Withheld;
+import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.outbox.Packing.Outgoing;
+import io.miso.node.replication.outbox.Packing.Outgoing.Item;
+import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
+import io.miso.node.replication.outbox.Packing.Outgoing.Question;
+import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
+import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.outbox.Undelivered;
+import io.miso.node.replication.stream.PeerIdentity;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes frames that one peer accepts of what waits for it, and follows what it says of them: pure. What is too large for it stays unsent. */
+final class Shipping {
+  private static final Logger LOG = LoggerFactory.getLogger(Shipping.class);
+
+  /** Tag and length around a batch. */
+  private static final int FRAME_OVERHEAD = 16;
+
+  /** Answers that wait for large states; who asks and does not take what it asked for gets no more. */
+  static final int MOST_ANSWERS = 100;
+
+  private PeerIdentity to;
+  private long mostBytes;
+  private boolean isShort;
+  private final Outbox outbox;
+  private final Copies copies;
+  private final PeerTraffic traffic;
+  private final Predicate<String> unwanted;
+
+  /** Large states that the peer asked for. */
+  private final Set<CrdtKey> asked = new HashSet<>();
+
+  private int answersUnderWay;
+
+  /** @param unwanted whether the peer does not want updates of a function: then it is told what deletions left of it, and what it asks for */
+  Shipping(
+      PeerIdentity to,
+      Outbox outbox,
+      Copies copies,
+      PeerTraffic traffic,
+      Predicate<String> unwanted) {
+    attached(to);
+    this.outbox = outbox;
+    this.copies = copies;
+    this.traffic = traffic;
+    this.unwanted = unwanted;
+  }
+
+  /** The peer is there, as it is now. */
+  final void attached(PeerIdentity who) {
+    to = who;
+    mostBytes = who.maxFrameBytes() - FRAME_OVERHEAD;
+    isShort = who.readsShortAddresses();
+  }
+
+  private Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
+    Outbox.Snapshot latest = copies.snapshot(key);
+    boolean isForThem = latest == null
+        || !latest.isLive()
+        || !unwanted.test(key.object().function())
+        || asked.contains(key);
+    return isForThem ? latest : Outbox.Snapshot.nothing(key);
+  }
+
+  /** The next frame to send, where there is room for it and something waits. */
+  Optional<PeerFrame> next(long nowMs) {
+    while (true) {
+      Optional<Outgoing> next = outbox.next(this::snapshot, nowMs);
+      if (next.isEmpty()) {
+        return Optional.empty();
+      }
+      if (next.get() instanceof Question question) {
+        traffic.asked();
+        return Optional.of(Frames.summaryRequest(question));
+      }
+      Shipment shipment = (Shipment) next.get();
+      Batch batch = pack(shipment);
+      if (batch.getSerializedSize() <= mostBytes) {
+        count(shipment, batch);
+        return Optional.of(Frames.batch(batch));
+      }
+      LOG.error(
+          "cannot send a replication batch of {} bytes containing {}: peer {} accepts at most {} bytes per frame",
+          batch.getSerializedSize(),
+          shipment.items().get(0).key(),
+          to,
+          to.maxFrameBytes());
+      traffic.batchUnsent();
+      outbox.abandon(shipment.sequence());
+    }
+  }
+
+  /** The peer joined a batch. */
+  void acknowledged(BatchAcknowledgement batch, long nowMs) {
+    OptionalLong sentAtMs = outbox.sentAtMs(batch.getSequence());
+    List<Item> brought = outbox.acknowledge(batch.getSequence(), !batch.getUnsaved());
+    if (sentAtMs.isPresent()) {
+      traffic.batchAcknowledged(to, brought.size(), nowMs - sentAtMs.getAsLong());
+    }
+    countDelivered(nowMs);
+  }
+
+  /** The peer did not take all of a batch, as its heap is full. */
+  void refused(BatchRefusal batch, Withheld withheld, long nowMs) {
+    Set<Long> lacking = new HashSet<>(batch.getLackingList());
+    Set<Long> growing = new HashSet<>(batch.getGrowingList());
+    outbox.acknowledge(batch.getSequence(), !batch.getUnsaved(), key -> {
+      long hash = KeyHash.of(key);
+      if (lacking.contains(hash)) {
+        withheld.lacks(key);
+      } else if (growing.contains(hash)) {
+        withheld.grows(key, nowMs);
+      }
+      return lacking.contains(hash) || growing.contains(hash);
+    });
+    countDelivered(nowMs);
+  }
+
+  /** Whether a large state is on its way because the peer asked for it. */
+  boolean isAsked(CrdtKey key) {
+    return asked.contains(key);
+  }
+
+  /**
+   * The peer says what it has of a large state.
+   *
+   * @throws MalformedStateException if that is not of a type that this node knows
+   */
+  void answered(SummaryAnswer answer, long nowMs) throws MalformedStateException {
+    SummaryExchange.answered(answer, outbox, this::snapshot, nowMs);
+    countDelivered(nowMs);
+  }
+
+  /** Answers what the peer asks for. What is too large for an answer is brought to the peer before it. */
+  void answer(RestoreRequest request, Consumer<PeerFrame> peer) {
+    RestoreExchange.Reply reply = RestoreExchange.reply(request, copies, to.maxFrameBytes());
+    for (CrdtUpdate update : reply.answer().getUpdatesList()) {
+      String function = update.getAddress().getFunction();
+      traffic.stateSent(function, Kind.FULL, false, update.getSerializedSize());
+    }
+    if (reply.left().isEmpty()) {
+      peer.accept(Frames.restoreAnswer(reply.answer()));
+    } else if (answersUnderWay >= MOST_ANSWERS) {
+      peer.accept(incomplete(reply.answer()));
+    } else {
+      answersUnderWay++;
+      reply.left().forEach(outbox::addFull);
+      asked.addAll(reply.left());
+      outbox.whenAcknowledged(reply.left()::contains, brought -> {
+        answersUnderWay--;
+        asked.removeAll(reply.left());
+        peer.accept(brought ? Frames.restoreAnswer(reply.answer()) : incomplete(reply.answer()));
+      });
+    }
+  }
+
+  private static PeerFrame incomplete(RestoreAnswer answer) {
+    return Frames.restoreAnswer(answer.toBuilder().setComplete(false).build());
+  }
+
+  private void countDelivered(long nowMs) {
+    for (Undelivered.Delivered change : outbox.undelivered().takeDelivered()) {
+      traffic.delivered(change.key().object().function(), nowMs - change.sinceMs());
+    }
+  }
+
+  private void count(Shipment shipment, Batch batch) {
+    boolean anyAgain = false;
+    for (int i = 0; i < shipment.items().size(); i++) {
+      Item item = shipment.items().get(i);
+      boolean again = outbox.undelivered().isAgain(shipment.sequence(), item);
+      anyAgain |= again;
+      traffic.stateSent(
+          item.key().object().function(),
+          item.kind(),
+          again,
+          batch.getUpdates(i).getSerializedSize());
+    }
+    traffic.batchSent(batch.getSerializedSize(), anyAgain);
+  }
+
+  private Batch pack(Shipment shipment) {
+    Batch.Builder batch = Batch.newBuilder().setSequence(shipment.sequence());
+    @Nullable ObjectKey before = null;
+    for (Item item : shipment.items()) {
+      CrdtKey key = item.key();
+      CrdtAddress address =
+          isShort ? Frames.shortAddress(key, before) : Frames.address(key.object(), key.name());
+      batch.addUpdates(Frames.update(address, item.state(), item.kind().isOfFull()));
+      before = key.object();
+    }
+    return batch.build();
+  }
+
+  /** The smallest gap between two batches to one peer, which grows with the number of peers: pure. */
+  static final class BatchRateLimiter {
+    private static final long SECOND_MS = 1000;
+
+    private final int batchesPerSecond;
+    private long gapMs;
+    private long nextMs;
+    private boolean waking;
+
+    BatchRateLimiter(int batchesPerSecond) {
+      this.batchesPerSecond = batchesPerSecond;
+    }
+
+    /** Whether the next batch has to wait; asks to be woken when it has. */
+    boolean waits(long nowMs, Peer.Effects effects) {
+      // A clock that was set back must not hold anything up.
+      if (nowMs >= nextMs || nextMs - nowMs > gapMs) {
+        return false;
+      }
+      if (!waking) {
+        waking = true;
+        effects.wakeAfter(nextMs - nowMs);
+      }
+      return true;
+    }
+
+    void sent(long nowMs, Peer.Effects effects) {
+      gapMs = effects.peers() * SECOND_MS / batchesPerSecond;
+      nextMs = nowMs + gapMs;
+    }
+
+    /** Another stream: nothing was sent on it. */
+    void reset() {
+      gapMs = 0;
+      nextMs = 0;
+    }
+
+    void woken() {
+      waking = false;
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.miso.node.replication.peer;
+
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.peer.PeerCore.SyncAnswer;
+import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One sync: has pending changes of what it covers flushed, then waits for every interested peer, until it acknowledged or can no longer
+ * be reached, or enough of them acknowledged. It does not wait for the return of a peer whose stream broke.
+ */
+final class SyncCore implements Core<Runnable> {
+  private final PeerCore.Scope scope;
+  private final PeerTable table;
+  private final Covered covered;
+  private final int enough;
+  private final CompletableFuture<SyncResult> reply;
+  private final Runner<Runnable> runner;
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final Map<NodeId, NodeInfo> waiting = new LinkedHashMap<>();
+  private final List<NodeInfo> acknowledged = new ArrayList<>();
+  private final List<NodeInfo> unreachable = new ArrayList<>();
+
+  /** They have no room for it. */
+  private final List<NodeInfo> full = new ArrayList<>();
+
+  private int unflushed;
+
+  /**
+   * Begins.
+   *
+   * @param enough is over once so many peers acknowledged; 0 waits for all
+   * @param reply gives up the wait where it is cancelled
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  SyncCore(
+      PeerCore.Scope scope,
+      PeerTable table,
+      Covered covered,
+      int enough,
+      Duration timeout,
+      CompletableFuture<SyncResult> reply,
+      Runner<Runnable> runner) {
+    this.scope = scope;
+    this.table = table;
+    this.covered = covered;
+    this.enough = enough;
+    this.reply = reply;
+    this.runner = runner;
+    runner.tellAfter("timeout", timeout, this::timedOut);
+    reply.whenComplete((result, failure) -> {
+      if (reply.isCancelled()) {
+        runner.tell(() -> finish(List.of()));
+      }
+    });
+    unflushed = 1;
+    for (CrdtHandle handle : handles()) {
+      unflushed += handle.flush(() -> runner.tell(this::flushed)) ? 1 : 0;
+    }
+    runner.tell(this::flushed);
+  }
+
+  @Override
+  public void handle(Runnable message) {
+    if (!over.isDone()) {
+      message.run();
+    }
+  }
+
+  private void flushed() {
+    if (--unflushed > 0) {
+      return;
+    }
+    for (NodeId node : targets()) {
+      @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
+      if (peer == null) {
+        unreachable.add(described(node));
+        continue;
+      }
+      waiting.put(node, described(node));
+      runner.whenOver(peer, () -> forgotten(node));
+      peer.tell(
+          new PeerCore.Sync(covered, answer -> runner.tell(() -> answered(node, answer)), over));
+    }
+    finishIfOver();
+  }
+
+  private void answered(NodeId node, SyncAnswer answer) {
+    if (waiting.remove(node) != null) {
+      (answer.acknowledged() ? acknowledged : answer.full() ? full : unreachable)
+          .add(answer.node());
+    }
+    finishIfOver();
+  }
+
+  /** The peer ended here, with what it was asked or before. */
+  private void forgotten(NodeId node) {
+    @Nullable NodeInfo left = waiting.remove(node);
+    if (left != null) {
+      unreachable.add(left);
+    }
+    finishIfOver();
+  }
+
+  /** Who was not even asked, because changes here were not flushed in time, is missing as well. */
+  private void timedOut() {
+    if (unflushed > 0) {
+      targets().forEach(node -> waiting.put(node, described(node)));
+    }
+    finish(List.copyOf(waiting.values()));
+  }
+
+  private List<CrdtHandle> handles() {
+    CrdtTable copies = scope.objects().table();
+    @Nullable CrdtKey crdt = covered.crdt();
+    if (crdt == null) {
+      return copies.here(covered.object());
+    }
+    @Nullable CrdtHandle handle = copies.here(crdt);
+    return handle == null ? List.of() : List.of(handle);
+  }
+
+  private List<NodeId> targets() {
+    return scope.directory().view().interestedPeers(covered.object().function());
+  }
+
+  /** Who did not answer by the time that others were enough is in no list: nobody waited for it. */
+  private void finishIfOver() {
+    boolean isEnough = enough > 0 && acknowledged.size() >= enough;
+    if (isEnough || waiting.isEmpty()) {
+      finish(List.of());
+    }
+  }
+
+  private void finish(List<NodeInfo> unanswered) {
+    List<NodeInfo> missing = new ArrayList<>(unanswered);
+    missing.addAll(full);
+    over.complete(null);
+    reply.complete(new SyncResult(sorted(acknowledged), sorted(missing), sorted(unreachable)));
+    runner.stop();
+  }
+
+  private NodeInfo described(NodeId node) {
+    @Nullable PeerIdentity identity = table.identity(node);
+    return identity == null ? new NodeInfo(node.hex(), node.hex(), "") : identity.info();
+  }
+
+  private static List<NodeInfo> sorted(List<NodeInfo> nodes) {
+    return nodes.stream().sorted(Comparator.comparing(NodeInfo::nodeId)).toList();
+  }
+}

@@ -1,0 +1,129 @@
+package io.miso.node.replication.stream;
+
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.PeerFrame;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream and whoever takes its frames now: node discovery until the handshake is over, then the peer's actor. The Hello is handled
+ * before the next frame is read, so no frame reaches the wrong one.
+ */
+public final class StreamLink implements StreamHandler {
+
+  /** Receives the events of a link; called from the transport's threads, must only send messages. */
+  public interface Receiver {
+    void frame(StreamLink link, PeerFrame frame, Runnable handled);
+
+    void closed(StreamLink link, @Nullable Throwable cause);
+  }
+
+  private final boolean dialledHere;
+  private final Receiver opener;
+  private Receiver receiver;
+  private boolean closed;
+  private @Nullable Throwable closedBy;
+  private @Nullable PeerStream stream;
+  private volatile @Nullable Goodbye farewell;
+
+  public StreamLink(boolean dialledHere, Receiver opener) {
+    this.dialledHere = dialledHere;
+    this.receiver = opener;
+    this.opener = opener;
+  }
+
+  /** Before the first event can come, or from the thread that dials. */
+  public synchronized void bind(PeerStream opened) {
+    stream = opened;
+  }
+
+  /** Whether this node opened the stream. */
+  public boolean dialledHere() {
+    return dialledHere;
+  }
+
+  /** Who takes the frames from now on; the opener still hears of the end. A stream that ended meanwhile tells so at once. */
+  public synchronized void handTo(Receiver next) {
+    receiver = next;
+    if (closed) {
+      next.closed(this, closedBy);
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> onFrame(PeerFrame frame) {
+    if (frame.hasGoodbye()) {
+      farewell = frame.getGoodbye();
+    }
+    CompletableFuture<Void> handled = new CompletableFuture<>();
+    receiver().frame(this, frame, () -> handled.complete(null));
+    return handled;
+  }
+
+  @Override
+  public synchronized void onClosed(@Nullable Throwable cause) {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    closedBy = cause;
+    receiver.closed(this, cause);
+    if (receiver != opener) {
+      opener.closed(this, cause);
+    }
+  }
+
+  public void send(PeerFrame frame) {
+    stream().send(frame);
+  }
+
+  /** Sends a last frame, then closes. */
+  public void end(PeerFrame last) {
+    stream().send(last);
+    stream().close();
+  }
+
+  /**
+   * Sends a last frame and closes. The end is told before: a peer that hangs up on that frame would otherwise count as lost and not as
+   * the one to blame.
+   */
+  public void end(PeerFrame last, PeerFaultException fault) {
+    onClosed(fault);
+    end(last);
+  }
+
+  public void close() {
+    stream().close();
+  }
+
+  /** Why the other side ended the stream, where it said so. */
+  public Optional<Goodbye> farewell() {
+    return Optional.ofNullable(farewell);
+  }
+
+  /** Tells of the end at once, without waiting for the other side or the network to notice, and closes. */
+  public void abandon(Throwable cause) {
+    onClosed(cause);
+    stream().close();
+  }
+
+  /** Whether the other side proved who it is, and nobody else can read what it is sent. */
+  public boolean isEncrypted() {
+    return stream().isEncrypted();
+  }
+
+  public String remote() {
+    return stream().remote();
+  }
+
+  private synchronized Receiver receiver() {
+    return receiver;
+  }
+
+  private synchronized PeerStream stream() {
+    return Objects.requireNonNull(stream, "bound before use");
+  }
+}

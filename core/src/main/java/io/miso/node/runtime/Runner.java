@@ -1,0 +1,54 @@
+package io.miso.node.runtime;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Who runs a core. Any thread may tell the core something; all else is for the core itself.
+ *
+ * @param <M> what the core is told
+ */
+public interface Runner<M> extends Mailbox<M> {
+  /**
+   * Tells the core something later.
+   *
+   * @param timer a later call for the same one takes the place of this
+   */
+  void tellAfter(Object timer, Duration delay, M message);
+
+  /** Tells it the same again and again, each time so long after the time before. */
+  void tellEvery(Object timer, Duration interval, M message);
+
+  /** By how much timers are late at least, as a rule. */
+  default int lagMs() {
+    return 0;
+  }
+
+  /** From now on nothing comes of the timer. */
+  void cancel(Object timer);
+
+  /** Starts another core, which may end, or fail, without this one. */
+  <N> Mailbox<N> start(String name, Function<Runner<N>, Core<N>> other);
+
+  /** Starts another core; where that fails, this one fails as well. */
+  <N> Mailbox<N> startVital(String name, Function<Runner<N>, Core<N>> other);
+
+  /** Lets a core from {@link #startVital} stop without failing this one. */
+  default void unwatch(Mailbox<?> vital) {}
+
+  /** Starts another core; where that fails, it is made anew, and goes on with what is in its mailbox. */
+  <N> Mailbox<N> startLasting(String name, Function<Runner<N>, Core<N>> other);
+
+  /** Tells the core something once another one has ended, for whatever reason. */
+  void whenOver(Mailbox<?> other, M message);
+
+  /** The core has nothing more to do after this message. */
+  void stop();
+
+  /**
+   * What ends the core, for any thread to ask. It says no, and ends nothing, where the core was told anything after the message that it handles now. So each
+   * message is either handled, or its {@link Mailbox#offer} is turned down.
+   */
+  BooleanSupplier ending();
+}

@@ -1,0 +1,98 @@
+package io.miso.node.engine.table;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Keeps what objects asked of replication, for tests to look at and to answer. */
+public final class RecordedReplication implements Replication {
+  /** A restore that was asked for. */
+  public record Asked(ObjectKey object, String name, Runnable proceed) {}
+
+  public final List<Crdt<?>> published = new CopyOnWriteArrayList<>();
+  public final List<Map<CrdtKey, Delta>> together = new CopyOnWriteArrayList<>();
+  public final List<NodeId> confirming = new CopyOnWriteArrayList<>();
+  public final List<Asked> asked = new CopyOnWriteArrayList<>();
+  public final List<String> held = new CopyOnWriteArrayList<>();
+  public final List<String> released = new CopyOnWriteArrayList<>();
+  public volatile Holders holders = new Holders(true, List.of(), List.of());
+
+  /** True if all peers support the expiry of map fields. */
+  public volatile boolean allEndFields = true;
+
+  /** True if a peer runs release 0.2. */
+  public volatile boolean hasLegacyExpiryPeers;
+
+  /** True if the holders have been reachable for a while. */
+  public volatile boolean holdersInSync;
+
+  /** Whether it is known that there is nobody to ask. */
+  public volatile boolean isAlone;
+
+  private final boolean answering;
+
+  /** @param answering whether a restore is over at once, as on a node without peers */
+  public RecordedReplication(boolean answering) {
+    this.answering = answering;
+  }
+
+  @Override
+  public void publish(Map<CrdtKey, Delta> deltas) {
+    together.add(deltas);
+    deltas.values().forEach(delta -> published.add(delta.state()));
+  }
+
+  @Override
+  public void confirm(NodeId peer, CrdtKey key) {
+    confirming.add(peer);
+  }
+
+  @Override
+  public void restore(ObjectKey object, String name, Runnable proceed) {
+    asked.add(new Asked(object, name, proceed));
+    if (answering) {
+      proceed.run();
+    }
+  }
+
+  @Override
+  public boolean restoresAtOnce(String function) {
+    return isAlone;
+  }
+
+  @Override
+  public boolean allEndFields() {
+    return allEndFields;
+  }
+
+  @Override
+  public boolean hasLegacyExpiryPeers() {
+    return hasLegacyExpiryPeers;
+  }
+
+  @Override
+  public boolean holdersInSync(String function) {
+    return holdersInSync || holders.holding().isEmpty();
+  }
+
+  @Override
+  public void held(String function) {
+    held.add(function);
+  }
+
+  @Override
+  public void released(String function) {
+    released.add(function);
+  }
+
+  @Override
+  public Holders holders(String function) {
+    return holders;
+  }
+}

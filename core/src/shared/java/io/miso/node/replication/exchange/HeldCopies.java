@@ -1,0 +1,60 @@
+package io.miso.node.replication.exchange;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.digest.CopyDigest;
+import io.miso.node.replication.digest.FunctionDigests;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Copies that a test makes up, in the order in which it put them. */
+public final class HeldCopies implements Copies {
+  private final Map<CrdtKey, Copy> copies = new LinkedHashMap<>();
+
+  public void put(CrdtKey key, Crdt<?> state, boolean restored) {
+    put(key, state, restored, 0);
+  }
+
+  public void put(CrdtKey key, Crdt<?> state, boolean restored, long quietAtMs) {
+    Copy before = copies.get(key);
+    long version = before == null ? 1 : before.latest().version() + 1;
+    copies.put(
+        key, new Copy(key, new Published(state, restored, version, version, null, quietAtMs)));
+  }
+
+  /** Its first change, made here: nothing of it came from others. */
+  public void written(CrdtKey key, Crdt<?> state) {
+    copies.put(key, new Copy(key, new Published(state, true, 1, 0, null, 0)));
+  }
+
+  @Override
+  public @Nullable Copy of(CrdtKey key) {
+    return copies.get(key);
+  }
+
+  @Override
+  public List<Copy> ofObject(ObjectKey object) {
+    return copies.values().stream()
+        .filter(copy -> copy.key().object().equals(object))
+        .toList();
+  }
+
+  @Override
+  public FunctionDigests digests(String function) {
+    List<CopyDigest> digests = new ArrayList<>();
+    for (Copy copy : copies.values()) {
+      CrdtKey key = copy.key();
+      CopyDigest digest = CopyDigest.of(key, KeyHash.of(key), copy.latest());
+      if (digest != null && key.object().function().equals(function)) {
+        digests.add(digest);
+      }
+    }
+    return FunctionDigests.of(digests);
+  }
+}

@@ -1,0 +1,62 @@
+package io.miso.node.replication.peer;
+
+import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.outbox.Transfers;
+import io.miso.node.settings.NodeSettings;
+import java.util.Optional;
+
+/** How much may be kept for one peer, for the simulator of the cores. */
+public final class PeerBounds {
+  private PeerBounds() {}
+
+  /** What is more than may be kept at any time. */
+  public static Optional<String> beyond(NodeSettings settings, Peer peer) {
+    return beyond(settings, peer.load());
+  }
+
+  static Optional<String> beyond(NodeSettings settings, Outbox.Load load) {
+    if (load.pendingBytes() < 0 || load.pendingBytes() > settings.replication().pendingBytes()) {
+      return Optional.of(load.pendingBytes() + " bytes wait");
+    }
+    if (load.batches() > settings.replication().window()) {
+      return Optional.of(load.batches() + " batches are unacknowledged");
+    }
+    if (load.transfers() > Transfers.MOST_ACTIVE) {
+      return Optional.of(load.transfers() + " transfers are under way");
+    }
+    if (load.waits() > mostWaits(settings.limits())) {
+      return Optional.of(load.waits() + " wait for it");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * What should be with the peer, or forgotten, once all is told and nobody waits.
+   *
+   * @param copies that this node has
+   */
+  public static Optional<String> leftOver(Peer peer, int copies) {
+    return leftOver(peer.load(), copies);
+  }
+
+  static Optional<String> leftOver(Outbox.Load load, int copies) {
+    if (load.unacknowledged() + load.batches() + load.transfers() > 0) {
+      return Optional.of("is still to be told of " + load.unacknowledged() + " CRDTs");
+    }
+    if (load.pendingBytes() != 0) {
+      return Optional.of(load.pendingBytes() + " bytes are counted that are not there");
+    }
+    if (load.waits() > 0) {
+      return Optional.of(load.waits() + " wait for what is over");
+    }
+    if (load.known() > copies) {
+      return Optional.of("is known to have " + load.known() + " CRDTs, of " + copies);
+    }
+    return Optional.empty();
+  }
+
+  /** A sync each, the end of a function each, and answers that wait for large states. */
+  static int mostWaits(NodeSettings.Limits limits) {
+    return limits.syncs() + limits.functions() + Shipping.MOST_ANSWERS;
+  }
+}

@@ -1,0 +1,52 @@
+package io.miso.node.engine;
+
+import io.miso.node.TestNodes;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.RecordedReplication;
+import io.miso.node.function.FunctionUses;
+import io.miso.node.identity.Births;
+import io.miso.node.identity.NodeId;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/** The objects of one node, whose time passes when a test wants it to. */
+final class TimedObjects {
+  private record Due(long atMs, long number, Runnable action) {}
+
+  private final Queue<Due> due =
+      new PriorityQueue<>(Comparator.comparing(Due::atMs).thenComparing(Due::number));
+  private final RecordedReplication replication;
+  private long scheduled;
+  long nowMs = 1_000;
+  NodeId node = TestNodes.id(1);
+
+  /** By how much the clock goes on whenever somebody looks at it. */
+  long ticks;
+
+  TimedObjects(RecordedReplication replication) {
+    this.replication = replication;
+  }
+
+  SimulatedObjects start(String settings, Durability durability) {
+    return new SimulatedObjects(
+        TestNodes.settings(settings),
+        new Births(node),
+        () -> nowMs += ticks,
+        new FunctionUses(() -> nowMs, 9),
+        replication,
+        durability,
+        (delayMs, action) -> due.add(new Due(nowMs + delayMs, scheduled++, action)),
+        ObjectScope.Observer.NOBODY);
+  }
+
+  void passes(long ms) {
+    long endMs = nowMs + ms;
+    for (Due next = due.peek(); next != null && next.atMs() <= endMs; next = due.peek()) {
+      due.remove();
+      nowMs = Math.max(nowMs, next.atMs());
+      next.action().run();
+    }
+    nowMs = endMs;
+  }
+}

@@ -1,0 +1,88 @@
+package io.miso.node.engine.heap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** When the heap counts as full; sizes are percent of the largest. */
+final class HeapGaugeCoreTest {
+  private final HeapGauge gauge = new HeapGauge(80);
+
+  @Test
+  void heapThatGrowsWithoutACollection_isCollectedBeforeItIsFull_andThatDecides() {
+    assertThat(look(79, 0, 0, 0)).isFalse();
+    assertThat(look(81, 0, 0, 1)).as("to be collected").isTrue();
+    assertThat(look(30, 30, 1, 2)).isFalse();
+    assertThat(gauge.isFull()).as("it was garbage").isFalse();
+
+    assertThat(look(82, 30, 1, 3)).isTrue();
+    assertThat(look(81, 81, 2, 4)).isFalse();
+    assertThat(gauge.isFull()).isTrue();
+  }
+
+  @Test
+  void betweenFullAndNotFull_thereIsAGap() {
+    look(81, 81, 1, 0);
+    assertThat(gauge.isFull()).isTrue();
+    look(78, 78, 2, 1);
+    assertThat(gauge.isFull()).isTrue();
+    look(74, 74, 3, 2);
+    assertThat(gauge.isFull()).isFalse();
+    look(78, 78, 4, 3);
+    assertThat(gauge.isFull()).isFalse();
+  }
+
+  /** What was deleted is garbage until somebody collects it. */
+  @Test
+  void fullHeap_isCollectedNowAndThen() {
+    look(85, 85, 1, 0);
+    assertThat(look(85, 85, 1, 10_000)).isFalse();
+    assertThat(look(85, 85, 1, 30_000)).isTrue();
+    look(40, 40, 2, 30_100);
+
+    assertThat(gauge.isFull()).isFalse();
+  }
+
+  @Test
+  void whereACollectionCannotBeAskedFor_allThatIsUsedCounts_untilThereIsOne() {
+    assertThat(look(90, 0, 0, 0)).isTrue();
+    look(90, 0, 0, 1);
+    assertThat(gauge.isFull()).isTrue();
+
+    look(20, 20, 1, 2);
+    assertThat(gauge.isFull()).isFalse();
+  }
+
+  @Test
+  void nearlyFullHeap_isNotCollectedForEachBitOfGarbage() {
+    look(78, 78, 1, 0);
+
+    assertThat(look(85, 78, 1, 1)).isFalse();
+    assertThat(look(90, 78, 1, 2)).isTrue();
+  }
+
+  @Test
+  void heapThatIsKeptSmall_isCollectedSooner_whileCrdtsLeaveIt() {
+    HeapGauge small = new HeapGauge(80, true);
+    small.look(new HeapUse(40, 40, 100, 1), 0, true);
+    look(40, 40, 1, 0);
+
+    assertThat(small.look(new HeapUse(55, 40, 100, 1), 1, true)).isFalse();
+    assertThat(small.look(new HeapUse(60, 40, 100, 1), 2, false)).isFalse();
+    assertThat(gauge.look(new HeapUse(60, 40, 100, 1), 3, true)).isFalse();
+    assertThat(small.look(new HeapUse(60, 40, 100, 1), 3, true)).isTrue();
+  }
+
+  @Test
+  void whatIsReserved_countsAsInUse() {
+    gauge.reserve(20);
+    look(59, 59, 1, 0);
+    assertThat(gauge.isFull()).isFalse();
+    look(61, 61, 2, 1);
+    assertThat(gauge.isFull()).isTrue();
+  }
+
+  private boolean look(long used, long live, long collections, long nowMs) {
+    return gauge.look(new HeapUse(used, live, 100, collections), nowMs);
+  }
+}

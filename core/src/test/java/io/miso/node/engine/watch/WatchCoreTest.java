@@ -1,0 +1,335 @@
+package io.miso.node.engine.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.replica.NameSlot;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.function.FunctionUses;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Watched;
+import io.miso.node.operation.WatchedNames;
+import io.miso.node.operation.WatchedNames.Everything;
+import io.miso.node.operation.WatchedNames.One;
+import io.miso.node.operation.WatchedNames.Prefix;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class WatchCoreTest {
+  private static final ReplicaId REPLICA = new ReplicaId(9, 9, 1);
+  private static final ObjectKey OBJECT = new ObjectKey("f", "o");
+  private static final CompletableFuture<Void> RESTORED = CompletableFuture.completedFuture(null);
+
+  private final CrdtTable table = new CrdtTable();
+  private final AtomicInteger told = new AtomicInteger();
+
+  @Test
+  void whatThereIs_isTakenFirst_thenChanges_eachAsItIsWhenTaken() {
+    CrdtHandle handle = put("a", 1);
+    Watch watch = watch(new Everything());
+    assertThat(told).hasValue(1);
+    assertThat(watch.isComplete()).isFalse();
+
+    handle.publish(counter(2), null);
+    assertThat(taken(watch)).containsExactly("a=2");
+    assertThat(watch.isComplete()).isTrue();
+    assertThat(told).as("nothing new").hasValue(1);
+
+    handle.publish(counter(3), null);
+    handle.publish(counter(4), null);
+    assertThat(told).as("once until all is taken").hasValue(2);
+    assertThat(taken(watch)).containsExactly("a=4");
+  }
+
+  @Test
+  void watchOfNothing_isCompleteAtOnce_andTold() {
+    Watch watch = watch(new Prefix("x"));
+
+    assertThat(told).hasValue(1);
+    assertThat(watch.take()).isNull();
+    assertThat(watch.isComplete()).isTrue();
+  }
+
+  @Test
+  void lastOfTheFirstValues_completes_beforeAnybodyFindsNothingMore() {
+    put("a", 1);
+    put("b", 1);
+    Watch watch = watch(new Everything());
+
+    watch.take();
+    assertThat(watch.isComplete()).isFalse();
+    watch.take();
+    assertThat(watch.isComplete()).isTrue();
+  }
+
+  @Test
+  void watch_isToldOfWhatItIsAbout_andOfNothingElse() {
+    Watch one = watch(new One("ab", CrdtType.PNCOUNTER));
+    Watch otherType = watch(new One("ab", CrdtType.GCOUNTER));
+    Watch prefix = watch(new Prefix("ab"));
+    Watch all = watch(new Everything());
+    put("a", 1);
+    put("ab", 2);
+    put("abc", 3);
+    CrdtHandle elsewhere =
+        handle(new CrdtKey(new ObjectKey("f", "other"), "ab", CrdtType.PNCOUNTER));
+    elsewhere.publish(counter(9), null);
+    table.put(elsewhere);
+
+    assertThat(taken(one)).containsExactly("ab=2");
+    assertThat(taken(otherType)).isEmpty();
+    assertThat(taken(prefix)).containsExactly("ab=2", "abc=3");
+    assertThat(taken(all)).containsExactly("a=1", "ab=2", "abc=3");
+  }
+
+  @Test
+  void deletedCrdt_isTakenWithoutAState_alsoOnceItsCopyWasDropped() {
+    CrdtHandle handle = put("a", 1);
+    Watch watch = watch(new Everything());
+    taken(watch);
+
+    handle.publish(deleted(1), null);
+    table.remove(handle);
+    assertThat(taken(watch)).containsExactly("a=none");
+
+    put("a", 5);
+    assertThat(taken(watch)).as("a new copy of the same").containsExactly("a=5");
+  }
+
+  @Test
+  void readerThatFollowsTheChanges_hasTheStateBefore_unlessItMissesTooMany() {
+    CrdtHandle handle = put("a", 1);
+    Watch watch = watch(new Everything());
+    Watched.Since first = since(watch);
+    assertThat(first.before()).isNull();
+
+    handle.publish(counter(2), null);
+    Watched.Since second = since(watch);
+    assertThat(second.before()).isSameAs(first.state());
+    assertThat(second.state()).isSameAs(handle.visible());
+
+    for (int changes = 0; changes < 1_100; changes++) {
+      handle.publish(counter(3 + changes), null);
+    }
+    assertThat(since(watch).before()).as("an old state is not kept").isNull();
+  }
+
+  private static Watched.Since since(Watch watch) {
+    return Objects.requireNonNull(watch.take()).since().get();
+  }
+
+  @Test
+  void copyWithoutContent_isNothingToBeginWith() {
+    CrdtHandle handle = put("a", 1);
+    handle.publish(deleted(1), null);
+    Watch watch = watch(new Everything());
+    table.put(handle(key("b")));
+
+    assertThat(taken(watch)).isEmpty();
+  }
+
+  @Test
+  void copyThatWasRead_andIsWrittenLater_isTold() {
+    CrdtHandle handle = handle(key("a"));
+    table.putUnwritten(handle);
+    Watch one = watch(new One("a", CrdtType.PNCOUNTER));
+    Watch all = watch(new Everything());
+    table.put(handle);
+    handle.publish(counter(1), null);
+
+    assertThat(taken(one)).containsExactly("a=1");
+    assertThat(taken(all)).containsExactly("a=1");
+  }
+
+  @Test
+  void closedWatch_isMarkedByNothing_alsoWhereItWasClosedBeforeItBegan() {
+    CrdtHandle handle = put("a", 1);
+    CompletableFuture<Void> restored = new CompletableFuture<>();
+    Watch late = table.watch(OBJECT, new Everything(), told::incrementAndGet);
+    late.beginAfter(restored);
+    late.close();
+    restored.complete(null);
+    Watch closed = watch(new Everything());
+    taken(closed);
+    told.set(0);
+    closed.close();
+    handle.publish(counter(2), null);
+    put("b", 1);
+
+    assertThat(told).hasValue(0);
+    assertThat(taken(late)).isEmpty();
+    assertThat(taken(closed)).isEmpty();
+  }
+
+  @Test
+  void whereTheNodeStartsOver_everyWatchIsOver_andSaysWhy() {
+    put("a", 1);
+    Watch begun = watch(new Everything());
+    Watch waits = table.watch(OBJECT, new One("a", CrdtType.PNCOUNTER), told::incrementAndGet);
+    waits.beginAfter(new CompletableFuture<>());
+    taken(begun);
+    told.set(0);
+    table.endWatches();
+    Watch late = watch(new Everything());
+
+    assertThat(told).hasValue(3);
+    assertThat(List.of(begun, waits, late))
+        .allSatisfy(watch -> assertThat(watch.failure()).isInstanceOf(NodeLeftException.class))
+        .allSatisfy(watch -> assertThat(taken(watch)).isEmpty());
+  }
+
+  @Test
+  void whatCannotBeRestored_endsTheWatch() {
+    Watch watch = table.watch(OBJECT, new Everything(), told::incrementAndGet);
+    watch.beginAfter(CompletableFuture.failedFuture(new NodeLeftException()));
+
+    assertThat(told).hasValue(1);
+    assertThat(watch.failure()).hasRootCauseInstanceOf(NodeLeftException.class);
+  }
+
+  /** Copies come, change and go while watches begin at any moment and their readers take whenever they are told. */
+  @Test
+  void lastStateOfEachCopy_isSeen_howeverReadersAndWritersMeet() throws Exception {
+    for (int round = 0; round < 200; round++) {
+      CrdtTable shared = new CrdtTable();
+      ExecutorService threads = Executors.newCachedThreadPool();
+      try {
+        List<Reader> readers = new ArrayList<>();
+        List<Future<?>> running = new ArrayList<>();
+        for (int writer = 0; writer < 3; writer++) {
+          String name = "c" + writer;
+          running.add(threads.submit(() -> write(shared, name)));
+        }
+        for (WatchedNames names :
+            List.of(new Everything(), new One("c1", CrdtType.PNCOUNTER), new Prefix("c2"))) {
+          Reader reader = new Reader(shared, names);
+          readers.add(reader);
+          running.add(threads.submit(reader));
+        }
+        for (Future<?> each : running) {
+          each.get(20, TimeUnit.SECONDS);
+        }
+        for (Reader reader : readers) {
+          assertThat(reader.watch.failure()).isNull();
+        }
+      } finally {
+        threads.shutdownNow();
+      }
+    }
+  }
+
+  private static final int LAST = 500;
+
+  private static void write(CrdtTable shared, String name) {
+    CrdtHandle handle = handle(key(name));
+    shared.put(handle);
+    for (int i = 1; i <= LAST; i++) {
+      if (i % 100 == 0) {
+        handle.publish(deleted(i), null);
+        shared.remove(handle);
+        handle = handle(key(name));
+        shared.put(handle);
+      }
+      handle.publish(counter(i), null);
+    }
+  }
+
+  /** Takes only when it was told, and is done once it has seen the last state of each that it watches. */
+  private static final class Reader implements Runnable {
+    private final WatchedNames names;
+    private final Semaphore ready = new Semaphore(0);
+    private final Watch watch;
+
+    Reader(CrdtTable shared, WatchedNames names) {
+      this.names = names;
+      this.watch = shared.watch(OBJECT, names, ready::release);
+    }
+
+    @Override
+    public void run() {
+      watch.beginAfter(RESTORED);
+      Map<String, String> seen = new HashMap<>();
+      Map<String, String> last = new HashMap<>();
+      for (int writer = 0; writer < 3; writer++) {
+        if (names.contains(key("c" + writer))) {
+          last.put("c" + writer, "" + LAST);
+        }
+      }
+      while (!seen.equals(last)) {
+        try {
+          assertThat(ready.tryAcquire(10, TimeUnit.SECONDS))
+              .as("%s of %s", seen, names)
+              .isTrue();
+        } catch (InterruptedException e) {
+          throw new AssertionError(e);
+        }
+        for (Watched.Seen next = watch.take(); next != null; next = watch.take()) {
+          seen.put(next.key().name(), value(next));
+        }
+      }
+    }
+  }
+
+  private Watch watch(WatchedNames names) {
+    Watch watch = table.watch(OBJECT, names, told::incrementAndGet);
+    watch.beginAfter(RESTORED);
+    return watch;
+  }
+
+  private static List<String> taken(Watch watch) {
+    List<String> all = new ArrayList<>();
+    for (Watched.@Nullable Seen next = watch.take(); next != null; next = watch.take()) {
+      all.add(next.key().name() + "=" + value(next));
+    }
+    return all;
+  }
+
+  private static String value(Watched.Seen seen) {
+    return seen.state() instanceof PNCounter counter ? "" + counter.value() : "none";
+  }
+
+  private CrdtHandle put(String name, int amount) {
+    CrdtHandle handle = handle(key(name));
+    handle.publish(counter(amount), null);
+    table.put(handle);
+    return handle;
+  }
+
+  private static CrdtKey key(String name) {
+    return new CrdtKey(OBJECT, name, CrdtType.PNCOUNTER);
+  }
+
+  private static CrdtHandle handle(CrdtKey key) {
+    return new CrdtHandle(
+        key, new NameSlot(), new FunctionUses(() -> 0, 9).joined("f"), Durability.NONE, true);
+  }
+
+  private static Published counter(int amount) {
+    return new Published(
+        PNCounter.empty().add(REPLICA, amount).state(), true, amount, 0, REPLICA, 0);
+  }
+
+  private static Published deleted(int amount) {
+    PNCounter counter = PNCounter.empty().add(REPLICA, amount).state();
+    return new Published(counter.delete().state(), true, amount, 0, REPLICA, 0);
+  }
+}

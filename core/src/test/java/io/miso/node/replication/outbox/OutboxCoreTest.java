@@ -1,0 +1,755 @@
+package io.miso.node.replication.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.GCounter;
+import io.miso.crdt.GSet;
+import io.miso.crdt.Mutation;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Summary;
+import io.miso.crdt.Value;
+import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.outbox.Packing.Outgoing.Item;
+import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
+import io.miso.node.replication.outbox.Packing.Outgoing.Question;
+import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class OutboxCoreTest {
+  private static final ReplicaId REPLICA = new ReplicaId(1, 2, 1);
+  private static final CrdtKey A = key("a");
+  private static final CrdtKey B = key("b");
+  private static final CrdtKey C = key("c");
+  private static final CrdtKey SET = new CrdtKey(ObjectKey.defaultOf("f"), "set", CrdtType.GSET);
+  private static final CrdtKey OTHER_SET =
+      new CrdtKey(ObjectKey.defaultOf("f"), "other", CrdtType.GSET);
+  private static final long ROOMY = 1 << 20;
+  private static final long RESEND_MS = 1_000;
+
+  private final Outbox outbox = outbox(2, ROOMY, ROOMY);
+
+  @Test
+  void deltasOfOneCrdt_joinWhileTheyWait() {
+    outbox.add(A, Deltas.of(counted(3)));
+    outbox.add(A, Deltas.of(counted(8)));
+
+    assertThat(next(outbox)).containsExactly(new Item(A, counted(8), Kind.DELTA, Versions.UNKNOWN));
+    assertThat(next(outbox)).isEmpty();
+  }
+
+  @Test
+  void batchesCarryWhatWaitedLongestFirst() {
+    outbox.add(B, Deltas.of(counted(1)));
+    outbox.add(A, Deltas.of(counted(1)));
+    outbox.add(B, Deltas.of(counted(2)));
+
+    assertThat(next(outbox)).extracting(Item::key).containsExactly(B, A);
+  }
+
+  @Test
+  void windowBoundsWhatIsUnacknowledged_andAnAcknowledgementMakesRoom() {
+    long first = ship(A, 1);
+    ship(B, 1);
+    outbox.add(C, Deltas.of(counted(1)));
+    assertThat(next(outbox)).isEmpty();
+
+    outbox.acknowledge(first);
+
+    assertThat(next(outbox)).extracting(Item::key).containsExactly(C);
+  }
+
+  @Test
+  void batchEndsBeforeTheItemThatWouldPassItsSize() {
+    Outbox small = outbox(9, 2 * weight(A, elements(10)) + 1, ROOMY);
+    small.add(A, Deltas.of(elements(10)));
+    small.add(B, Deltas.of(elements(10)));
+    small.add(C, Deltas.of(elements(10)));
+
+    assertThat(next(small)).extracting(Item::key).containsExactly(A, B);
+    assertThat(next(small)).extracting(Item::key).containsExactly(C);
+  }
+
+  @Test
+  void deltaLargerThanABatch_goesInParts_whichMakeItUp() {
+    Outbox small = outbox(99, 1000, ROOMY);
+    small.add(A, Deltas.of(counted(1)));
+    small.add(SET, Deltas.of(elements(1000)));
+
+    Crdt<?> arrived = GSet.empty();
+    for (List<Item> items = next(small); !items.isEmpty(); items = next(small)) {
+      for (Item item : items) {
+        assertThat(item.state().weight()).isLessThan(2000);
+        arrived = item.key().equals(SET) ? Crdt.join(arrived, item.state()) : arrived;
+      }
+    }
+
+    assertThat(arrived).isEqualTo(elements(1000));
+  }
+
+  @Test
+  void elementsThatAreAddedAgain_areNeverMissingAtThePeer_whicheverPartsItHas() {
+    GSet before = elements(300);
+    GSet after = before;
+    for (Value element : before.elements()) {
+      after = after.add(REPLICA, element).state();
+    }
+    Outbox ofDelta = outbox(99, 1000, ROOMY);
+    ofDelta.add(SET, Deltas.of(after));
+    assertThat(takeEachPartAlone(ofDelta, before)).isEqualTo(after);
+
+    Outbox ofState = outbox(99, 1000, ROOMY);
+    Outbox.Snapshot held = new Outbox.Snapshot(after, 2);
+    ofState.addFull(SET);
+    Question question = (Question) ofState.next(key -> held, 0).orElseThrow();
+    ofState.answered(SET, question.number(), before.summary(64), key -> held, 0);
+    assertThat(takeEachPartAlone(ofState, before)).isEqualTo(after);
+    assertThat(ofState.known().has(SET, 2)).isTrue();
+  }
+
+  /** Of the batches under way a peer may take any, and refuse the others. */
+  private static GSet takeEachPartAlone(Outbox outbox, GSet before) {
+    GSet peer = before;
+    while (outbox.unacknowledged() > 0) {
+      List<Shipment> underWay = new ArrayList<>();
+      Stream.generate(() -> outbox.next(OutboxCoreTest::nothingHeld, 0))
+          .takeWhile(Optional::isPresent)
+          .forEach(next -> underWay.add((Shipment) next.orElseThrow()));
+      assertThat(underWay).isNotEmpty();
+      GSet acknowledged = peer;
+      for (Shipment shipment : underWay) {
+        for (Item item : shipment.items()) {
+          assertThat(acknowledged.join((GSet) item.state()).size()).isEqualTo(before.size());
+          peer = peer.join((GSet) item.state());
+        }
+        outbox.acknowledge(shipment.sequence());
+      }
+    }
+    return peer;
+  }
+
+  @Test
+  void whoWaitsAcrossARestartOfThePeer_waitsInVain_whereItCouldNotKeepWhatItAcknowledged() {
+    List<Boolean> told = new ArrayList<>();
+    for (boolean isSaved : List.of(false, true)) {
+      outbox.acknowledge(ship(A, 1), isSaved);
+      long last = ship(B, 1);
+      outbox.whenAcknowledged(key -> true, told::add);
+      outbox.peerRestarted();
+      outbox.acknowledge(last);
+    }
+
+    assertThat(told).containsExactly(false, true);
+  }
+
+  @Test
+  void manySmallItemsWithLongNames_stayWithinTheBatch() {
+    Outbox small = outbox(9, 10_000, ROOMY);
+    for (int i = 0; i < 200; i++) {
+      small.add(key(i + "n".repeat(250)), Deltas.of(counted(1)));
+    }
+
+    List<Item> items = next(small);
+
+    long bytes = items.stream()
+        .mapToLong(i -> Frames.update(i.key(), i.state(), false).getSerializedSize())
+        .sum();
+    assertThat(bytes).isLessThan(12_000);
+  }
+
+  @Test
+  void pastTheSizeBound_deltasGiveWayToTheFullState() {
+    Outbox bounded = outbox(1, ROOMY, 500);
+    bounded.add(A, Deltas.of(elements(1000)));
+
+    assertThat(bounded.load().pendingBytes()).isZero();
+    assertThat(shipment(bounded, counted(3), 7).items())
+        .containsExactly(new Item(A, counted(3), Kind.FULL, Versions.upTo(7)));
+  }
+
+  @Test
+  void largeState_isAskedAboutFirst_andThePeerGetsWhatItLacks() {
+    GSet held = elements(1000);
+    outbox.addFull(SET);
+    assertThat(outbox.next(key -> new Outbox.Snapshot(held, 4), 0))
+        .contains(new Question(SET, 1, held.digest()));
+    assertThat(outbox.next(key -> new Outbox.Snapshot(held, 4), 0)).isEmpty();
+
+    outbox.answered(SET, 1, elements(999).summary(16), key -> new Outbox.Snapshot(held, 4), 0);
+    Shipment shipment = shipment(outbox, held, 4);
+
+    assertThat(shipment.items()).hasSize(1);
+    assertThat(shipment.items().get(0).state().weight()).isLessThan(100);
+    assertThat(elements(999).join((GSet) shipment.items().get(0).state())).isEqualTo(held);
+    outbox.acknowledge(shipment.sequence());
+    assertThat(outbox.known().has(SET, 4)).isTrue();
+    assertThat(outbox.unacknowledged()).isZero();
+  }
+
+  @Test
+  void peerThatHasTheLargeStateAlready_isSentNothing() {
+    ask(elements(1000), 4);
+
+    outbox.answeredSame(SET, 1);
+
+    assertThat(next(outbox)).isEmpty();
+    assertThat(outbox.known().has(SET, 4)).isTrue();
+    assertThat(outbox.known().has(SET, 5)).isFalse();
+  }
+
+  @Test
+  void answerToAnEarlierQuestion_saysNothingOfALaterVersion() {
+    ask(elements(1000), 4);
+    outbox.resendOverdue(Long.MAX_VALUE);
+    ask(elements(1001), 5);
+
+    outbox.answeredSame(SET, 1);
+    assertThat(outbox.known().has(SET, 5)).isFalse();
+
+    outbox.answeredSame(SET, 2);
+    assertThat(outbox.known().has(SET, 5)).isTrue();
+  }
+
+  @Test
+  void answerThatNobodyAskedFor_meansNothing() {
+    outbox.answeredSame(SET, 1);
+    outbox.answered(
+        SET, 1, elements(1).summary(16), key -> new Outbox.Snapshot(elements(1000), 4), 0);
+
+    assertThat(outbox.known().has(SET, 0)).isFalse();
+    assertThat(next(outbox)).isEmpty();
+  }
+
+  @Test
+  void largeState_isWaitedFor_untilItsLastPartIsAcknowledged() {
+    Outbox small = outbox(2, 1000, ROOMY);
+    GSet held = elements(1000);
+    List<Boolean> done = new ArrayList<>();
+    small.addFull(SET);
+    small.whenAcknowledged(SET::equals, done::add);
+    small.next(key -> new Outbox.Snapshot(held, 4), 0);
+    small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4), 0);
+
+    GSet arrived = GSet.empty();
+    while (!small.known().has(SET, 4)) {
+      assertThat(done).isEmpty();
+      Shipment shipment = shipment(small, held, 4);
+      for (Item item : shipment.items()) {
+        arrived = arrived.join((GSet) item.state());
+      }
+      small.acknowledge(shipment.sequence());
+    }
+
+    assertThat(arrived).isEqualTo(held);
+    assertThat(done).containsExactly(true);
+  }
+
+  @Test
+  void brokenStream_asksAgain_soThatWhatArrivedIsNotSentTwice() {
+    Outbox small = outbox(1, 1000, ROOMY);
+    GSet held = elements(1000);
+    small.addFull(SET);
+    small.next(key -> new Outbox.Snapshot(held, 4), 0);
+    small.answered(SET, 1, GSet.empty().summary(16), key -> new Outbox.Snapshot(held, 4), 0);
+    shipment(small, held, 4);
+
+    small.streamLost();
+
+    assertThat(small.next(key -> new Outbox.Snapshot(held, 5), 0))
+        .contains(new Question(SET, 2, held.digest()));
+    assertThat(small.known().has(SET, 4)).isFalse();
+  }
+
+  @Test
+  void fewLargeStates_areOnTheirWayAtOnce() {
+    GSet held = elements(1000);
+    for (int i = 0; i < 100; i++) {
+      outbox.addFull(key("large " + i));
+    }
+
+    int questions = 0;
+    while (outbox.next(key -> new Outbox.Snapshot(held, 4), 0).isPresent()) {
+      questions++;
+    }
+
+    assertThat(questions).isEqualTo(4);
+    assertThat(outbox.unacknowledged()).isEqualTo(100);
+  }
+
+  @Test
+  void changeAfterTheQuestion_isSentAsWell() {
+    ask(elements(1000), 4);
+    outbox.add(SET, Deltas.of(elements(1001)));
+    outbox.answeredSame(SET, 1);
+
+    assertThat(next(outbox)).hasSize(1);
+  }
+
+  @Test
+  void whatIsOverdue_goesOutAgain_andNothingElse() {
+    outbox.add(A, Deltas.of(counted(1)));
+    Shipment early = (Shipment) outbox.next(OutboxCoreTest::nothingHeld, 0).orElseThrow();
+    outbox.add(B, Deltas.of(counted(1)));
+    assertThat(outbox.next(OutboxCoreTest::nothingHeld, 500)).isPresent();
+
+    outbox.resendOverdue(RESEND_MS);
+    assertThat(next(outbox)).isEmpty();
+    outbox.resendOverdue(RESEND_MS + 1);
+
+    assertThat(next(outbox)).containsExactly(new Item(A, counted(1), Kind.DELTA, Versions.UNKNOWN));
+    assertThat(outbox.acknowledge(early.sequence())).isEmpty();
+  }
+
+  /** What it brings may have been deleted since, and nobody knows of that any more. */
+  @Test
+  void deltaOfACopyThatWasDropped_isNotSentAgain_butTheStateOfTheOneAfterIt() {
+    long dropped = 1L << 32;
+    long latest = 2L << 32;
+    outbox.add(A, new Delta(counted(5), 0, new Versions(dropped, dropped + 1)));
+    assertThat(next(outbox)).hasSize(1);
+    outbox.resendOverdue(RESEND_MS + 1);
+
+    Outbox.Snapshot since = new Outbox.Snapshot(counted(1), latest);
+    assertThat(((Shipment) outbox.next(key -> since, 0).orElseThrow()).items())
+        .containsExactly(new Item(A, counted(1), Kind.FULL, Versions.upTo(latest)));
+  }
+
+  @Test
+  void questionThatIsOverdue_isAskedAgain() {
+    ask(elements(1000), 4);
+
+    outbox.resendOverdue(RESEND_MS + 1);
+
+    assertThat(outbox.next(key -> new Outbox.Snapshot(elements(1000), 4), 0))
+        .containsInstanceOf(Question.class);
+  }
+
+  @Test
+  void deltaAfterTheFullMark_isCoveredByIt() {
+    outbox.addFull(A);
+    outbox.add(A, Deltas.of(counted(9)));
+
+    assertThat(shipment(outbox, counted(9), 4).items())
+        .containsExactly(new Item(A, counted(9), Kind.FULL, Versions.upTo(4)));
+    assertThat(next(outbox)).isEmpty();
+  }
+
+  @Test
+  void fullMarkOfWhatIsNotHeld_vanishes() {
+    outbox.addFull(A);
+
+    assertThat(outbox.next(OutboxCoreTest::nothingHeld, 0)).isEmpty();
+    assertThat(outbox.unacknowledged()).isZero();
+  }
+
+  @Test
+  void brokenStream_sendsWhatWasInFlightAgain_joinedWithWhatCame() {
+    ship(A, 2);
+    outbox.add(A, Deltas.of(counted(5)));
+
+    outbox.streamLost();
+
+    assertThat(next(outbox)).containsExactly(new Item(A, counted(5), Kind.DELTA, Versions.UNKNOWN));
+  }
+
+  @Test
+  void brokenStream_sendsAFullStateAgain_asItIsByThen() {
+    outbox.addFull(A);
+    shipment(outbox, counted(1), 1);
+
+    outbox.streamLost();
+
+    assertThat(shipment(outbox, counted(2), 2).items())
+        .containsExactly(new Item(A, counted(2), Kind.FULL, Versions.upTo(2)));
+  }
+
+  @Test
+  void acknowledgementOfABrokenStream_isIgnored() {
+    long sent = ship(A, 2);
+    outbox.streamLost();
+
+    assertThat(outbox.acknowledge(sent)).isEmpty();
+    assertThat(next(outbox)).hasSize(1);
+  }
+
+  @Test
+  void acknowledgementThatComesTwiceOrWasNeverDue_isIgnored() {
+    long sent = ship(A, 2);
+
+    assertThat(outbox.acknowledge(sent + 1)).isEmpty();
+    assertThat(outbox.acknowledge(sent)).hasSize(1);
+    assertThat(outbox.acknowledge(sent)).isEmpty();
+    assertThat(outbox.unacknowledged()).isZero();
+  }
+
+  @Test
+  void unacknowledged_countsEachCrdtOnce() {
+    ship(A, 1);
+    outbox.add(A, Deltas.of(counted(2)));
+    outbox.add(B, Deltas.of(counted(1)));
+
+    assertThat(outbox.unacknowledged()).isEqualTo(2);
+  }
+
+  @Test
+  void wait_isOverAtOnce_whereNothingMatches() {
+    outbox.add(A, Deltas.of(counted(1)));
+    List<String> done = new ArrayList<>();
+
+    outbox.whenAcknowledged(B::equals, had -> done.add("b"));
+
+    assertThat(done).containsExactly("b");
+  }
+
+  @Test
+  void wait_coversWhatWaitsAndWhatIsInFlight_andNothingLater() {
+    long first = ship(A, 1);
+    outbox.add(B, Deltas.of(counted(1)));
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(key -> true, had -> done.add("over"));
+    long second = shipment(outbox).sequence();
+    outbox.add(C, Deltas.of(counted(1)));
+
+    outbox.acknowledge(second);
+    assertThat(done).isEmpty();
+    outbox.acknowledge(first);
+    assertThat(done).containsExactly("over");
+  }
+
+  @Test
+  void wait_goesOn_whereAnotherStreamTakesThePlaceOfTheOne() {
+    ship(A, 1);
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, had -> done.add("over"));
+
+    outbox.streamReplaced();
+    assertThat(done).isEmpty();
+    outbox.acknowledge(shipment(outbox).sequence());
+
+    assertThat(done).containsExactly("over");
+  }
+
+  @Test
+  void wait_endsInVain_whenTheStreamBreaks() {
+    ship(A, 1);
+    outbox.add(B, Deltas.of(counted(1)));
+    List<Boolean> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, done::add);
+    outbox.whenAcknowledged(B::equals, done::add);
+
+    outbox.streamLost();
+    outbox.acknowledge(shipment(outbox).sequence());
+
+    assertThat(done).containsExactly(false, false);
+  }
+
+  @Test
+  void whatIsDroppedInFlight_isNotSentAgain_norTakenForKnown() {
+    outbox.addFull(A);
+    outbox.add(B, Deltas.of(counted(1)));
+    Shipment shipment = shipment(outbox, counted(1), 1);
+    assertThat(shipment.items()).hasSize(2);
+    outbox.drop(A::equals);
+    assertThat(outbox.unacknowledged()).isEqualTo(1);
+
+    outbox.streamReplaced();
+
+    assertThat(next(outbox)).containsExactly(new Item(B, counted(1), Kind.DELTA, Versions.UNKNOWN));
+    outbox.acknowledge(shipment.sequence());
+    assertThat(outbox.known().has(A, 0)).isFalse();
+  }
+
+  @Test
+  void wait_endsInVain_whenWhatItWaitsForIsDropped() {
+    outbox.add(A, Deltas.of(counted(1)));
+    outbox.add(B, Deltas.of(counted(1)));
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, had -> done.add("A " + had));
+    outbox.whenAcknowledged(B::equals, had -> done.add("B " + had));
+
+    outbox.drop(A::equals);
+
+    assertThat(done).containsExactly("A false");
+    outbox.acknowledge(shipment(outbox, counted(1), 1).sequence());
+    assertThat(done).containsExactly("A false", "B true");
+    assertThat(outbox.load().pendingBytes()).isZero();
+  }
+
+  @Test
+  void wait_endsInVain_whereTheCopyIsGoneBeforeItsTurn() {
+    outbox.addFull(A);
+    outbox.addFull(B);
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, had -> done.add("gone " + had));
+    outbox.whenAcknowledged(B::equals, had -> done.add("nothing to tell " + had));
+
+    outbox.next(key -> key.equals(A) ? null : Outbox.Snapshot.nothing(key), 0);
+
+    assertThat(done).containsExactlyInAnyOrder("gone false", "nothing to tell true");
+  }
+
+  @Test
+  void wait_endsInVain_whereTheCopyIsGone_beforeThePeerSaysWhatItHas() {
+    List<String> done = new ArrayList<>();
+    for (CrdtKey key : List.of(SET, OTHER_SET)) {
+      outbox.addFull(key);
+      outbox.whenAcknowledged(key::equals, had -> done.add(key.name() + " " + had));
+      outbox.next(asked -> new Outbox.Snapshot(elements(1000), 4), 0);
+    }
+    Summary none = GSet.empty().summary(16);
+
+    outbox.answered(SET, 1, none, key -> null, 0);
+    outbox.answered(OTHER_SET, 2, none, Outbox.Snapshot::nothing, 0);
+
+    assertThat(done).containsExactly("set false", "other true");
+    assertThat(outbox.unacknowledged()).isZero();
+  }
+
+  @Test
+  void wait_endsInVain_whenWhatItWaitsForIsDroppedInFlight() {
+    ship(A, 1);
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, had -> done.add("A " + had));
+
+    outbox.drop(A::equals);
+    outbox.streamReplaced();
+
+    assertThat(done).containsExactly("A false");
+  }
+
+  @Test
+  void wait_isOver_whenTheFullStateItWaitsForIsNotHeld() {
+    outbox.addFull(A);
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, had -> done.add("over"));
+
+    assertThat(outbox.next(OutboxCoreTest::nothingHeld, 0)).isEmpty();
+
+    assertThat(done).containsExactly("over");
+  }
+
+  @Test
+  void waitThatWasStopped_neverRuns() {
+    long sent = ship(A, 1);
+    List<String> done = new ArrayList<>();
+    Consumer<Boolean> action = had -> done.add("over");
+    outbox.whenAcknowledged(A::equals, action);
+
+    outbox.stopWaiting(action);
+    outbox.acknowledge(sent);
+
+    assertThat(done).isEmpty();
+  }
+
+  @Test
+  void waitThatStartsAnotherWait_runsBoth() {
+    long sent = ship(A, 1);
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(
+        A::equals, had -> outbox.whenAcknowledged(A::equals, inner -> done.add("inner")));
+
+    outbox.acknowledge(sent);
+
+    assertThat(done).containsExactly("inner");
+  }
+
+  @Test
+  void fullState_isKnownOnceAcknowledged_upToItsVersion() {
+    outbox.addFull(A);
+    long sent = shipment(outbox, counted(1), 5).sequence();
+    assertThat(outbox.known().has(A, 0)).isFalse();
+
+    outbox.acknowledge(sent);
+
+    assertThat(outbox.known().has(A, 5)).isTrue();
+    assertThat(outbox.known().has(A, 6)).isFalse();
+  }
+
+  @Test
+  void fullState_isNoLongerKnown_onceThePeerWantsItNoMore() {
+    knownInFull(A);
+
+    outbox.drop(A::equals);
+
+    assertThat(outbox.known().has(A, 0)).isFalse();
+  }
+
+  @Test
+  void batchThatCannotBeSent_leavesTheWindow_andIsNotTakenForKnown() {
+    knownInFull(A);
+    long sent = ship(A, 1);
+    List<String> done = new ArrayList<>();
+    outbox.whenAcknowledged(A::equals, had -> done.add("over"));
+
+    outbox.abandon(sent);
+
+    assertThat(done).isEmpty();
+    assertThat(outbox.known().has(A, 0)).isFalse();
+    assertThat(outbox.unacknowledged()).isZero();
+  }
+
+  @Test
+  void acknowledgedDeltas_tellThatThePeerHasAll_whereNoneIsMissing() {
+    outbox.add(A, delta(1, 0, 5));
+    long first = shipment(outbox).sequence();
+    outbox.add(A, delta(2, 5, 6));
+    outbox.add(A, delta(3, 6, 7));
+    long joined = shipment(outbox).sequence();
+
+    outbox.acknowledge(first);
+    assertThat(outbox.known().has(A, 5)).isTrue();
+    assertThat(outbox.known().has(A, 6)).isFalse();
+    outbox.acknowledge(joined);
+
+    assertThat(outbox.known().has(A, 7)).isTrue();
+  }
+
+  @Test
+  void acknowledgedDelta_tellsNothing_whereThePeerIsNotKnownToHaveWhatWasBefore() {
+    knownInFull(A);
+    outbox.add(A, delta(1, 2, 3));
+
+    outbox.acknowledge(shipment(outbox).sequence());
+
+    assertThat(outbox.known().has(A, 1)).isTrue();
+    assertThat(outbox.known().has(A, 2)).isFalse();
+  }
+
+  @Test
+  void deltasWithAGapBetweenThem_tellNothing_onceTheyAreJoined() {
+    outbox.add(A, delta(1, 0, 1));
+    outbox.add(A, delta(2, 2, 3));
+
+    outbox.acknowledge(shipment(outbox).sequence());
+
+    assertThat(outbox.known().has(A, 0)).isFalse();
+  }
+
+  @Test
+  void deltaThatGoesOutAgain_tellsTheSameOnceItIsAcknowledged() {
+    outbox.add(A, delta(1, 0, 1));
+    shipment(outbox);
+    outbox.add(A, delta(2, 1, 2));
+    outbox.streamReplaced();
+
+    outbox.acknowledge(shipment(outbox).sequence());
+
+    assertThat(outbox.known().has(A, 2)).isTrue();
+  }
+
+  @Test
+  void whatThePeerHas_isAsOldAsWhatItAcknowledged_andADeltaMakesWhatWasBeforeNoNewer() {
+    outbox.known().same(B, 5);
+    outbox.addFull(A);
+    outbox.add(B, delta(1, 5, 6));
+    Shipment shipment =
+        (Shipment) outbox.next(key -> new Outbox.Snapshot(counted(2), 6), 700).orElseThrow();
+
+    outbox.acknowledge(shipment.sequence());
+
+    assertThat(outbox.known().takeAcknowledged())
+        .containsExactly(new Known.Has(A, 6, 700), new Known.Has(B, 6, Known.SOMETIME));
+    assertThat(outbox.known().takeAcknowledged()).isEmpty();
+  }
+
+  @Test
+  void ofCopiesOutOfMemory_theOldestWait_andNothingIsKnownOfTheRest() {
+    Outbox ofOne = outbox(2, ROOMY, 1024);
+    ofOne.known().same(B, 1);
+    List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
+
+    ofOne.shed(C::equals);
+
+    assertThat(ofOne.unacknowledgedKeys()).containsOnly(A, C);
+    assertThat(ofOne.known().get(B)).isNull();
+  }
+
+  @Test
+  void whatIsAwaited_orFollowsAChangeInFlight_isNotShed() {
+    Outbox ofOne = outbox(2, ROOMY, 1024);
+    ofOne.add(B, delta(1, 0, 1));
+    shipment(ofOne);
+    List.of(A, B, C).forEach(key -> ofOne.add(key, delta(2, 1, 2)));
+    ofOne.whenAcknowledged(C::equals, over -> {});
+
+    ofOne.shed(key -> false);
+
+    assertThat(next(ofOne)).extracting(Item::key).containsExactly(A, B, C);
+  }
+
+  private static Delta delta(long amount, long from, long to) {
+    return new Delta(counted(amount), 0, new Versions(from, to));
+  }
+
+  private void knownInFull(CrdtKey key) {
+    outbox.addFull(key);
+    outbox.acknowledge(shipment(outbox, counted(1), 1).sequence());
+    assertThat(outbox.known().has(key, 1)).isTrue();
+  }
+
+  private long ship(CrdtKey key, long amount) {
+    outbox.add(key, Deltas.of(counted(amount)));
+    return shipment(outbox).sequence();
+  }
+
+  private static List<Item> next(Outbox outbox) {
+    return outbox
+        .next(OutboxCoreTest::nothingHeld, 0)
+        .map(next -> ((Shipment) next).items())
+        .orElse(List.of());
+  }
+
+  private static Shipment shipment(Outbox outbox) {
+    return (Shipment) outbox.next(OutboxCoreTest::nothingHeld, 0).orElseThrow();
+  }
+
+  private static Shipment shipment(Outbox outbox, Crdt<?> held, long version) {
+    return (Shipment) outbox.next(key -> new Outbox.Snapshot(held, version), 0).orElseThrow();
+  }
+
+  private static Outbox outbox(int window, long batchBytes, long pendingBytes) {
+    return new Outbox(new Outbox.Bounds(window, batchBytes, pendingBytes, RESEND_MS));
+  }
+
+  private static Outbox.@Nullable Snapshot nothingHeld(CrdtKey key) {
+    return null;
+  }
+
+  private static long weight(CrdtKey key, Crdt<?> state) {
+    return Item.weight(key, state);
+  }
+
+  private static CrdtKey key(String name) {
+    return new CrdtKey(ObjectKey.defaultOf("f"), name, CrdtType.GCOUNTER);
+  }
+
+  private static Crdt<?> counted(long amount) {
+    return GCounter.empty().add(REPLICA, amount).state();
+  }
+
+  private void ask(GSet held, long version) {
+    outbox.addFull(SET);
+    assertThat(outbox.next(key -> new Outbox.Snapshot(held, version), 0))
+        .containsInstanceOf(Question.class);
+  }
+
+  private static GSet elements(int count) {
+    GSet set = GSet.empty();
+    for (int i = 0; i < count; i++) {
+      Mutation<GSet> added = set.add(REPLICA, Value.of(i));
+      set = added.state();
+    }
+    return set;
+  }
+}
