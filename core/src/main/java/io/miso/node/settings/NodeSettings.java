@@ -40,7 +40,56 @@ public record NodeSettings(
     String logLevel,
     Connections connections,
     Console console,
-    Security security) {
+    Security security,
+    Engine engine) {
+
+  /** With the default {@link Engine}. */
+  public NodeSettings(
+      String nodeName,
+      String clusterName,
+      String grpcHost,
+      int grpcPort,
+      String advertisedHost,
+      int managementPort,
+      Path exportDirectory,
+      Storage storage,
+      Limits limits,
+      Replication replication,
+      Restore restore,
+      Functions functions,
+      Sessions sessions,
+      Duration defaultSyncTimeout,
+      Discovery discovery,
+      Peers peers,
+      LogFormat logFormat,
+      String logLevel,
+      Connections connections,
+      Console console,
+      Security security) {
+    this(
+        nodeName,
+        clusterName,
+        grpcHost,
+        grpcPort,
+        advertisedHost,
+        managementPort,
+        exportDirectory,
+        storage,
+        limits,
+        replication,
+        restore,
+        functions,
+        sessions,
+        defaultSyncTimeout,
+        discovery,
+        peers,
+        logFormat,
+        logLevel,
+        connections,
+        console,
+        security,
+        Engine.defaults());
+  }
 
   /** With the default {@link Security}. */
   public NodeSettings(
@@ -206,6 +255,21 @@ public record NodeSettings(
 
       /** Before they are acknowledged, read or reported to a watch. */
       SYNC
+    }
+  }
+
+  /**
+   * How the node applies operations.
+   *
+   * @param eventLoops number of threads that apply operations; each object belongs to one of them
+   * @param activateAfter number of operations within about a second after which an object or a CRDT
+   *     gets its own actor
+   */
+  public record Engine(int eventLoops, int activateAfter) {
+
+    /** Returns the defaults of {@code reference.conf}. */
+    public static Engine defaults() {
+      return new EngineReader(ConfigFactory.defaultReference().getConfig("miso")).read();
     }
   }
 

@@ -59,7 +59,8 @@ final class SettingsReader extends SectionReader {
         logLevel(),
         connections(),
         console(),
-        new SecurityReader(miso).read());
+        new SecurityReader(miso).read(),
+        new EngineReader(miso).read());
   }
 
   Connections connections() {

@@ -77,6 +77,7 @@ final class NodeSettingsTest {
         Map.entry("MISO_EXPORT_DIR", "/tmp/e"),
         Map.entry("MISO_STORAGE_MODE", "sync"),
         Map.entry("MISO_TAKE_OVER", "false"),
+        Map.entry("MISO_EVENT_LOOPS", "64"),
         Map.entry("MISO_LOG_LEVEL", "debug"),
         Map.entry("MISO_LOG_FORMAT", "JSON"));
     NodeEnvironment environment = NodeEnvironment.of(values);
@@ -105,6 +106,7 @@ final class NodeSettingsTest {
         .isEqualTo(new Storage(Mode.SYNC, Path.of("/tmp/d"), Duration.ofMillis(50)));
     assertThat(settings.discovery().seeds()).containsExactly(new Seed("a", 1), new Seed("::1", 2));
     assertThat(settings.clusterName()).isEqualTo("test");
+    assertThat(settings.engine().eventLoops()).isEqualTo(64);
     assertThat(settings.logLevel()).isEqualTo("DEBUG");
     assertThat(settings.logFormat()).isEqualTo(NodeSettings.LogFormat.JSON);
   }
@@ -150,6 +152,9 @@ final class NodeSettingsTest {
     "MISO_NODE_IP, 0.0.0.0",
     "MISO_NODE_IP, ::",
     "MISO_STORAGE_MODE, always",
+    "MISO_EVENT_LOOPS, 0",
+    "MISO_EVENT_LOOPS, 65",
+    "MISO_EVENT_LOOPS, many",
     "MISO_LOG_LEVEL, LOUD",
     "MISO_LOG_FORMAT, xml"
   })
@@ -163,6 +168,7 @@ final class NodeSettingsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "engine.activate-after",
         "limits.name-bytes",
         "limits.value-bytes",
         "limits.request-bytes",
@@ -211,8 +217,15 @@ final class NodeSettingsTest {
     assertNamed(key, 0);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 1", "2, 1", "3, 1", "4, 2", "16, 8", "128, 8"})
+  void automaticEventLoops_areHalfOfTheCores_fromOneToEight(int cores, int eventLoops) {
+    assertThat(EngineReader.eventLoopsFor(cores)).isEqualTo(eventLoops);
+  }
+
   @Test
   void otherBadValues_areNamed() {
+    assertNamed("engine.activate-after", 1_000_001);
     assertNamed("peers.redial-jitter", 1.1);
     assertNamed("peers.redial-jitter", -0.1);
     assertNamed("peers.failure-detector", "gut-feeling");

@@ -52,6 +52,8 @@ import picocli.CommandLine.Option;
       "                            write shortly afterwards; none: memory only (async)",
       "  MISO_MEMORY               heap usage above which idle CRDTs are evicted to",
       "                            disk: a size or a percentage (auto)",
+      "  MISO_EVENT_LOOPS          threads that apply operations, 1 to 64 (auto: half",
+      "                            of the cores, at most 8)",
       "  MISO_DATA_DIR             data directory, for one node only",
       "                            ($XDG_STATE_HOME/miso/NAME or",
       "                            ~/.local/state/miso/NAME, with the node's name)",

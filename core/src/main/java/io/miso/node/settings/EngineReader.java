@@ -1,0 +1,40 @@
+package io.miso.node.settings;
+
+import com.typesafe.config.Config;
+import io.miso.node.settings.NodeSettings.Engine;
+
+/** Reads and checks the section {@code miso.engine}. */
+final class EngineReader extends SectionReader {
+  private static final String EVENT_LOOPS = "engine.event-loops";
+  private static final String ACTIVATE_AFTER = "engine.activate-after";
+
+  private static final int MAX_EVENT_LOOPS = 64;
+  private static final int MAX_AUTOMATIC_EVENT_LOOPS = 8;
+  private static final int MAX_ACTIVATE_AFTER = 1_000_000;
+
+  EngineReader(Config miso) {
+    super(miso);
+  }
+
+  Engine read() {
+    int eventLoops = miso.getString(EVENT_LOOPS).strip().equals("auto")
+        ? eventLoopsFor(Runtime.getRuntime().availableProcessors())
+        : upTo(MAX_EVENT_LOOPS, EVENT_LOOPS, "auto or a whole number");
+    return new Engine(eventLoops, upTo(MAX_ACTIVATE_AFTER, ACTIVATE_AFTER, "a whole number"));
+  }
+
+  /** Returns the value of {@code auto}, which leaves half of the cores to I/O and to functions. */
+  static int eventLoopsFor(int cores) {
+    return Math.max(1, Math.min(cores / 2, MAX_AUTOMATIC_EVENT_LOOPS));
+  }
+
+  private int upTo(int max, String key, String expected) {
+    String text = miso.getString(key).strip();
+    int value = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+    if (value < 1 || value > max) {
+      throw new InvalidSettingsException(
+          named(key) + " must be " + expected + " from 1 to " + max + ", not '" + text + "'");
+    }
+    return value;
+  }
+}
