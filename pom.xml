@@ -32,8 +32,8 @@
     <module>core</module>
     <module>actors</module>
     <module>sdk</module>
-    <module>function-test</module>
     <module>testing</module>
+    <module>function-test</module>
     <module>bom</module>
     <module>node-app</module>
     <module>tools</module>
@@ -92,6 +92,9 @@
     <it.processes>3</it.processes>
     <test.excluded.groups>system,long</test.excluded.groups>
     <shared.tests>${project.basedir}/../core/src/shared</shared.tests>
+    <!-- Sources of miso-testing. Upstream modules cannot depend on that artifact, so they compile these with their tests. -->
+    <simulated.cluster>${project.basedir}/../testing/src/cluster/java</simulated.cluster>
+    <simulated.disk>${project.basedir}/../testing/src/disk/java</simulated.disk>
     <!-- Overridden by modules that hold generated sources alone. -->
     <skip.lint>false</skip.lint>
     <!-- Set by JaCoCo where it runs; empty where it does not. -->

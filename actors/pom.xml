@@ -207,6 +207,18 @@
               </sources>
             </configuration>
           </execution>
+          <execution>
+            <id>simulated-cluster</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${simulated.cluster}</source>
+                <source>${simulated.disk}</source>
+              </sources>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -224,7 +236,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The simulated cluster, for function authors as well: how their tests log is up to them. -->
+            <!-- For the tests of the SDK, and for projects that name this test-jar instead of miso-testing. They configure their own logging. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

@@ -7,26 +7,14 @@
     <version>0.3.0</version>
   </parent>
   <artifactId>miso-function-test</artifactId>
-  <name>MISO for tests of functions</name>
-  <description>One dependency that brings the simulated cluster and all it needs, which a test-jar by itself does not</description>
+  <name>MISO for tests of functions, by its former name</name>
+  <description>Depends on miso-testing, which contains the simulated cluster</description>
 
   <dependencies>
     <dependency>
       <groupId>io.miso</groupId>
-      <artifactId>miso-sdk</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.miso</groupId>
-      <artifactId>miso-actors</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.miso</groupId>
-      <artifactId>miso-actors</artifactId>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId>
+      <artifactId>miso-testing</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -60,8 +48,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <!-- That of the simulated cluster, which a test-jar does not bring. -->
-          <sourcepath>${project.basedir}/../actors/src/test/java</sourcepath>
+          <!-- Maven Central requires a Javadoc jar, and this module has no sources. -->
+          <sourcepath>${simulated.cluster}</sourcepath>
           <sourceFileIncludes>
             <sourceFileInclude>io/miso/node/simulation/*.java</sourceFileInclude>
           </sourceFileIncludes>

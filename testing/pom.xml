@@ -7,17 +7,24 @@
     <version>0.3.0</version>
   </parent>
   <artifactId>miso-testing</artifactId>
-  <name>MISO for JUnit 5</name>
-  <description>An extension that starts several nodes in memory for tests of functions</description>
+  <name>MISO for tests of functions</name>
+  <description>A simulated cluster of nodes in one JVM, and a JUnit 5 extension that starts it</description>
 
   <dependencies>
     <dependency>
       <groupId>io.miso</groupId>
-      <artifactId>miso-function-test</artifactId>
-      <version>${project.version}</version>
+      <artifactId>miso-sdk</artifactId>
     </dependency>
     <dependency>
-      <!-- Whoever uses the extension has it, in a version of their own. -->
+      <groupId>io.miso</groupId>
+      <artifactId>miso-actors</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-actor-testkit-typed_${scala.binary}</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Only the extension needs JUnit 5, and its users have their own version. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
@@ -40,6 +47,28 @@
       </testResource>
     </testResources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shared-tests</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>simulated-cluster</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${project.basedir}/src/cluster/java</source>
+                <source>${project.basedir}/src/disk/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
