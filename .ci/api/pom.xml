@@ -58,13 +58,15 @@
               <!-- What is behind the interfaces that functions use. -->
               <exclude>io.miso.sdk.binding</exclude>
               <exclude>io.miso.sdk.remote</exclude>
-              <!-- A sealed interface, which no program can implement. -->
+              <!-- Sealed interfaces, which no program can implement. -->
               <exclude>io.miso.crdt.Crdt#deadlines()</exclude>
               <exclude>io.miso.crdt.Crdt#isEmptyWithDeadline()</exclude>
               <exclude>io.miso.crdt.Crdt#purgeDueMs(boolean)</exclude>
               <exclude>io.miso.crdt.Crdt#purged(long,boolean)</exclude>
               <exclude>io.miso.crdt.Crdt#withMetadata(io.miso.crdt.Deadlines,io.miso.crdt.WriteTimes)</exclude>
               <exclude>io.miso.crdt.Crdt#writeTimes()</exclude>
+              <exclude>io.miso.node.operation.Reading#accept(io.miso.node.operation.ResultVisitor)</exclude>
+              <exclude>io.miso.node.operation.StepResult#accept(io.miso.node.operation.ResultVisitor)</exclude>
             </excludes>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

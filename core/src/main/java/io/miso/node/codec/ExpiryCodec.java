@@ -10,6 +10,9 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.Expiries;
 import io.miso.grpc.replication.v1.Expiry;
+import io.miso.node.codec.parts.CausalCodec;
+import io.miso.node.codec.parts.Forms;
+import io.miso.node.codec.parts.ReplicaTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +46,7 @@ final class ExpiryCodec {
   }
 
   /** @param type the type of the state that has these deadlines */
-  static Deadlines decode(Expiries encoded, CrdtType type) throws MalformedStateException {
+  static Deadlines decode(Expiries encoded, CrdtType type) {
     ReplicaTable table = ReplicaTable.decode(encoded.getReplicasList());
     List<Lifetime> lifetimes = new ArrayList<>();
     for (Expiry each : encoded.getAllList()) {
@@ -57,7 +60,7 @@ final class ExpiryCodec {
     if (!encoded.hasObserved()) {
       return Deadlines.of(lifetimes, null);
     }
-    Crdt<?> observed = StateCodec.decode(encoded.getObserved());
+    Crdt<?> observed = StateCodec.decodeNested(encoded.getObserved());
     if (observed.type() != type || observed.isEmpty() || !observed.deadlines().isEmpty()) {
       throw new IllegalArgumentException("the observed writes of an expiry record are invalid");
     }

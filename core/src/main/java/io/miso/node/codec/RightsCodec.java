@@ -2,6 +2,7 @@ package io.miso.node.codec;
 
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.Replica;
+import io.miso.node.codec.parts.ReplicaTable;
 import java.util.List;
 
 /** Who asks for rights in a bounded counter. */

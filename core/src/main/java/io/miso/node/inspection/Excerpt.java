@@ -3,10 +3,7 @@ package io.miso.node.inspection;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.miso.crdt.Crdt;
-import io.miso.crdt.GSet;
-import io.miso.crdt.ORMap;
-import io.miso.crdt.ORSet;
-import io.miso.crdt.RWSet;
+import io.miso.node.engine.types.DataTypes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -27,7 +24,7 @@ public record Excerpt(String text, boolean isCut, OptionalInt elements) {
 
   /** At most so many characters of it. */
   static Excerpt of(Crdt<?> state, int most) {
-    OptionalInt elements = elements(state);
+    OptionalInt elements = DataTypes.of(state).size(state);
     if (elements.orElse(0) > MOST_ELEMENTS) {
       return new Excerpt("", true, elements);
     }
@@ -43,16 +40,6 @@ public record Excerpt(String text, boolean isCut, OptionalInt elements) {
       throw new UncheckedIOException("memory does not fail", e);
     }
     return new Excerpt(text.whole(), false, elements);
-  }
-
-  private static OptionalInt elements(Crdt<?> state) {
-    return switch (state.type()) {
-      case GSET -> OptionalInt.of(((GSet) state).size());
-      case OR_SET -> OptionalInt.of(((ORSet) state).size());
-      case RW_SET -> OptionalInt.of(((RWSet) state).size());
-      case OR_MAP -> OptionalInt.of(((ORMap) state).size());
-      default -> OptionalInt.empty();
-    };
   }
 
   /** Takes so many characters, and refuses the next. */

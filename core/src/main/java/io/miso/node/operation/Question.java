@@ -6,42 +6,90 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a reader wants to know of a CRDT.
+ * A read of one CRDT.
  *
- * @param path into the fields of maps, outermost first; empty asks about the CRDT itself
+ * @param path the map fields that lead to the value, outermost first; empty for the CRDT itself
  */
 public record Question(List<Field> path, What what) {
 
-  /** Everything, of the CRDT itself. */
+  /** Reads the whole CRDT. */
   public static final Question WHOLE = new Question(List.of(), new Whole());
 
   public Question {
     path = List.copyOf(path);
   }
 
-  /** Which part of it. */
-  public sealed interface What {}
+  /** The part to read. Like an {@link Update}, it belongs to one family. */
+  public sealed interface What permits OfAnyType, OfCollection {}
 
-  /** Everything. */
-  public record Whole() implements What {}
+  /** A read that means the same for every type. */
+  public sealed interface OfAnyType extends What {
+    /** One constant per record of the family. */
+    enum Kind {
+      WHOLE,
+      EXPIRY
+    }
 
-  /** Whether a set holds an element, or a map a key. */
-  public record Contains(Value value) implements What {}
+    Kind kind();
+  }
 
-  /** When the CRDT is over, in milliseconds since the epoch; 0 where it stays, or has no content. */
-  public record End() implements What {}
+  /** Reads the whole value. */
+  public record Whole() implements OfAnyType {
+    @Override
+    public Kind kind() {
+      return Kind.WHOLE;
+    }
+  }
 
-  /** How many elements a set or keys a map has. */
-  public record Count() implements What {}
+  /** Reads the expiry time in milliseconds since the epoch; 0 if there is none, or no content. */
+  public record End() implements OfAnyType {
+    @Override
+    public Kind kind() {
+      return Kind.EXPIRY;
+    }
+  }
+
+  /** A read of the elements of a set or the keys of a map. */
+  public sealed interface OfCollection extends What {
+    /** One constant per record of the family. */
+    enum Kind {
+      CONTAINS,
+      COUNT,
+      RANGE
+    }
+
+    Kind kind();
+  }
+
+  /** Reads whether the element or key is present. */
+  public record Contains(Value value) implements OfCollection {
+    @Override
+    public Kind kind() {
+      return Kind.CONTAINS;
+    }
+  }
+
+  /** Reads the number of elements or keys. */
+  public record Count() implements OfCollection {
+    @Override
+    public Kind kind() {
+      return Kind.COUNT;
+    }
+  }
 
   /**
-   * The elements of a set or keys of a map from one on, as many as are asked for at a time.
+   * Reads one page of elements or keys, in canonical order.
    *
-   * @param from the first that may come; null for the very first
-   * @param until neither this one nor what comes after it; null for all that follow
-   * @param prefix only texts that begin so; empty for all there are
-   * @param weight of what is told at a time, at most, unless one weighs more
+   * @param from the inclusive lower bound, or null
+   * @param until the exclusive upper bound, or null
+   * @param prefix if not empty, selects only strings with this prefix
+   * @param weight the page's maximum size in bytes, unless a single element is larger
    */
   public record Range(@Nullable Value from, @Nullable Value until, String prefix, long weight)
-      implements What {}
+      implements OfCollection {
+    @Override
+    public Kind kind() {
+      return Kind.RANGE;
+    }
+  }
 }

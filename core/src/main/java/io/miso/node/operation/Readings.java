@@ -2,7 +2,7 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
 
-/** The name under which programs may know what {@link Reading} does. */
+/** An alias for the static methods of {@link Reading}. */
 public final class Readings {
   private Readings() {}
 

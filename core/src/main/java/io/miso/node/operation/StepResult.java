@@ -2,40 +2,67 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
 
-/** What a {@link Step} came to: small, since results are kept until the client confirms them. */
+/** The result of a {@link Step}. The result of a write is small, because the node stores it until the client confirms it. */
 public sealed interface StepResult {
 
-  /** Done, and there is nothing to tell. */
   StepResult DONE = new Done();
 
-  /** Applied. */
-  record Done() implements StepResult {}
+  /** Calls the visitor's method for this kind of result. */
+  <R> R accept(ResultVisitor<R> visitor);
+
+  /** The result of a write that returns nothing. */
+  record Done() implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return visitor.done();
+    }
+  }
 
   /** A counter's value after the step. */
-  record Count(long value) implements StepResult {}
+  record Count(long value) implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return visitor.count(value);
+    }
+  }
 
-  /** Whether there was anything, of a deletion. */
-  record Flag(boolean value) implements StepResult {}
+  /** Whether a deletion or an expiry found content. */
+  record Flag(boolean value) implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return visitor.flag(value);
+    }
+  }
 
-  /** The state that was looked at. */
-  record State(Crdt<?> state) implements StepResult {}
+  /** The state that a read saw. A visitor receives its whole value; use {@link Reading#of} for any other question. */
+  record State(Crdt<?> state) implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return Reading.of(state, Question.WHOLE).accept(visitor);
+    }
+  }
 
   /**
-   * There is no answer.
+   * An error.
    *
-   * @param applied whether the step was applied all the same
+   * @param applied true if the step was applied and only its result is unavailable
    */
-  record Refused(Outcome.Refused refused, boolean applied) implements StepResult {}
+  record Refused(Outcome.Refused refused, boolean applied) implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return visitor.refused(refused, applied);
+    }
+  }
 
-  /** Nothing was applied. */
+  /** Returns the result of a step that was not applied. */
   static StepResult of(Outcome.Refused refused) {
     return new Refused(refused, false);
   }
 
   /**
-   * What an update came to.
+   * Returns the result of an update with the given outcome.
    *
-   * @param before the state before it
+   * @param before the state before the update
    */
   static StepResult of(Update update, Crdt<?> before, Outcome outcome) {
     return outcome instanceof Outcome.Refused refused
@@ -43,21 +70,12 @@ public sealed interface StepResult {
         : after(update, before, ((Outcome.Done) outcome).state());
   }
 
-  /** What an update came to that was applied, by the states before and after it. */
+  /**
+   * Returns the result of an update that was applied. An update of a map field has the same result as outside a map.
+   *
+   * @throws IllegalArgumentException if the type of the states does not accept the update
+   */
   static StepResult after(Update update, Crdt<?> before, Crdt<?> after) {
-    Reading told = Reading.after(update, before, after);
-    if (told instanceof Reading.Count count) {
-      return new Count(count.value());
-    }
-    if (told instanceof Reading.Flag flag) {
-      return new Flag(flag.value());
-    }
-    if (told instanceof Reading.Untold untold) {
-      return new Refused(untold.refused(), true);
-    }
-    if (told instanceof Reading.Done) {
-      return DONE;
-    }
-    throw new IllegalStateException("unknown result of an update: " + told);
+    return InstalledTypes.EVALUATOR.result(update, before, after);
   }
 }

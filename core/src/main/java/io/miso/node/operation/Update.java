@@ -6,94 +6,250 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.identity.NodeId;
 
-/** A local change of one CRDT. Which types accept which update is fixed by {@link CrdtKey#type()}. */
-public sealed interface Update {
+/**
+ * A write to one CRDT. The type of the CRDT, {@link CrdtKey#type()}, decides whether the update is accepted.
+ *
+ * <p>Every update belongs to one family, whose {@code kind()} allows an exhaustive {@code switch}. Later releases add families and kinds.
+ */
+public sealed interface Update
+    permits Update.OfCounter,
+        Update.OfRights,
+        Update.OfSet,
+        Update.OfRegister,
+        Update.OfFlag,
+        Update.OfMap,
+        Update.OfAnyType {
+
+  /** An update of a counter. */
+  sealed interface OfCounter extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      ADD,
+      SUBTRACT
+    }
+
+    Kind kind();
+  }
 
   /**
    * Adds to a GCounter, PNCounter or BoundedCounter.
    *
    * @param amount above 0
    */
-  record CounterAdd(long amount) implements Update {}
+  record CounterAdd(long amount) implements OfCounter {
+    @Override
+    public Kind kind() {
+      return Kind.ADD;
+    }
+  }
 
   /**
-   * Subtracts from a PNCounter, or from a BoundedCounter as far as the rights of this node reach.
+   * Subtracts from a PNCounter, or from a BoundedCounter if this node has enough rights.
    *
    * @param amount above 0
    */
-  record CounterSubtract(long amount) implements Update {}
+  record CounterSubtract(long amount) implements OfCounter {
+    @Override
+    public Kind kind() {
+      return Kind.SUBTRACT;
+    }
+  }
+
+  /** An update of the rights in a BoundedCounter. */
+  sealed interface OfRights extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      TRANSFER,
+      GIFT
+    }
+
+    Kind kind();
+  }
 
   /**
-   * Gives rights of this node in a BoundedCounter to another one, which must have written to the counter.
+   * Transfers rights of this node to another node, which must have written to the counter.
    *
    * @param amount above 0
    */
-  record RightsTransfer(NodeId to, long amount) implements Update {}
+  record RightsTransfer(NodeId to, long amount) implements OfRights {
+    @Override
+    public Kind kind() {
+      return Kind.TRANSFER;
+    }
+  }
 
   /**
-   * Gives rights of this node in a BoundedCounter to a copy on another one, which asked for them. Gives nothing where that era is over.
+   * Gives rights of this node to a replica that requested them. Gives nothing if the counter has left that epoch.
    *
-   * @param total how much is to be given to it in that era altogether; or half of what is there, where that is more
+   * @param era the epoch of the request
+   * @param total the total that the replica should have received in the epoch; it gets half of this node's rights if that is more
    */
-  record RightsGift(ReplicaId to, long era, long total) implements Update {}
+  record RightsGift(ReplicaId to, long era, long total) implements OfRights {
+    @Override
+    public Kind kind() {
+      return Kind.GIFT;
+    }
+  }
+
+  /** An update of a set. */
+  sealed interface OfSet extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      ADD,
+      REMOVE
+    }
+
+    Kind kind();
+  }
 
   /**
    * Adds to a GSet, ORSet or RWSet.
    *
-   * @param oneKind whether a set that holds elements of another kind refuses it
+   * @param oneKind whether to refuse the element if the set holds elements of another kind
    */
-  record SetAdd(Value element, boolean oneKind) implements Update {
-
+  record SetAdd(Value element, boolean oneKind) implements OfSet {
     public SetAdd(Value element) {
       this(element, false);
     }
 
-    /** For callers that are answered with all elements in a form that carries one kind. */
+    /** Returns an addition for a legacy client, whose responses can carry only one kind of element. */
     public static SetAdd ofOneKind(Value element) {
       return new SetAdd(element, true);
     }
-  }
 
-  /** Removes an element: from an ORSet what this node has seen of it, from an RWSet concurrent adds as well. */
-  record SetRemove(Value element) implements Update {}
-
-  /** Assigns an MVRegister or LWWRegister; a MaxRegister or MinRegister takes the value where it is above, or below, what it shows. */
-  record RegisterAssign(Value value) implements Update {}
-
-  /** Enables or disables an EWFlag or DWFlag. */
-  record FlagAssign(boolean value) implements Update {}
-
-  /**
-   * Changes the value in a field of an ORMap.
-   *
-   * @param update of that value; one of its type
-   */
-  record MapUpdate(Field field, Update update) implements Update {}
-
-  /** Removes from an ORMap what this node has seen under a key, of whatever type. */
-  record MapRemove(Value key) implements Update {}
-
-  /** Removes from an ORMap what this node has seen of all keys. */
-  record MapClear() implements Update {}
-
-  /**
-   * Sets when the CRDT, or a field of an ORMap, is over, where it has content: from then on it is as though nobody had written it. Whoever writes afterwards begins anew. Not of a
-   * BoundedCounter.
-   *
-   * @param ms since the epoch; {@link Deadlines#NEVER} where it is to stay
-   * @param isFromNow whether it counts from now on instead
-   */
-  record Expire(long ms, boolean isFromNow) implements Update {
-
-    /** Since the epoch. */
-    public long atMs(long nowMs) {
-      return isFromNow && ms < Deadlines.NEVER - nowMs ? nowMs + ms : ms;
+    @Override
+    public Kind kind() {
+      return Kind.ADD;
     }
   }
 
-  /** Changes a CRDT, and at once sets when it is over: nobody ever has the one without the other. */
-  record Lasting(Update update, Expire end) implements Update {}
+  /** Removes an element. An ORSet removes the additions that this node has seen, an RWSet also concurrent ones. */
+  record SetRemove(Value element) implements OfSet {
+    @Override
+    public Kind kind() {
+      return Kind.REMOVE;
+    }
+  }
 
-  /** Observed-remove deletion, any type; on a BoundedCounter it wins over what is concurrent. */
-  record Delete() implements Update {}
+  /** An update of a register. */
+  sealed interface OfRegister extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      ASSIGN
+    }
+
+    Kind kind();
+  }
+
+  /** Assigns a register. A MaxRegister takes the value only if it is greater, a MinRegister only if it is less. */
+  record RegisterAssign(Value value) implements OfRegister {
+    @Override
+    public Kind kind() {
+      return Kind.ASSIGN;
+    }
+  }
+
+  /** An update of a flag. */
+  sealed interface OfFlag extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      ASSIGN
+    }
+
+    Kind kind();
+  }
+
+  /** Enables or disables an EWFlag or DWFlag. */
+  record FlagAssign(boolean value) implements OfFlag {
+    @Override
+    public Kind kind() {
+      return Kind.ASSIGN;
+    }
+  }
+
+  /** An update of an ORMap. */
+  sealed interface OfMap extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      UPDATE,
+      REMOVE,
+      CLEAR
+    }
+
+    Kind kind();
+  }
+
+  /**
+   * Updates the value in a field.
+   *
+   * @param update an update that the field's type accepts
+   */
+  record MapUpdate(Field field, Update update) implements OfMap {
+    @Override
+    public Kind kind() {
+      return Kind.UPDATE;
+    }
+  }
+
+  /** Removes the writes that this node has seen under a key, in fields of all types. */
+  record MapRemove(Value key) implements OfMap {
+    @Override
+    public Kind kind() {
+      return Kind.REMOVE;
+    }
+  }
+
+  /** Removes the writes that this node has seen under all keys. */
+  record MapClear() implements OfMap {
+    @Override
+    public Kind kind() {
+      return Kind.CLEAR;
+    }
+  }
+
+  /** An update that means the same for every type. */
+  sealed interface OfAnyType extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      EXPIRE,
+      WITH_TTL,
+      DELETE
+    }
+
+    Kind kind();
+  }
+
+  /**
+   * Sets the expiry time of a CRDT or map field that has content. From that time on it reads as if it had never been written, and the next write starts afresh. A BoundedCounter cannot expire.
+   *
+   * @param ms milliseconds since the epoch, or {@link Deadlines#NEVER} to remove the expiry time
+   * @param isFromNow whether {@code ms} is a TTL instead
+   */
+  record Expire(long ms, boolean isFromNow) implements OfAnyType {
+    /** Returns the expiry time in milliseconds since the epoch. */
+    public long atMs(long nowMs) {
+      return isFromNow && ms < Deadlines.NEVER - nowMs ? nowMs + ms : ms;
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.EXPIRE;
+    }
+  }
+
+  /** Applies an update and sets the expiry time atomically: no node has one without the other. */
+  record Lasting(Update update, Expire end) implements OfAnyType {
+    @Override
+    public Kind kind() {
+      return Kind.WITH_TTL;
+    }
+  }
+
+  /** Deletes the writes that this node has seen. Deleting a BoundedCounter also wins over concurrent writes. */
+  record Delete() implements OfAnyType {
+    @Override
+    public Kind kind() {
+      return Kind.DELETE;
+    }
+  }
 }

@@ -3,31 +3,30 @@ package io.miso.node.engine.types;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
-import io.miso.node.operation.Update;
 import java.util.Map;
 
-/** Which updates take memory for good: they are refused where there is none. */
+/** Decides which changes need more heap. A node with a full heap refuses them. */
 public final class Growth {
   private Growth() {}
 
-  /** Whether an update that leads from one state to another makes what is held grow. */
-  public static boolean isOf(Crdt<?> before, Update update, Crdt<?> after) {
-    return after.weight() > before.weight() && !removes(update) && !isBounded(before);
+  /** Returns true if a local update with the given effect enlarged the state. */
+  static boolean isOf(Crdt<?> before, Effect effect, Crdt<?> after) {
+    return effect.needsHeadroom() && after.weight() > before.weight() && !cannotGrow(before);
   }
 
-  /** Whether a copy that exists would grow by what a peer sent of it; what it remembers of the order of changes does not count. */
+  /** Returns true if joining a peer's state would enlarge the content of a replica. The causal context does not count. */
   public static boolean isOf(Crdt<?> before, Crdt<?> theirs) {
     if (!theirs.isLive()
-        || (before.isLive() && isBounded(before))
+        || (before.isLive() && cannotGrow(before))
         || content(Crdt.join(before, theirs)) <= content(before)) {
       return false;
     }
     return !(before.isLive() && before instanceof ORMap map)
-        || areOf(map, ((ORMap) theirs).entries())
-        || areOf(map, ((ORMap) theirs).expiringFields());
+        || anyFieldGrows(map, ((ORMap) theirs).entries())
+        || anyFieldGrows(map, ((ORMap) theirs).expiringFields());
   }
 
-  private static boolean areOf(ORMap map, Map<Field, Crdt<?>> theirs) {
+  private static boolean anyFieldGrows(ORMap map, Map<Field, Crdt<?>> theirs) {
     return theirs.entrySet().stream()
         .anyMatch(field -> isOf(map.get(field.getKey()), field.getValue()));
   }
@@ -36,27 +35,7 @@ public final class Growth {
     return state.weight() - state.context().weight();
   }
 
-  /** What takes something away may write all the same, as in an RWSet: it draws on the reserve, or a full node could not be emptied. */
-  private static boolean removes(Update update) {
-    if (update instanceof Update.MapUpdate inner) {
-      return removes(inner.update());
-    }
-    if (update instanceof Update.Lasting lasting) {
-      return removes(lasting.update());
-    }
-    return update instanceof Update.SetRemove
-        || update instanceof Update.MapRemove
-        || update instanceof Update.MapClear
-        || update instanceof Update.Delete
-        || (update instanceof Update.FlagAssign assign && !assign.value());
-  }
-
-  /** Counters and flags that exist grow by a few bytes for each node that writes them, and no further. */
-  private static boolean isBounded(Crdt<?> state) {
-    return switch (state.type()) {
-      case GCOUNTER, PNCOUNTER, BOUNDED_COUNTER, EW_FLAG, DW_FLAG -> !state.isEmpty();
-      case GSET, OR_SET, RW_SET, MV_REGISTER, LWW_REGISTER, MAX_REGISTER, MIN_REGISTER, OR_MAP ->
-        false;
-    };
+  private static boolean cannotGrow(Crdt<?> state) {
+    return DataTypes.of(state).hasFixedSize() && !state.isEmpty();
   }
 }

@@ -9,10 +9,9 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Limits;
 import java.nio.charset.StandardCharsets;
 
-/** How large elements, values and keys may be. */
+/** Enforces the size limits of elements, values and keys. */
 record ValueLimits(Limits limits, LimitCounts counts) {
-  /** Of UTF-8. */
-  private static final int MOST_BYTES_PER_CHAR = 3;
+  private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
 
   void checkValue(Value value) throws RefusedException {
     check("value", value, limits.valueBytes(), Limit.VALUE_BYTES);
@@ -29,27 +28,27 @@ record ValueLimits(Limits limits, LimitCounts counts) {
     }
   }
 
-  private void check(String field, Value value, long most, Limit limit) throws RefusedException {
+  private void check(String field, Value value, long max, Limit limit) throws RefusedException {
     checkNotNull(field, value);
-    long bytes = bytes(value, most);
-    if (bytes > most) {
+    long bytes = bytes(value, max);
+    if (bytes > max) {
       throw new RefusedException(
           Reason.LIMIT,
           field,
-          "too large: about " + bytes + " bytes, the limit is " + most + " "
+          "too large: about " + bytes + " bytes, the limit is " + max + " "
               + counts.refusedBy(limit));
     }
   }
 
-  /** Of text and bytes exactly what a user counts, of JSON an estimate. */
-  private static long bytes(Value value, long most) {
+  /** Returns the size: exact for a string or byte array that is over the limit, otherwise an estimate. */
+  private static long bytes(Value value, long max) {
     if (value instanceof Value.Text text) {
       int least = text.value().length();
-      return least > most / MOST_BYTES_PER_CHAR
+      return least > max / MAX_UTF8_BYTES_PER_CHAR
           ? text.value().getBytes(StandardCharsets.UTF_8).length
           : least;
     }
-    return value instanceof ByteValue bytes && bytes.weight() > most
+    return value instanceof ByteValue bytes && bytes.weight() > max
         ? bytes.bytes().length
         : value.weight();
   }

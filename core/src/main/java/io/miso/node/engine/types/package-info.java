@@ -1,4 +1,6 @@
-/** What an update may do to a CRDT of each type, and how large that may grow. In: a state and an update. Out: the next state, or why not. */
+/**
+ * The behaviour of each data type on a node: updates, limits, reads, description and encoding. Start at {@link io.miso.node.engine.types.DataType}.
+ */
 @NullMarked
 package io.miso.node.engine.types;
 

@@ -6,10 +6,10 @@ import io.miso.crdt.ORMap;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** Maps that have too many fields to be told as a whole at each change. */
+/** Maps that have too many fields to send whole after each change. Watchers receive the changed fields instead. */
 public final class LargeMaps {
 
-  /** Of a map that is told as a whole. */
+  /** The largest map that is sent whole. */
   public static final int MOST_FIELDS = LargeSets.MOST_ELEMENTS;
 
   private LargeMaps() {}
@@ -18,7 +18,7 @@ public final class LargeMaps {
     return state instanceof ORMap map && map.fieldCount() > MOST_FIELDS;
   }
 
-  /** The fields that may differ between two states of one map. Costs little more than that. */
+  /** Returns the fields that may differ between two states of a map, in time proportional to their number. */
   public static NavigableSet<Field> difference(ORMap before, ORMap after) {
     NavigableSet<Field> fields = new TreeSet<>();
     after.forEachChanged(before, fields::add);

@@ -1,54 +1,47 @@
 package io.miso.node.engine.watch;
 
 import io.miso.crdt.Crdt;
-import io.miso.crdt.GSet;
-import io.miso.crdt.ORSet;
-import io.miso.crdt.RWSet;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.DataTypes;
+import io.miso.node.engine.types.SetView;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
-/** Sets of any kind that are too large to be told as a whole at each change. */
+/** Sets that are too large to send whole after each change. Watchers receive their differences instead. */
 public final class LargeSets {
 
-  /** Of a set that is told as a whole. */
+  /** The largest set that is sent whole. */
   public static final int MOST_ELEMENTS = 5_000;
 
   private LargeSets() {}
 
+  /** Returns true if the state is a large set. */
   public static boolean isOne(Crdt<?> state) {
-    return (state instanceof GSet grow && grow.size() > MOST_ELEMENTS)
-        || (state instanceof ORSet set && set.size() > MOST_ELEMENTS)
-        || (state instanceof RWSet remembering && remembering.termCount() > MOST_ELEMENTS);
+    SetView<Crdt<?>> set = DataTypes.of(state).asSet();
+    return set != null && set.storedCount(state) > MOST_ELEMENTS;
   }
 
-  /** The elements that may differ between two states of one set, and whether each is in the second. Costs little more than that. */
+  /** Returns the elements that may differ between two states of a set, and whether the second state contains each. */
   public static SortedMap<Value, Boolean> difference(Crdt<?> before, Crdt<?> after) {
+    SetView<Crdt<?>> set = view(after);
     SortedMap<Value, Boolean> elements = new TreeMap<>();
-    Consumer<Value> changed = value -> elements.put(value, contains(after, value));
-    if (after instanceof GSet set) {
-      set.forEachChanged((GSet) before, changed);
-    } else if (after instanceof ORSet set) {
-      set.forEachChanged((ORSet) before, changed);
-    } else if (after instanceof RWSet set) {
-      set.forEachChanged((RWSet) before, changed);
-    }
+    set.forEachChanged(
+        before, after, element -> elements.put(element, set.contains(after, element)));
     return elements;
   }
 
-  /** What a set has in order, which may be more than its elements. Costs little where it was asked for before. */
+  /** Returns the {@link SetView#stored stored} elements of a set. */
   public static List<Value> ordered(Crdt<?> state) {
-    if (state instanceof GSet set) {
-      return set.values();
-    }
-    return state instanceof ORSet set ? set.values() : ((RWSet) state).remembered();
+    return view(state).stored(state);
   }
 
   public static boolean contains(Crdt<?> state, Value element) {
-    return (state instanceof GSet grow && grow.contains(element))
-        || (state instanceof ORSet set && set.contains(element))
-        || (state instanceof RWSet remembering && remembering.contains(element));
+    return view(state).contains(state, element);
+  }
+
+  private static SetView<Crdt<?>> view(Crdt<?> state) {
+    return Objects.requireNonNull(DataTypes.of(state).asSet(), "the state is not a set");
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.session.frame;
 
+import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.Done;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Field;
@@ -12,33 +13,29 @@ import io.miso.grpc.session.v1.Result;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Reading;
+import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.StepResult;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** From what the node did to what the client is told. */
+/** Encodes results for the session protocol. */
 public final class ResultCodec {
   private static final Result DONE =
       Result.newBuilder().setDone(Done.getDefaultInstance()).build();
 
+  private static final Encoder ENCODER = new Encoder();
+
   private ResultCodec() {}
 
   /**
-   * A result.
+   * Encodes the result of a step.
    *
-   * @param asked what was asked, of a state that was looked at
+   * @param asked the client's operation, which selects the part of a state to return
    */
   public static Result encode(StepResult result, Operation asked) {
-    if (result instanceof StepResult.Count count) {
-      return count(count.value());
-    } else if (result instanceof StepResult.Flag flag) {
-      return Result.newBuilder().setFlag(flag.value()).build();
-    } else if (result instanceof StepResult.State state) {
-      return encode(Reading.of(state.state(), StepCodec.question(asked)));
-    } else if (result instanceof StepResult.Refused refused) {
-      return refused(refused.refused(), refused.applied());
-    } else if (result instanceof StepResult.Done) {
-      return DONE;
-    }
-    throw new IllegalArgumentException("unknown result: " + result);
+    return result instanceof StepResult.State state
+        ? encode(Reading.of(state.state(), StepCodec.question(asked)))
+        : result.accept(ENCODER);
   }
 
   public static Result refused(Outcome.Refused refused, boolean applied) {
@@ -70,35 +67,53 @@ public final class ResultCodec {
   }
 
   public static Result encode(Reading reading) {
-    if (reading instanceof Reading.Count count) {
-      return count(count.value());
-    } else if (reading instanceof Reading.Flag flag) {
-      return Result.newBuilder().setFlag(flag.value()).build();
-    } else if (reading instanceof Reading.Values values) {
-      return Result.newBuilder().setValues(Values.encode(values.values())).build();
-    } else if (reading instanceof Reading.Entries entries) {
-      MapContent.Builder map = MapContent.newBuilder();
-      entries
-          .entries()
-          .forEach(entry -> map.addEntries(
-              Entry.newBuilder().setField(encode(entry.field())).setValue(encode(entry.value()))));
-      return Result.newBuilder().setMap(map).build();
-    } else if (reading instanceof Reading.Range range) {
-      RangeContent.Builder content = RangeContent.newBuilder();
-      range.values().forEach(value -> content.addElements(Values.encode(value)));
-      if (range.next() != null) {
-        content.setNext(Values.encode(range.next()));
-      }
-      return Result.newBuilder().setRange(content).build();
-    } else if (reading instanceof Reading.Untold untold) {
-      return refused(untold.refused(), false);
-    } else if (reading instanceof Reading.Done) {
-      return DONE;
-    }
-    throw new IllegalArgumentException("unknown result: " + reading);
+    return reading.accept(ENCODER);
   }
 
-  private static Result count(long value) {
-    return Result.newBuilder().setCount(value).build();
+  private static final class Encoder implements ResultVisitor<Result> {
+    @Override
+    public Result done() {
+      return DONE;
+    }
+
+    @Override
+    public Result count(long value) {
+      return Result.newBuilder().setCount(value).build();
+    }
+
+    @Override
+    public Result flag(boolean value) {
+      return Result.newBuilder().setFlag(value).build();
+    }
+
+    @Override
+    public Result values(List<Value> values) {
+      return Result.newBuilder().setValues(Values.encode(values)).build();
+    }
+
+    @Override
+    public Result entries(List<Reading.Entry> entries) {
+      MapContent.Builder map = MapContent.newBuilder();
+      for (Reading.Entry entry : entries) {
+        map.addEntries(
+            Entry.newBuilder().setField(encode(entry.field())).setValue(encode(entry.value())));
+      }
+      return Result.newBuilder().setMap(map).build();
+    }
+
+    @Override
+    public Result range(List<Value> values, @Nullable Value next) {
+      RangeContent.Builder content = RangeContent.newBuilder();
+      values.forEach(value -> content.addElements(Values.encode(value)));
+      if (next != null) {
+        content.setNext(Values.encode(next));
+      }
+      return Result.newBuilder().setRange(content).build();
+    }
+
+    @Override
+    public Result refused(Outcome.Refused refused, boolean applied) {
+      return ResultCodec.refused(refused, applied);
+    }
   }
 }

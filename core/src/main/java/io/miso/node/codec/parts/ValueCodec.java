@@ -1,4 +1,4 @@
-package io.miso.node.codec;
+package io.miso.node.codec.parts;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.miso.crdt.ArrayValue;
@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Values. Each has one form: numbers are whole where they can be, names of an object are in order. */
-final class ValueCodec {
+public final class ValueCodec {
 
   private ValueCodec() {}
 
-  static io.miso.grpc.replication.v1.Value encode(Value value) {
+  public static io.miso.grpc.replication.v1.Value encode(Value value) {
     io.miso.grpc.replication.v1.Value.Builder encoded =
         io.miso.grpc.replication.v1.Value.newBuilder();
     if (value instanceof Value.Text text) {
@@ -46,7 +46,7 @@ final class ValueCodec {
     return encoded.build();
   }
 
-  static Value decode(io.miso.grpc.replication.v1.Value value) {
+  public static Value decode(io.miso.grpc.replication.v1.Value value) {
     return switch (value.getKindCase()) {
       case TEXT -> Value.of(value.getText());
       case WHOLE -> Value.of(value.getWhole());

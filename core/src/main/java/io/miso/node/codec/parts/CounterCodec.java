@@ -1,4 +1,4 @@
-package io.miso.node.codec;
+package io.miso.node.codec.parts;
 
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CounterEntry;
@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Counters. */
-final class CounterCodec {
+public final class CounterCodec {
 
   private CounterCodec() {}
 
-  static PnCounterState encode(PNCounter counter, ReplicaTable table) {
+  public static PnCounterState encode(PNCounter counter, ReplicaTable table) {
     PnCounterState.Builder state = PnCounterState.newBuilder();
     if (!counter.additions().isEmpty()) {
       state.setAdded(encode(counter.additions(), table));
@@ -31,7 +31,7 @@ final class CounterCodec {
     return state.build();
   }
 
-  static PNCounter decode(PnCounterState state, ReplicaTable table) {
+  public static PNCounter decode(PnCounterState state, ReplicaTable table) {
     if ((state.hasAdded() && state.getAdded().getEntriesCount() == 0)
         || (state.hasSubtracted() && state.getSubtracted().getEntriesCount() == 0)) {
       throw new IllegalArgumentException("an empty side of a counter must be omitted");
@@ -39,7 +39,7 @@ final class CounterCodec {
     return PNCounter.of(decode(state.getAdded(), table), decode(state.getSubtracted(), table));
   }
 
-  static Tally encode(List<CounterEntry> entries, ReplicaTable table) {
+  public static Tally encode(List<CounterEntry> entries, ReplicaTable table) {
     Tally.Builder tally = Tally.newBuilder();
     for (CounterEntry entry : entries) {
       tally
@@ -51,7 +51,7 @@ final class CounterCodec {
     return tally.build();
   }
 
-  static List<CounterEntry> decode(Tally tally, ReplicaTable table) {
+  public static List<CounterEntry> decode(Tally tally, ReplicaTable table) {
     List<CounterEntry> entries = new ArrayList<>();
     for (io.miso.grpc.replication.v1.CounterEntry entry : tally.getEntriesList()) {
       entries.add(
@@ -62,8 +62,9 @@ final class CounterCodec {
     return entries;
   }
 
-  /** The replicas of the latest beginning are in the table; the others have tables of their own. */
-  static BoundedCounterState encode(BoundedCounter counter, ReplicaTable table) {
+  /** Encodes the latest generation with the writer's replica table. Earlier generations have their own tables. */
+  public static BoundedCounterState encode(BoundedCounter counter, StateWriter writer) {
+    ReplicaTable table = writer.table();
     BoundedCounterState.Builder state = BoundedCounterState.newBuilder().setEra(counter.era());
     counter.rows().forEach((replica, row) -> {
       io.miso.grpc.replication.v1.EscrowRow.Builder encoded = state
@@ -77,12 +78,12 @@ final class CounterCodec {
     });
     List<BoundedCounter> beginnings = counter.beginnings();
     for (int i = 0; i < beginnings.size() - 1; i++) {
-      state.addEarlier(StateCodec.encode(beginnings.get(i)));
+      state.addEarlier(writer.standalone(beginnings.get(i)));
     }
     return state.build();
   }
 
-  static BoundedCounter decode(BoundedCounterState state, ReplicaTable table) {
+  public static BoundedCounter decode(BoundedCounterState state, ReplicaTable table) {
     BoundedCounter latest = decodeLatest(state, table);
     BoundedCounter all = latest;
     List<BoundedCounter> order = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.miso.node.codec;
+package io.miso.node.codec.parts;
 
 import io.miso.crdt.Mark;
 import io.miso.crdt.Stamped;
@@ -6,10 +6,10 @@ import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.Writes;
 
 /** How the writes of the causal types stand in a message. */
-final class Forms {
+public final class Forms {
 
   /** A value and nothing else. */
-  static final CausalCodec.Form<Value> PLAIN = new CausalCodec.Form<>() {
+  public static final CausalCodec.Form<Value> PLAIN = new CausalCodec.Form<>() {
     @Override
     public void encode(Value write, Writes.Builder writes) {
       writes.addValues(ValueCodec.encode(write));
@@ -27,7 +27,7 @@ final class Forms {
   };
 
   /** A value and its time stamp. */
-  static final CausalCodec.Form<Stamped> STAMPED = new CausalCodec.Form<>() {
+  public static final CausalCodec.Form<Stamped> STAMPED = new CausalCodec.Form<>() {
     @Override
     public void encode(Stamped write, Writes.Builder writes) {
       writes.addValues(ValueCodec.encode(write.value())).addStamps(write.stamp());
@@ -45,7 +45,7 @@ final class Forms {
   };
 
   /** An element, and whether it was added or removed. */
-  static final CausalCodec.Form<Mark> MARKED = new CausalCodec.Form<>() {
+  public static final CausalCodec.Form<Mark> MARKED = new CausalCodec.Form<>() {
     @Override
     public void encode(Mark write, Writes.Builder writes) {
       writes.addValues(ValueCodec.encode(write.element())).addPresent(write.present());

@@ -1,4 +1,4 @@
-package io.miso.node.codec;
+package io.miso.node.codec.parts;
 
 import io.miso.crdt.CausalContext;
 import io.miso.crdt.Dot;
@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Contexts and live dots. */
-final class CausalCodec {
+public final class CausalCodec {
 
   private CausalCodec() {}
 
-  static List<Runs> encode(CausalContext context, ReplicaTable table) {
+  public static List<Runs> encode(CausalContext context, ReplicaTable table) {
     List<Runs.Builder> runs = new ArrayList<>();
     for (int replica = 0; replica < table.size(); replica++) {
       runs.add(Runs.newBuilder());
@@ -34,8 +34,12 @@ final class CausalCodec {
     return runs.stream().map(Runs.Builder::build).toList();
   }
 
-  /** @param gaps whether a replica may have no dots */
-  static CausalContext decodeContext(List<Runs> context, ReplicaTable table, boolean gaps) {
+  /**
+   * Decodes a causal context.
+   *
+   * @param gaps whether a replica may have no dots
+   */
+  public static CausalContext decodeContext(List<Runs> context, ReplicaTable table, boolean gaps) {
     if (context.size() != table.size()) {
       throw new IllegalArgumentException(
           context.size() + " contexts for " + table.size() + " replicas");
@@ -66,7 +70,7 @@ final class CausalCodec {
   }
 
   /** Writes what a dot wrote into the fields that its type uses. */
-  interface Form<W> {
+  public interface Form<W> {
     void encode(W write, Writes.Builder writes);
 
     /** Reads the write at an index. */
@@ -76,7 +80,7 @@ final class CausalCodec {
     boolean fits(Writes writes, int dots);
   }
 
-  static <W> List<Writes> encode(Map<Dot, W> live, ReplicaTable table, Form<W> form) {
+  public static <W> List<Writes> encode(Map<Dot, W> live, ReplicaTable table, Form<W> form) {
     List<Writes> all = new ArrayList<>();
     Writes.Builder writes = Writes.newBuilder();
     Dot last = null;
@@ -99,7 +103,7 @@ final class CausalCodec {
     return all;
   }
 
-  static <W> Map<Dot, W> decode(List<Writes> all, ReplicaTable table, Form<W> form) {
+  public static <W> Map<Dot, W> decode(List<Writes> all, ReplicaTable table, Form<W> form) {
     ReplicaTable.requireAscending(all.stream().map(Writes::getReplica).toList(), "writes");
     Map<Dot, W> live = new LinkedHashMap<>();
     for (Writes writes : all) {
@@ -121,7 +125,7 @@ final class CausalCodec {
     return live;
   }
 
-  static List<io.miso.grpc.replication.v1.Dot> encodeDots(
+  public static List<io.miso.grpc.replication.v1.Dot> encodeDots(
       Collection<Dot> dots, ReplicaTable table) {
     return dots.stream()
         .map(dot -> io.miso.grpc.replication.v1.Dot.newBuilder()
@@ -131,7 +135,8 @@ final class CausalCodec {
         .toList();
   }
 
-  static List<Dot> decodeDots(List<io.miso.grpc.replication.v1.Dot> encoded, ReplicaTable table) {
+  public static List<Dot> decodeDots(
+      List<io.miso.grpc.replication.v1.Dot> encoded, ReplicaTable table) {
     List<Dot> dots = new ArrayList<>();
     for (io.miso.grpc.replication.v1.Dot dot : encoded) {
       dots.add(new Dot(table.get(dot.getReplica()), dot.getSequence()));
@@ -141,7 +146,7 @@ final class CausalCodec {
   }
 
   /** The sequence so much further up. On the wire both are unsigned, and sequences end at 2^63 - 1. */
-  static long above(long sequence, long step) {
+  public static long above(long sequence, long step) {
     if (step < 0 || sequence + step < 0) {
       throw new IllegalArgumentException("a sequence number exceeds 2^63 - 1");
     }

@@ -1,4 +1,4 @@
-package io.miso.node.codec;
+package io.miso.node.codec.parts;
 
 import com.google.protobuf.ByteString;
 import io.miso.crdt.ReplicaId;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** The replicas of one message, ascending; the rest of the message names them by their index. */
-final class ReplicaTable {
+public final class ReplicaTable {
 
   private static final int NODE_ID_BYTES = 16;
 
@@ -23,11 +23,11 @@ final class ReplicaTable {
     this.used = new boolean[replicas.size()];
   }
 
-  static ReplicaTable of(Collection<ReplicaId> replicas) {
+  public static ReplicaTable of(Collection<ReplicaId> replicas) {
     return new ReplicaTable(List.copyOf(new TreeSet<>(replicas)));
   }
 
-  static ReplicaTable decode(List<Replica> table) {
+  public static ReplicaTable decode(List<Replica> table) {
     List<ReplicaId> replicas = new ArrayList<>();
     for (Replica replica : table) {
       if (replica.getNodeId().size() != NODE_ID_BYTES) {
@@ -46,7 +46,7 @@ final class ReplicaTable {
    *
    * @throws IllegalArgumentException if an element is not above the one before it
    */
-  static <T extends Comparable<? super T>> void requireAscending(List<T> list, String what) {
+  public static <T extends Comparable<? super T>> void requireAscending(List<T> list, String what) {
     for (int i = 1; i < list.size(); i++) {
       if (list.get(i - 1).compareTo(list.get(i)) >= 0) {
         throw new IllegalArgumentException(what + " are not in ascending order");
@@ -54,11 +54,11 @@ final class ReplicaTable {
     }
   }
 
-  List<Replica> encode() {
+  public List<Replica> encode() {
     return replicas.stream().map(ReplicaTable::encode).toList();
   }
 
-  static Replica encode(ReplicaId replica) {
+  public static Replica encode(ReplicaId replica) {
     ByteBuffer nodeId = ByteBuffer.allocate(NODE_ID_BYTES);
     nodeId.putLong(replica.nodeHigh()).putLong(replica.nodeLow()).flip();
     return Replica.newBuilder()
@@ -67,15 +67,15 @@ final class ReplicaTable {
         .build();
   }
 
-  int size() {
+  public int size() {
     return replicas.size();
   }
 
-  int indexOf(ReplicaId replica) {
+  public int indexOf(ReplicaId replica) {
     return Collections.binarySearch(replicas, replica);
   }
 
-  ReplicaId get(int index) {
+  public ReplicaId get(int index) {
     if (index < 0 || index >= replicas.size()) {
       throw new IllegalArgumentException(
           "no replica has the index " + Integer.toUnsignedString(index));
@@ -84,7 +84,7 @@ final class ReplicaTable {
     return replicas.get(index);
   }
 
-  void requireAllUsed() {
+  public void requireAllUsed() {
     for (int index = 0; index < used.length; index++) {
       if (!used[index]) {
         throw new IllegalArgumentException("replica " + index + " of the table is unused");

@@ -1,4 +1,4 @@
-package io.miso.node.codec;
+package io.miso.node.codec.parts;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /** Encodes the {@link WriteTimes} of a state and of the values in a map. */
-final class WriteTimesCodec {
+public final class WriteTimesCodec {
   private WriteTimesCodec() {}
 
-  static void encode(WriteTimes times, ReplicaTable table, CrdtState.Builder state) {
+  public static void encode(WriteTimes times, ReplicaTable table, CrdtState.Builder state) {
     if (times.isEmpty()) {
       return;
     }
@@ -33,7 +33,7 @@ final class WriteTimesCodec {
     }
   }
 
-  static WriteTimes decode(CrdtState state, ReplicaTable table) {
+  public static WriteTimes decode(CrdtState state, ReplicaTable table) {
     Map<ReplicaId, Long> times = new HashMap<>();
     List<Long> byIndex = state.getWriteTimesList();
     if (!byIndex.isEmpty()
@@ -58,7 +58,7 @@ final class WriteTimesCodec {
     return WriteTimes.of(times);
   }
 
-  static CrdtState.Builder encodeMapValue(Crdt<?> value, CrdtState.Builder encoded) {
+  public static CrdtState.Builder encodeMapValue(Crdt<?> value, CrdtState.Builder encoded) {
     long[] times = WriteTimes.ofMapValue(value);
     if (anyKnown(times)) {
       for (int i = 0; i < times.length; i++) {
@@ -68,7 +68,7 @@ final class WriteTimesCodec {
     return encoded;
   }
 
-  static Crdt<?> decodeMapValue(CrdtState encoded, Crdt<?> value) {
+  public static Crdt<?> decodeMapValue(CrdtState encoded, Crdt<?> value) {
     long[] times = new long[encoded.getEntryTimesCount()];
     if (times.length == 0) {
       return value;

@@ -1,0 +1,308 @@
+package io.miso.node.engine.types;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.GSet;
+import io.miso.crdt.ORSet;
+import io.miso.crdt.RWSet;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
+import io.miso.grpc.replication.v1.CrdtState;
+import io.miso.node.codec.parts.Forms;
+import io.miso.node.codec.parts.StateReader;
+import io.miso.node.codec.parts.StateWriter;
+import io.miso.node.engine.types.UpdateRules.RefusedException;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Question;
+import io.miso.node.operation.Reading;
+import io.miso.node.operation.Update;
+import io.miso.node.settings.Limit;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The sets. */
+abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
+
+  /** Returns the visible elements in canonical order. */
+  abstract List<Value> elements(S state);
+
+  abstract int count(S state);
+
+  @Override
+  public boolean canExpire() {
+    return true;
+  }
+
+  @Override
+  public boolean hasFixedSize() {
+    return false;
+  }
+
+  @Override
+  public Reading read(S state) {
+    return new Reading.Values(elements(state));
+  }
+
+  @Override
+  public @Nullable Reading answer(S state, Question.What question) {
+    if (!(question instanceof Question.OfCollection collection)) {
+      return null;
+    }
+    return switch (collection.kind()) {
+      case CONTAINS ->
+        contains(state, ((Question.Contains) question).value()) ? Reading.TRUE : Reading.FALSE;
+      case COUNT -> new Reading.Count(count(state));
+      case RANGE ->
+        new Pager<Value>(stored(state), Function.identity(), element -> isVisible(state, element))
+            .page((Question.Range) question);
+    };
+  }
+
+  @Override
+  public OptionalInt size(S state) {
+    return OptionalInt.of(count(state));
+  }
+
+  @Override
+  public SetView<S> asSet() {
+    return this;
+  }
+
+  @Override
+  public void describe(S state, JsonGenerator json) throws IOException {
+    JsonValues.writeAll(elements(state), json);
+  }
+
+  @Override
+  public Set<ReplicaId> replicaTable(S state) {
+    return state.replicas();
+  }
+
+  /** Returns true if a stored element is in the set. Skips the lookup if the set stores no removals. */
+  private boolean isVisible(S state, Value stored) {
+    return storedCount(state) == count(state) || contains(state, stored);
+  }
+
+  /** Checks an addition to a set that stores only its visible elements. */
+  final void checkAddition(S state, Update.SetAdd add, Optional<Value> anyElement, WriteScope scope)
+      throws RefusedException {
+    Value element = add.element();
+    scope.limits().checkValue(element);
+    if (add.oneKind() && anyElement.isPresent() && anyElement.get().kind() != element.kind()) {
+      throw new RefusedException(
+          Reason.WRONG_TYPE,
+          "value",
+          "the set holds elements of type " + anyElement.get().kind().label() + ", not "
+              + element.kind().label());
+    }
+    checkCapacity(count(state), contains(state, element), scope.limits());
+  }
+
+  private static void checkCapacity(int size, boolean isStored, ValueLimits limits)
+      throws RefusedException {
+    int max = limits.limits().elementsPerCrdt();
+    if (!isStored && size >= max) {
+      throw new RefusedException(
+          Reason.LIMIT,
+          "value",
+          "element limit reached: the set has " + size + " elements, the limit is " + max + " "
+              + limits.counts().refusedBy(Limit.ELEMENTS_PER_CRDT));
+    }
+  }
+
+  static final class GrowOnly extends SetType<GSet> {
+    private final UpdateHandler<GSet> add =
+        UpdateHandler.<GSet, Update.SetAdd>of(Effect.WRITE, (state, update, replica, scope) -> {
+          checkAddition(state, update, state.anyElement(), scope);
+          return state.add(replica, update.element());
+        });
+
+    @Override
+    public @Nullable UpdateHandler<GSet> handler(Update update) {
+      if (!(update instanceof Update.OfSet set)) {
+        return null;
+      }
+      return switch (set.kind()) {
+        case ADD -> add;
+        case REMOVE -> null;
+      };
+    }
+
+    @Override
+    List<Value> elements(GSet state) {
+      return state.values();
+    }
+
+    @Override
+    int count(GSet state) {
+      return state.size();
+    }
+
+    @Override
+    public boolean contains(GSet state, Value element) {
+      return state.contains(element);
+    }
+
+    @Override
+    public List<Value> stored(GSet state) {
+      return state.values();
+    }
+
+    @Override
+    public int storedCount(GSet state) {
+      return state.size();
+    }
+
+    @Override
+    public void forEachChanged(GSet before, GSet after, Consumer<Value> action) {
+      after.forEachChanged(before, action);
+    }
+
+    @Override
+    public void encode(GSet state, StateWriter writer, CrdtState.Builder encoded) {
+      encoded.setGset(writer.causal(state.liveDots(), Forms.PLAIN));
+    }
+
+    @Override
+    public GSet decode(CrdtState encoded, StateReader reader) {
+      return reader.causal(encoded.getGset(), Forms.PLAIN, GSet::of);
+    }
+  }
+
+  static final class AddWins extends SetType<ORSet> {
+    private final UpdateHandler<ORSet> add =
+        UpdateHandler.<ORSet, Update.SetAdd>of(Effect.WRITE, (state, update, replica, scope) -> {
+          checkAddition(state, update, state.anyElement(), scope);
+          return state.add(replica, update.element());
+        });
+    private final UpdateHandler<ORSet> remove = UpdateHandler.<ORSet, Update.SetRemove>of(
+        Effect.REMOVE, (state, update, replica, scope) -> state.remove(update.element()));
+
+    @Override
+    public @Nullable UpdateHandler<ORSet> handler(Update update) {
+      if (!(update instanceof Update.OfSet set)) {
+        return null;
+      }
+      return switch (set.kind()) {
+        case ADD -> add;
+        case REMOVE -> remove;
+      };
+    }
+
+    @Override
+    List<Value> elements(ORSet state) {
+      return state.values();
+    }
+
+    @Override
+    int count(ORSet state) {
+      return state.size();
+    }
+
+    @Override
+    public boolean contains(ORSet state, Value element) {
+      return state.contains(element);
+    }
+
+    @Override
+    public List<Value> stored(ORSet state) {
+      return state.values();
+    }
+
+    @Override
+    public int storedCount(ORSet state) {
+      return state.size();
+    }
+
+    @Override
+    public void forEachChanged(ORSet before, ORSet after, Consumer<Value> action) {
+      after.forEachChanged(before, action);
+    }
+
+    @Override
+    public void encode(ORSet state, StateWriter writer, CrdtState.Builder encoded) {
+      encoded.setOrSet(writer.causal(state.liveDots(), Forms.PLAIN));
+    }
+
+    @Override
+    public ORSet decode(CrdtState encoded, StateReader reader) {
+      return reader.causal(encoded.getOrSet(), Forms.PLAIN, ORSet::of);
+    }
+  }
+
+  /** Stores removed elements, so the limits also apply to a removal. */
+  static final class RemoveWins extends SetType<RWSet> {
+    private final UpdateHandler<RWSet> add = UpdateHandler.<RWSet, Update.SetAdd>of(
+        Effect.WRITE,
+        (state, update, replica, scope) ->
+            state.add(replica, checked(state, update.element(), scope)));
+    private final UpdateHandler<RWSet> remove = UpdateHandler.<RWSet, Update.SetRemove>of(
+        Effect.WRITE_REMOVAL,
+        (state, update, replica, scope) ->
+            state.remove(replica, checked(state, update.element(), scope)));
+
+    @Override
+    public @Nullable UpdateHandler<RWSet> handler(Update update) {
+      if (!(update instanceof Update.OfSet set)) {
+        return null;
+      }
+      return switch (set.kind()) {
+        case ADD -> add;
+        case REMOVE -> remove;
+      };
+    }
+
+    @Override
+    List<Value> elements(RWSet state) {
+      return state.values();
+    }
+
+    @Override
+    int count(RWSet state) {
+      return state.size();
+    }
+
+    @Override
+    public boolean contains(RWSet state, Value element) {
+      return state.contains(element);
+    }
+
+    @Override
+    public List<Value> stored(RWSet state) {
+      return state.remembered();
+    }
+
+    @Override
+    public int storedCount(RWSet state) {
+      return state.termCount();
+    }
+
+    @Override
+    public void forEachChanged(RWSet before, RWSet after, Consumer<Value> action) {
+      after.forEachChanged(before, action);
+    }
+
+    @Override
+    public void encode(RWSet state, StateWriter writer, CrdtState.Builder encoded) {
+      encoded.setRwSet(writer.causal(state.liveDots(), Forms.MARKED));
+    }
+
+    @Override
+    public RWSet decode(CrdtState encoded, StateReader reader) {
+      return reader.causal(encoded.getRwSet(), Forms.MARKED, RWSet::of);
+    }
+
+    private static Value checked(RWSet state, Value element, WriteScope scope)
+        throws RefusedException {
+      scope.limits().checkValue(element);
+      checkCapacity(state.termCount(), state.remembers(element), scope.limits());
+      return element;
+    }
+  }
+}

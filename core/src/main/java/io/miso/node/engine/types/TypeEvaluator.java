@@ -1,0 +1,52 @@
+package io.miso.node.engine.types;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
+import io.miso.crdt.Field;
+import io.miso.crdt.ORMap;
+import io.miso.node.operation.Evaluator;
+import io.miso.node.operation.Question;
+import io.miso.node.operation.Reading;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Update;
+
+/** Computes the results of reads and writes. Public because {@link java.util.ServiceLoader} creates it. */
+public final class TypeEvaluator implements Evaluator {
+
+  @Override
+  public Reading read(Crdt<?> state, Question question) {
+    Crdt<?> value = state;
+    for (Field field : question.path()) {
+      if (!(value instanceof ORMap map)) {
+        return unsupported(value);
+      }
+      value = map.get(field);
+    }
+    DataType<Crdt<?>> type = DataTypes.of(value);
+    if (question.what() instanceof Question.OfAnyType shared) {
+      return switch (shared.kind()) {
+        case WHOLE -> type.read(value);
+        case EXPIRY -> expiryTime(value, question.path().size());
+      };
+    }
+    Reading answer = type.answer(value, question.what());
+    return answer == null ? unsupported(value) : answer;
+  }
+
+  @Override
+  public StepResult result(Update update, Crdt<?> before, Crdt<?> after) {
+    return Handlers.result(update, before, after);
+  }
+
+  private static Reading expiryTime(Crdt<?> value, int depth) {
+    if (depth > 1) {
+      return new Reading.Untold(ExpiryRefusals.NESTED_FIELD);
+    }
+    long timeMs = value.endMs();
+    return new Reading.Count(timeMs == Deadlines.NEVER ? 0 : timeMs);
+  }
+
+  private static Reading unsupported(Crdt<?> value) {
+    return new Reading.Untold(UpdateRules.unsupported(value.type()));
+  }
+}
