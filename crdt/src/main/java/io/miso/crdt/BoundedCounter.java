@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +33,11 @@ import java.util.function.BiFunction;
 public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
 
   private static final BoundedCounter EMPTY =
-      new BoundedCounter(new Causal<>(Escrow.EMPTY, CausalContext.empty()));
+      new BoundedCounter(Escrow.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private BoundedCounter(Causal<Escrow> causal) {
-    super(causal);
+  private BoundedCounter(
+      Escrow store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static BoundedCounter empty() {
@@ -227,7 +227,7 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   }
 
   private BoundedCounter with(Escrow store) {
-    return with(new Causal<>(store, CausalContext.empty()));
+    return create(store, CausalContext.empty());
   }
 
   private static long positive(long amount) {
@@ -243,12 +243,18 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
   }
 
   @Override
+  List<ReplicaId> replicaList() {
+    return List.copyOf(replicas());
+  }
+
+  @Override
   BoundedCounter self() {
     return this;
   }
 
   @Override
-  BoundedCounter with(Causal<Escrow> changed) {
-    return new BoundedCounter(changed);
+  BoundedCounter create(
+      Escrow store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new BoundedCounter(store, context, deadlines, times);
   }
 }

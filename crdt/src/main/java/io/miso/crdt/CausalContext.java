@@ -6,9 +6,11 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The immutable set of dots that a replica has observed, whether or not they are still live.
@@ -26,12 +28,57 @@ public final class CausalContext {
   private static final long REPLICA_WEIGHT = 26;
   private static final long RUN_WEIGHT = 6;
 
-  private final ReplicaId[] replicas; // ascending
+  // Most contexts are one run of one replica, which is stored without arrays.
+  private final @Nullable ReplicaId onlyReplica;
+  private final long onlyFirst;
+  private final long onlyLast;
+  private final ReplicaId[] replicas; // ascending; empty if there is one run
   private final long[][] runs; // for each replica: see Runs
 
+  private CausalContext(ReplicaId replica, long first, long last) {
+    this.onlyReplica = replica;
+    this.onlyFirst = first;
+    this.onlyLast = last;
+    this.replicas = EMPTY.replicas;
+    this.runs = EMPTY.runs;
+  }
+
   private CausalContext(ReplicaId[] replicas, long[][] runs) {
+    this.onlyReplica = null;
+    this.onlyFirst = 0;
+    this.onlyLast = 0;
     this.replicas = replicas;
     this.runs = runs;
+  }
+
+  /** Returns the context of the first entries of the arrays. Equal contexts always get the same form. */
+  private static CausalContext of(ReplicaId[] replicas, long[][] runs, int size) {
+    if (size == 1 && runs[0].length == 2) {
+      return new CausalContext(replicas[0], runs[0][0], runs[0][1]);
+    }
+    return size == 0
+        ? EMPTY
+        : new CausalContext(Arrays.copyOf(replicas, size), Arrays.copyOf(runs, size));
+  }
+
+  private int size() {
+    return onlyReplica == null ? replicas.length : 1;
+  }
+
+  private ReplicaId replica(int index) {
+    return onlyReplica == null ? replicas[index] : onlyReplica;
+  }
+
+  private long[] runs(int index) {
+    return onlyReplica == null ? runs[index] : new long[] {onlyFirst, onlyLast};
+  }
+
+  /** Returns a negative number if this context has no dot of the replica. */
+  private int indexOf(ReplicaId replica) {
+    if (onlyReplica == null) {
+      return Arrays.binarySearch(replicas, replica);
+    }
+    return onlyReplica.equals(replica) ? 0 : -1;
   }
 
   public static CausalContext empty() {
@@ -39,12 +86,11 @@ public final class CausalContext {
   }
 
   public static CausalContext of(Dot dot) {
-    return of(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
+    return new CausalContext(dot.replica(), dot.sequence(), dot.sequence());
   }
 
   static CausalContext of(DotRange range) {
-    return new CausalContext(
-        new ReplicaId[] {range.replica()}, new long[][] {{range.first(), range.last()}});
+    return new CausalContext(range.replica(), range.first(), range.last());
   }
 
   /** The context that holds exactly these dots. */
@@ -73,22 +119,23 @@ public final class CausalContext {
       replicas.add(replica);
       runs.add(Runs.ofOrdered(ordered.subList(from, to)));
     }
-    return new CausalContext(replicas.toArray(new ReplicaId[0]), runs.toArray(new long[0][]));
+    return of(replicas.toArray(new ReplicaId[0]), runs.toArray(new long[0][]), runs.size());
   }
 
   /** Returns all runs, sorted by replica and sequence number. No two overlap or are adjacent. */
   public List<DotRange> ranges() {
     List<DotRange> ranges = new ArrayList<>();
-    for (int i = 0; i < replicas.length; i++) {
-      for (int run = 0; run < runs[i].length; run += 2) {
-        ranges.add(new DotRange(replicas[i], runs[i][run], runs[i][run + 1]));
+    for (int i = 0; i < size(); i++) {
+      long[] own = runs(i);
+      for (int run = 0; run < own.length; run += 2) {
+        ranges.add(new DotRange(replica(i), own[run], own[run + 1]));
       }
     }
     return ranges;
   }
 
   int rangeCount() {
-    int count = 0;
+    int count = onlyReplica == null ? 0 : 1;
     for (long[] each : runs) {
       count += each.length / 2;
     }
@@ -96,17 +143,26 @@ public final class CausalContext {
   }
 
   public boolean isEmpty() {
-    return replicas.length == 0;
+    return size() == 0;
   }
 
   public boolean contains(Dot dot) {
-    return Runs.contains(runsOf(dot.replica()), dot.sequence());
+    return contains(dot.replica(), dot.sequence(), dot.sequence());
+  }
+
+  private boolean contains(ReplicaId replica, long first, long last) {
+    return onlyReplica == null
+        ? Runs.contains(runsOf(replica), first, last)
+        : onlyFirst <= first && last <= onlyLast && onlyReplica.equals(replica);
   }
 
   /** Returns true if this context contains every dot of {@code other}. */
   public boolean containsAll(CausalContext other) {
-    for (int i = 0; i < other.replicas.length; i++) {
-      if (!Runs.containsAll(runsOf(other.replicas[i]), other.runs[i])) {
+    if (other.onlyReplica != null) {
+      return contains(other.onlyReplica, other.onlyFirst, other.onlyLast);
+    }
+    for (int i = 0; i < other.size(); i++) {
+      if (!Runs.containsAll(runsOf(other.replica(i)), other.runs(i))) {
         return false;
       }
     }
@@ -120,6 +176,9 @@ public final class CausalContext {
 
   /** Returns the replica's highest sequence number in this context, or 0 if there is none. */
   public long max(ReplicaId replica) {
+    if (onlyReplica != null) {
+      return onlyReplica.equals(replica) ? onlyLast : 0;
+    }
     long[] own = runsOf(replica);
     return own.length == 0 ? 0 : own[own.length - 1];
   }
@@ -141,21 +200,35 @@ public final class CausalContext {
     if (containsAll(other)) {
       return this;
     }
-    ReplicaId[] names = Arrays.copyOf(replicas, replicas.length + other.replicas.length);
-    long[][] joined = Arrays.copyOf(runs, names.length);
+    if (other.containsAll(this)) {
+      return other;
+    }
+    if (onlyReplica != null
+        && onlyReplica.equals(other.onlyReplica)
+        && onlyFirst - 1 <= other.onlyLast
+        && other.onlyFirst - 1 <= onlyLast) { // the two runs overlap or are adjacent
+      return new CausalContext(
+          onlyReplica, Math.min(onlyFirst, other.onlyFirst), Math.max(onlyLast, other.onlyLast));
+    }
+    return merge(other);
+  }
+
+  private CausalContext merge(CausalContext other) {
+    ReplicaId[] names = new ReplicaId[size() + other.size()];
+    long[][] joined = new long[names.length][];
     int size = 0;
     int mine = 0;
     int theirs = 0;
-    while (mine < replicas.length || theirs < other.replicas.length) {
+    while (mine < size() || theirs < other.size()) {
       int order = order(other, mine, theirs);
-      names[size] = order <= 0 ? replicas[mine] : other.replicas[theirs];
+      names[size] = order <= 0 ? replica(mine) : other.replica(theirs);
       if (order == 0) {
-        joined[size++] = Runs.union(runs[mine++], other.runs[theirs++]);
+        joined[size++] = Runs.union(runs(mine++), other.runs(theirs++));
       } else {
-        joined[size++] = order < 0 ? runs[mine++] : other.runs[theirs++];
+        joined[size++] = order < 0 ? runs(mine++) : other.runs(theirs++);
       }
     }
-    return new CausalContext(Arrays.copyOf(names, size), Arrays.copyOf(joined, size));
+    return of(names, joined, size);
   }
 
   /** Returns the set difference, which is this instance if the contexts are disjoint. */
@@ -175,32 +248,30 @@ public final class CausalContext {
   }
 
   private CausalContext perReplica(CausalContext other, BinaryOperator<long[]> operation) {
-    ReplicaId[] names = new ReplicaId[replicas.length];
-    long[][] results = new long[replicas.length][];
+    ReplicaId[] names = new ReplicaId[size()];
+    long[][] results = new long[size()][];
     int size = 0;
     boolean same = true;
-    for (int i = 0; i < replicas.length; i++) {
-      long[] result = operation.apply(runs[i], other.runsOf(replicas[i]));
-      same &= Arrays.equals(result, runs[i]);
+    for (int i = 0; i < size(); i++) {
+      long[] result = operation.apply(runs(i), other.runsOf(replica(i)));
+      same &= Arrays.equals(result, runs(i));
       if (result.length > 0) {
-        names[size] = replicas[i];
+        names[size] = replica(i);
         results[size++] = result;
       }
     }
-    return same
-        ? this
-        : new CausalContext(Arrays.copyOf(names, size), Arrays.copyOf(results, size));
+    return same ? this : of(names, results, size);
   }
 
   /** Returns the replicas that have a dot in this context, in ascending order. */
   public List<ReplicaId> replicas() {
-    return List.of(replicas);
+    return onlyReplica == null ? List.of(replicas) : List.of(onlyReplica);
   }
 
   /** Returns the sum of the hashes of each replica's runs. Equal contexts have equal digests. */
   public long digest() {
     long sum = 0;
-    for (int i = 0; i < replicas.length; i++) {
+    for (int i = 0; i < size(); i++) {
       sum += digest(i);
     }
     return sum;
@@ -208,47 +279,50 @@ public final class CausalContext {
 
   /** What one replica adds to the digest; 0 where there is no dot of it. */
   long digestOf(ReplicaId replica) {
-    int index = Arrays.binarySearch(replicas, replica);
+    int index = indexOf(replica);
     return index < 0 ? 0 : digest(index);
   }
 
   private long digest(int index) {
     HashStream64 stream = Hash.stream();
-    stream.putLong(Hash.of(replicas[index]));
-    for (long end : runs[index]) {
+    stream.putLong(Hash.of(replica(index)));
+    for (long end : runs(index)) {
       stream.putLong(end);
     }
     return stream.getAsLong();
   }
 
   private int order(CausalContext other, int mine, int theirs) {
-    if (mine == replicas.length) {
+    if (mine == size()) {
       return 1;
     }
-    return theirs == other.replicas.length ? -1 : replicas[mine].compareTo(other.replicas[theirs]);
+    return theirs == other.size() ? -1 : replica(mine).compareTo(other.replica(theirs));
   }
 
   private long[] runsOf(ReplicaId replica) {
-    int index = Arrays.binarySearch(replicas, replica);
-    return index < 0 ? Runs.NONE : runs[index];
+    int index = indexOf(replica);
+    return index < 0 ? Runs.NONE : runs(index);
   }
 
   /** Returns an estimate of the encoded size in bytes. */
   public long weight() {
-    return REPLICA_WEIGHT * replicas.length + RUN_WEIGHT * rangeCount();
+    return REPLICA_WEIGHT * size() + RUN_WEIGHT * rangeCount();
   }
 
   @Override
   public boolean equals(Object other) {
     return this == other
         || (other instanceof CausalContext that
+            && onlyFirst == that.onlyFirst
+            && onlyLast == that.onlyLast
+            && Objects.equals(onlyReplica, that.onlyReplica)
             && Arrays.equals(replicas, that.replicas)
             && Arrays.deepEquals(runs, that.runs));
   }
 
   @Override
   public int hashCode() {
-    return 31 * Arrays.hashCode(replicas) + Arrays.deepHashCode(runs);
+    return ranges().hashCode();
   }
 
   @Override

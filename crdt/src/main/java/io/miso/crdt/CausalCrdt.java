@@ -9,8 +9,11 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What all types have in common: a store and a causal context (Almeida, Shoker, Baquero 2018), joined, deleted, compared and cut by the
- * kernel. A type adds its mutators, which make deltas, and its queries.
+ * The state and the operations that all types share: a store and a causal context (Almeida, Shoker, Baquero 2018), with deadlines and write times. A type adds
+ * its mutators and queries.
+ *
+ * <p>A dot that is in the context but not live in the store has been removed. The join is that of causal CRDTs in the paper:
+ * {@code (s, c) join (s', c') = ((s and s') or (s - c') or (s' - c), c or c')}.
  *
  * @param <S> the type itself
  * @param <T> what it stores
@@ -18,15 +21,57 @@ import java.util.Set;
 abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>> implements Crdt<S>
     permits WritesCrdt, GCounter, PNCounter, BoundedCounter, ORMap {
 
-  final Causal<T> causal;
+  private final T store; // invariant: all its dots are in the context
+  private final CausalContext context;
+  private final Deadlines deadlines;
+  private final WriteTimes times; // not part of equality
 
-  CausalCrdt(Causal<T> causal) {
-    this.causal = causal;
+  CausalCrdt(T store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    this.store = store;
+    this.context = context;
+    this.deadlines = deadlines;
+    this.times = times;
   }
 
   abstract S self();
 
-  abstract S with(Causal<T> changed);
+  /** Returns a new instance of this type. */
+  abstract S create(T store, CausalContext context, Deadlines deadlines, WriteTimes times);
+
+  /** Returns a new instance of this type without deadlines and write times. */
+  final S create(T store, CausalContext context) {
+    return create(store, context, Deadlines.NONE, WriteTimes.NONE);
+  }
+
+  /**
+   * Like {@link #create(Store, CausalContext)}, for decoded parts.
+   *
+   * @throws IllegalArgumentException if a live dot is not in the context
+   */
+  final S validated(T store, CausalContext context) {
+    for (Dots.Entry live : store.dots()) {
+      if (!context.contains(live.dot())) {
+        throw new IllegalArgumentException(
+            "live dot " + live.dot() + " is not in the causal context");
+      }
+    }
+    return create(store, context);
+  }
+
+  /** Replaces the content, and keeps the deadlines and write times. */
+  final S withContent(T store, CausalContext context) {
+    return create(store, context, deadlines, times);
+  }
+
+  /** Returns true if this consists of exactly these instances. */
+  @SuppressWarnings("ReferenceEquality") // comparing contents would cost as much as the state
+  final boolean consistsOf(
+      Store<?> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return store == this.store
+        && context == this.context
+        && deadlines == this.deadlines
+        && times == this.times;
+  }
 
   /**
    * Whether a reader can tell a store of this type from the empty one. Not so where all that it holds is there to win over writes that are still on their
@@ -37,18 +82,18 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   final T store() {
-    return causal.store();
+    return store;
   }
 
   /** The mutation with this delta. */
   final Mutation<S> mutation(T store, CausalContext context) {
-    S delta = with(new Causal<>(store, context));
+    S delta = create(store, context);
     return new Mutation<>(self().join(delta), delta);
   }
 
   @Override
   public final CausalContext context() {
-    return causal.context();
+    return context;
   }
 
   /** Returns the mutation by a delta of the same type. */
@@ -72,12 +117,12 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final Deadlines deadlines() {
-    return causal.deadlines();
+    return deadlines;
   }
 
   @Override
   public final WriteTimes writeTimes() {
-    return causal.times();
+    return times;
   }
 
   @Override
@@ -85,7 +130,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   public final S withMetadata(Deadlines deadlines, WriteTimes times) {
     return deadlines == deadlines() && times == writeTimes()
         ? self()
-        : with(new Causal<>(store(), context(), deadlines, times));
+        : create(store, context, deadlines, times);
   }
 
   final S withDeadlines(Deadlines deadlines) {
@@ -114,7 +159,15 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   /** Forgets some replicas, as if they had never written. */
   final S without(Set<ReplicaId> replicas) {
-    return replicas.isEmpty() ? self() : with(causal.without(replicas));
+    if (replicas.isEmpty()) {
+      return self();
+    }
+    CausalContext rest = context.without(replicas);
+    return create(
+        store.without(replicas, rest),
+        rest,
+        deadlines,
+        times.filter(replica -> !replicas.contains(replica)));
   }
 
   /** Returns only the content of some replicas, without deadlines and write times. */
@@ -129,12 +182,17 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   /** Returns the delta that deletes the writes of some replicas. */
   final S deletionOf(Set<ReplicaId> replicas) {
-    return with(causal.deleted()).only(replicas);
+    return deletion().only(replicas);
+  }
+
+  /** Returns the delta that deletes all content. It has the whole context, so its size depends only on the number of replicas. */
+  private S deletion() {
+    return create(store.deleted(), context, Deadlines.NONE, times);
   }
 
   @SuppressWarnings("ReferenceEquality") // the same store: nothing changed
   private S withStore(T store) {
-    return store == store() ? self() : with(causal.with(store, context()));
+    return store == store() ? self() : withContent(store, context);
   }
 
   @Override
@@ -221,20 +279,46 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   @Override
   public Set<ReplicaId> replicas() {
     Set<ReplicaId> replicas = new HashSet<>(context().replicas());
-    store().addCounting(replicas);
+    replicas.addAll(store.countingReplicas());
     return replicas;
   }
 
+  /** Returns the same set as {@link #replicas} at less cost, unmodifiable and in no particular order. */
+  List<ReplicaId> replicaList() {
+    List<ReplicaId> counting = store.countingReplicas();
+    if (counting.isEmpty()) {
+      return context.replicas();
+    }
+    return context.isEmpty() ? counting : List.copyOf(replicas());
+  }
+
+  /** Costs as much as the smaller side, times a logarithm of the larger one. */
   @Override
-  @SuppressWarnings("ReferenceEquality") // the very same kernel: nothing changed
   public final S join(S other) {
-    Causal<T> joined = causal.join(other.causal);
-    return joined == causal ? self() : joined == other.causal ? other : with(joined);
+    CausalCrdt<S, T> that = other;
+    return breadth() >= that.breadth() ? absorb(that) : that.absorb(this);
+  }
+
+  private long breadth() {
+    return (long) store.breadth() + context.rangeCount();
+  }
+
+  private S absorb(CausalCrdt<S, T> small) {
+    T joined = store.join(context, small.store, small.context, Changes.IGNORED);
+    CausalContext seen = context.join(small.context);
+    Deadlines both = deadlines.join(small.deadlines);
+    WriteTimes last = times.join(small.times);
+    if (consistsOf(joined, seen, both, last)) {
+      return self();
+    }
+    return small.consistsOf(joined, seen, both, last)
+        ? small.self()
+        : create(joined, seen, both, last);
   }
 
   @Override
   public final Mutation<S> delete() {
-    return mutationBy(with(causal.deleted()));
+    return mutationBy(deletion());
   }
 
   @Override
@@ -244,23 +328,22 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final boolean isEmpty() {
-    return causal.isEmpty();
+    return store.breadth() == 0 && context.isEmpty() && deadlines.isEmpty();
   }
 
   @Override
   public final boolean exceeds(S other, ReplicaId replica) {
-    return causal.context().exceeds(other.context(), replica)
-        || store().exceeds(other.store(), replica);
+    return context.exceeds(other.context(), replica) || store().exceeds(other.store(), replica);
   }
 
   @Override
   public final long digestOf(ReplicaId replica) {
-    return causal.context().digestOf(replica) + store().digestOf(replica);
+    return context.digestOf(replica) + store().digestOf(replica);
   }
 
   @Override
   public final long digest() {
-    return Hash.of(type().number(), causal.digest());
+    return Hash.of(type().number(), store.digest() + context.digest() + deadlines.digest());
   }
 
   @Override
@@ -279,17 +362,17 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
           + type().label() + " and " + peer.type().label());
     }
     if (peer.digest() == digest()) {
-      return with(new Causal<>(emptyStore(), CausalContext.empty()));
+      return create(emptyStore(), CausalContext.empty());
     }
     CausalContext news = context().minus(peer.context());
-    T store = store()
+    T lacking = store
         .within(news)
         .join(
             CausalContext.empty(),
             store().countersBeyond(peer),
             CausalContext.empty(),
-            new Changes());
-    return with(causal.with(store, news.join(removedSince(peer))));
+            Changes.IGNORED);
+    return withContent(lacking, news.join(removedSince(peer)));
   }
 
   /** The dots that the peer may have live and that were removed here. */
@@ -336,12 +419,10 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     context().intersect(known).ranges().forEach(run -> addRemoved(run, runs));
     CausalContext removed = CausalContext.ofRanges(runs);
     return List.of(
-        with(causal.with(store(), context().minus(removed))),
-        with(
-            removed.isEmpty()
-                ? new Causal<>(emptyStore(), removed)
-                : new Causal<>(
-                    emptyStore(), removed, deadlines().withObserved(null), writeTimes())));
+        withContent(store, context.minus(removed)),
+        removed.isEmpty()
+            ? create(emptyStore(), removed)
+            : create(emptyStore(), removed, deadlines.withObserved(null), times));
   }
 
   @SuppressWarnings("unchecked") // the type has one kind of store
@@ -351,7 +432,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
 
   @Override
   public final long weight() {
-    return causal.weight();
+    return store.weight() + context.weight() + deadlines.weight();
   }
 
   @Override
@@ -359,123 +440,20 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return this == other
         || (other instanceof CausalCrdt<?, ?> that
             && type() == that.type()
-            && causal.equals(that.causal));
+            && store.equals(that.store)
+            && context.equals(that.context)
+            && deadlines.equals(that.deadlines));
   }
 
   @Override
   public final int hashCode() {
-    return 31 * type().number() + causal.hashCode();
+    return 31 * type().number() + Objects.hash(store, context, deadlines);
   }
 
   @Override
   public final String toString() {
     String expiring =
         deadlines().isEmpty() ? "" : ", expiring " + deadlines() + " written " + writeTimes();
-    return type().label() + "(" + causal.store() + ", heard of " + causal.context() + expiring
-        + ")";
-  }
-
-  /**
-   * The kernel: a store and the context of every dot ever heard of. What is in the context and not live in the store has been removed;
-   * nothing else is kept of it.
-   *
-   * <p>Join after Almeida, Shoker, Baquero 2018, on causal CRDTs: {@code (s, c) join (s', c') = ((s and s') or (s - c') or (s' - c), c or c')}.
-   *
-   * @param store what is live; all of its dots are in {@code context}
-   * @param context the dots heard of
-   * @param deadlines when the writes expire
-   * @param times when each replica last wrote; not part of equality
-   */
-  record Causal<T extends Store<T>>(
-      T store, CausalContext context, Deadlines deadlines, WriteTimes times) {
-
-    Causal(T store, CausalContext context) {
-      this(store, context, Deadlines.NONE, WriteTimes.NONE);
-    }
-
-    /** Replaces the content, and keeps the deadlines and write times. */
-    Causal<T> with(T otherStore, CausalContext otherContext) {
-      return new Causal<>(otherStore, otherContext, deadlines, times);
-    }
-
-    Causal<T> without(Set<ReplicaId> replicas) {
-      CausalContext rest = context.without(replicas);
-      return new Causal<>(
-          store.without(replicas, rest),
-          rest,
-          deadlines,
-          times.filter(replica -> !replicas.contains(replica)));
-    }
-
-    /**
-     * Puts parts together that somebody else made.
-     *
-     * @throws IllegalArgumentException if a live dot is not in the context
-     */
-    static <T extends Store<T>> Causal<T> of(T store, CausalContext context) {
-      for (Dots.Entry live : store.dots()) {
-        if (!context.contains(live.dot())) {
-          throw new IllegalArgumentException(
-              "live dot " + live.dot() + " is not in the causal context");
-        }
-      }
-      return new Causal<>(store, context);
-    }
-
-    /** The delta of a deletion, which is also the state after it. Taking the whole context keeps it as small as the number of replicas. */
-    Causal<T> deleted() {
-      return new Causal<>(store.deleted(), context, Deadlines.NONE, times);
-    }
-
-    /** Costs what the smaller side costs, with a logarithm of the larger one. Gives back the larger side itself when nothing changes. */
-    Causal<T> join(Causal<T> other) {
-      return breadth() >= other.breadth() ? absorb(other) : other.absorb(this);
-    }
-
-    private long breadth() {
-      return (long) store.breadth() + context.rangeCount();
-    }
-
-    @SuppressWarnings("ReferenceEquality") // the very same parts: nothing changed
-    private Causal<T> absorb(Causal<T> small) {
-      T joined = store.join(context, small.store, small.context, new Changes());
-      CausalContext heard = context.join(small.context);
-      Deadlines both = deadlines.join(small.deadlines);
-      WriteTimes last = times.join(small.times);
-      if (joined == store && heard == context && both == deadlines && last == times) {
-        return this;
-      }
-      return joined == small.store
-              && heard == small.context
-              && both == small.deadlines
-              && last == small.times
-          ? small
-          : new Causal<>(joined, heard, both, last);
-    }
-
-    boolean isEmpty() {
-      return store.breadth() == 0 && context.isEmpty() && deadlines.isEmpty();
-    }
-
-    long digest() {
-      return store.digest() + context.digest() + deadlines.digest();
-    }
-
-    long weight() {
-      return store.weight() + context.weight() + deadlines.weight();
-    }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Causal<?> that
-          && store.equals(that.store)
-          && context.equals(that.context)
-          && deadlines.equals(that.deadlines);
-    }
-
-    @Override
-    public int hashCode() {
-      return Objects.hash(store, context, deadlines);
-    }
+    return type().label() + "(" + store + ", heard of " + context + expiring + ")";
   }
 }

@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -61,8 +60,7 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     }
     sentLifetimes = true;
     // Every chunk has the lifetimes and write times, because it may arrive alone.
-    return state.with(
-        new Causal<>(store, part, state.deadlines().withObserved(writes), state.writeTimes()));
+    return state.create(store, part, state.deadlines().withObserved(writes), state.writeTimes());
   }
 
   private List<DotRange> nextRuns() {

@@ -36,6 +36,11 @@ public sealed interface Crdt<S extends Crdt<S>> permits CausalCrdt {
    */
   boolean isLive();
 
+  /** Returns true if the result of {@link #at} has content, or is empty but still has a deadline. */
+  default boolean exists() {
+    return isLive() || endMs() != Deadlines.NEVER;
+  }
+
   /** Returns true if this equals the empty state, which has observed no write. */
   boolean isEmpty();
 

@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.Map;
 
 /**
@@ -14,10 +13,11 @@ import java.util.Map;
 public final class DWFlag extends WritesCrdt<DWFlag, Value> {
 
   private static final DWFlag EMPTY =
-      new DWFlag(new Causal<>(Writes.empty(), CausalContext.empty()));
+      new DWFlag(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private DWFlag(Causal<Writes<Value>> causal) {
-    super(causal);
+  private DWFlag(
+      Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static DWFlag empty() {
@@ -39,11 +39,11 @@ public final class DWFlag extends WritesCrdt<DWFlag, Value> {
         throw new IllegalArgumentException("the value of a flag must be a boolean");
       }
     }
-    return new DWFlag(rebuilt(liveDots, context));
+    return EMPTY.rebuilt(liveDots, context);
   }
 
   public Mutation<DWFlag> enable(ReplicaId replica) {
-    return write(replica, ENABLED, dots());
+    return overwrite(replica, ENABLED);
   }
 
   /**
@@ -51,7 +51,7 @@ public final class DWFlag extends WritesCrdt<DWFlag, Value> {
    * enables.
    */
   public Mutation<DWFlag> disable(ReplicaId replica) {
-    return write(replica, DISABLED, dots());
+    return overwrite(replica, DISABLED);
   }
 
   public boolean value() {
@@ -74,7 +74,7 @@ public final class DWFlag extends WritesCrdt<DWFlag, Value> {
   }
 
   @Override
-  DWFlag with(Causal<Writes<Value>> changed) {
-    return new DWFlag(changed);
+  DWFlag create(Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new DWFlag(store, context, deadlines, times);
   }
 }

@@ -3,7 +3,6 @@ package io.miso.crdt;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -33,13 +32,24 @@ public final class Deadlines {
   static final Deadlines NONE = new Deadlines(List.of(), null);
 
   private final List<Lifetime> lifetimes; // ascending by id
-  private final long[] effectiveMs; // of each lifetime
   private final @Nullable Crdt<?> observed;
+  private final long firstMs; // the earliest effective deadline
+  private final long @Nullable [] effectiveMs; // of each lifetime; null unless there are several
 
   private Deadlines(List<Lifetime> lifetimes, @Nullable Crdt<?> observed) {
     this.lifetimes = lifetimes;
     this.observed = observed;
-    this.effectiveMs = effectiveDeadlines(lifetimes);
+    if (lifetimes.size() > 1) {
+      this.effectiveMs = effectiveDeadlines(lifetimes);
+      this.firstMs = Arrays.stream(effectiveMs).min().orElseThrow();
+    } else {
+      this.effectiveMs = null;
+      this.firstMs = lifetimes.isEmpty() ? NEVER : lifetimes.get(0).deadlineMs();
+    }
+  }
+
+  private long effectiveMs(int index) {
+    return effectiveMs == null ? firstMs : effectiveMs[index];
   }
 
   /** An open lifetime takes the effective deadline of any other that began before its deadline and ends after it. */
@@ -81,6 +91,10 @@ public final class Deadlines {
             List.copyOf(sorted.values()), observed == null || observed.isEmpty() ? null : observed);
   }
 
+  static Deadlines of(Lifetime only) {
+    return new Deadlines(List.of(only), null);
+  }
+
   /** Returns all lifetimes, sorted by id. */
   public List<Lifetime> lifetimes() {
     return lifetimes;
@@ -105,9 +119,9 @@ public final class Deadlines {
 
   /** Returns the effective deadline of one of the {@link #lifetimes()}. */
   long deadlineOf(Lifetime lifetime) {
-    for (int i = 0; i < effectiveMs.length; i++) {
+    for (int i = 0; i < lifetimes.size(); i++) {
       if (lifetimes.get(i).id().equals(lifetime.id())) {
-        return effectiveMs[i];
+        return effectiveMs(i);
       }
     }
     throw new IllegalArgumentException("unknown lifetime " + lifetime.id());
@@ -117,8 +131,8 @@ public final class Deadlines {
   @Nullable
   Lifetime latest(Predicate<Lifetime> test) {
     int latest = -1;
-    for (int i = 0; i < effectiveMs.length; i++) {
-      if ((latest < 0 || effectiveMs[i] > effectiveMs[latest]) && test.test(lifetimes.get(i))) {
+    for (int i = 0; i < lifetimes.size(); i++) {
+      if ((latest < 0 || effectiveMs(i) > effectiveMs(latest)) && test.test(lifetimes.get(i))) {
         latest = i;
       }
     }
@@ -128,7 +142,7 @@ public final class Deadlines {
   /** Returns the lifetime that determines a member's deadline, or null if the replica is no member. */
   @Nullable
   Lifetime lifetimeOf(ReplicaId replica) {
-    return latest(each -> Collections.binarySearch(each.members(), replica) >= 0);
+    return latest(each -> each.hasMember(replica));
   }
 
   Set<ReplicaId> members() {
@@ -149,17 +163,16 @@ public final class Deadlines {
 
   private long first(long afterMs, boolean openOnly) {
     long first = NEVER;
-    for (int i = 0; i < effectiveMs.length; i++) {
-      if (effectiveMs[i] > afterMs && (!openOnly || lifetimes.get(i).isOpen())) {
-        first = Math.min(first, effectiveMs[i]);
+    for (int i = 0; i < lifetimes.size(); i++) {
+      if (effectiveMs(i) > afterMs && (!openOnly || lifetimes.get(i).isOpen())) {
+        first = Math.min(first, effectiveMs(i));
       }
     }
     return first;
   }
 
   boolean anyPassed(long timeMs) {
-    long first = firstAfter(Long.MIN_VALUE);
-    return first != NEVER && first <= timeMs;
+    return firstMs != NEVER && firstMs <= timeMs;
   }
 
   /** Returns the lifetimes whose deadline is after the given time. */
@@ -169,8 +182,13 @@ public final class Deadlines {
         : this;
   }
 
-  /** Returns the lifetimes after a change to each, without the observed writes. */
+  /** Returns the lifetimes after a change to each, without the observed writes. The change must keep the id. */
+  @SuppressWarnings("ReferenceEquality") // the same instance: nothing changed
   Deadlines map(UnaryOperator<Lifetime> change) {
+    if (lifetimes.size() == 1) {
+      Lifetime changed = change.apply(lifetimes.get(0));
+      return changed == lifetimes.get(0) ? withObserved(null) : of(changed);
+    }
     List<Lifetime> changed = new ArrayList<>(lifetimes);
     changed.replaceAll(change);
     return isEmpty() ? NONE : new Deadlines(List.copyOf(changed), null);
@@ -189,25 +207,46 @@ public final class Deadlines {
   }
 
   Deadlines withObserved(@Nullable Crdt<?> writes) {
-    return observed == null && writes == null ? this : of(lifetimes, writes);
+    return (observed == null && writes == null) || isEmpty()
+        ? this
+        : new Deadlines(lifetimes, writes == null || writes.isEmpty() ? null : writes);
   }
 
   /** Returns this instance if the other adds nothing. */
+  @SuppressWarnings("ReferenceEquality") // the same instance: that side has everything
   Deadlines join(Deadlines other) {
-    if (other.isEmpty() || equals(other)) {
+    if (other == this || other.isEmpty()) {
       return this;
     }
     if (isEmpty()) {
       return other;
     }
-    TreeMap<ReplicaId, Lifetime> joined = new TreeMap<>();
-    lifetimes.forEach(each -> joined.put(each.id(), each));
-    other.lifetimes.forEach(each -> joined.merge(each.id(), each, Lifetime::join));
+    List<Lifetime> joined = joinLifetimes(other.lifetimes);
     Crdt<?> writes = observed == null
         ? other.observed
         : other.observed == null ? observed : Crdt.join(observed, other.observed);
-    Deadlines both = new Deadlines(List.copyOf(joined.values()), writes);
-    return both.equals(this) ? this : both;
+    if (joined == lifetimes && Objects.equals(writes, observed)) {
+      return this;
+    }
+    return joined == other.lifetimes && writes == other.observed
+        ? other
+        : new Deadlines(joined, writes);
+  }
+
+  /** Returns this instance's list if the other list adds nothing. */
+  @SuppressWarnings("ReferenceEquality") // see Lifetime.join
+  private List<Lifetime> joinLifetimes(List<Lifetime> others) {
+    Lifetime ours = lifetimes.get(0);
+    Lifetime theirs = others.get(0);
+    if (lifetimes.size() == 1 && others.size() == 1 && ours.id().equals(theirs.id())) {
+      Lifetime joined = ours.join(theirs);
+      return joined == ours ? lifetimes : joined == theirs ? others : List.of(joined);
+    }
+    TreeMap<ReplicaId, Lifetime> byId = new TreeMap<>();
+    lifetimes.forEach(each -> byId.put(each.id(), each));
+    others.forEach(each -> byId.merge(each.id(), each, Lifetime::join));
+    List<Lifetime> joined = List.copyOf(byId.values());
+    return joined.equals(lifetimes) ? lifetimes : joined;
   }
 
   long digest() {

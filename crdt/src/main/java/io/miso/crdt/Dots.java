@@ -2,6 +2,7 @@ package io.miso.crdt;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -25,14 +26,44 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
   private static final Dots<?> EMPTY = new Dots<>(new ReplicaId[0], new Trie<?>[0], 0);
 
-  private final ReplicaId[] replicas; // ascending, each with at least one entry
+  // Registers, flags and most deltas have one entry, which is stored without tries.
+  private final @Nullable E only;
+  private final ReplicaId[] replicas; // ascending, each with an entry; empty if there is one entry
   private final Trie<?>[] tries;
   private final int size;
 
+  private Dots(E only) {
+    this.only = only;
+    this.replicas = EMPTY.replicas;
+    this.tries = EMPTY.tries;
+    this.size = 1;
+  }
+
   private Dots(ReplicaId[] replicas, Trie<?>[] tries, int size) {
+    this.only = null;
     this.replicas = replicas;
     this.tries = tries;
     this.size = size;
+  }
+
+  static <E extends Entry> Dots<E> of(E entry) {
+    return new Dots<>(entry);
+  }
+
+  /** Returns the same entries in tries. The result must stay within this class if it has one entry. */
+  private Dots<E> inTries() {
+    return only == null
+        ? this
+        : new Dots<>(
+            new ReplicaId[] {only.dot().replica()},
+            new Trie<?>[] {Trie.<E>empty().plus(only)},
+            1);
+  }
+
+  /** Returns the entry if there is exactly one, and otherwise null. */
+  @Nullable
+  E only() {
+    return only;
   }
 
   @SuppressWarnings("unchecked") // it has no entries of any type
@@ -42,6 +73,9 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
   /** Of entries whose dots ascend strictly. */
   static <E extends Entry> Dots<E> ofAscending(List<E> entries) {
+    if (entries.size() < 2) {
+      return entries.isEmpty() ? empty() : of(entries.get(0));
+    }
     List<ReplicaId> replicas = new ArrayList<>();
     List<Trie<E>> tries = new ArrayList<>();
     for (int from = 0, to = 0; from < entries.size(); from = to) {
@@ -61,7 +95,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
   }
 
   List<ReplicaId> replicas() {
-    return List.of(replicas);
+    return only == null ? List.of(replicas) : List.of(only.dot().replica());
   }
 
   boolean isEmpty() {
@@ -70,12 +104,20 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
   @Nullable
   E get(Dot dot) {
+    if (only != null) {
+      return only.dot().equals(dot) ? only : null;
+    }
     int index = indexOf(dot.replica());
     return index < 0 ? null : trie(index).get(dot.sequence());
   }
 
   /** With the entry, in place of the one of its dot. */
   Dots<E> plus(E entry) {
+    boolean alone = only == null ? isEmpty() : only.dot().equals(entry.dot());
+    return alone ? of(entry) : inTries().insert(entry);
+  }
+
+  private Dots<E> insert(E entry) {
     ReplicaId replica = entry.dot().replica();
     int index = indexOf(replica);
     if (index >= 0) {
@@ -90,8 +132,12 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
   }
 
   Dots<E> minus(Dot dot) {
+    if (only != null) {
+      return only.dot().equals(dot) ? empty() : this;
+    }
     int index = indexOf(dot.replica());
-    return index < 0 ? this : with(index, trie(index).minus(dot.sequence()));
+    Dots<E> rest = index < 0 ? this : with(index, trie(index).minus(dot.sequence()));
+    return rest.size == 1 ? of(rest.iterator().next()) : rest;
   }
 
   private Dots<E> with(int index, Trie<E> changed) {
@@ -118,21 +164,33 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
   /** The entries of a run of dots, in order. */
   Iterator<E> within(DotRange range) {
+    if (only != null) {
+      return isIn(only, range) ? iterator() : Collections.emptyIterator();
+    }
     int index = indexOf(range.replica());
     return index < 0
         ? Trie.<E>empty().iterator()
         : trie(index).iterator(range.first(), range.last());
   }
 
+  private static boolean isIn(Entry entry, DotRange range) {
+    return entry.dot().replica().equals(range.replica())
+        && range.first() <= entry.key()
+        && entry.key() <= range.last();
+  }
+
   /** The sum of the entries of a run of dots. */
   long sum(DotRange range) {
+    if (only != null) {
+      return isIn(only, range) ? only.sum() : 0;
+    }
     int index = indexOf(range.replica());
     return index < 0 ? 0 : tries[index].sum(range.first(), range.last());
   }
 
   /** The sum of all entries, wrapping. */
   long sum() {
-    long sum = 0;
+    long sum = only == null ? 0 : only.sum();
     for (Trie<?> trie : tries) {
       sum += trie.sum();
     }
@@ -146,6 +204,9 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
   /** Divides all dots, in order, into runs with at most so many entries each. */
   void cut(int atMost, Part part) {
+    if (only != null) {
+      part.accept(new DotRange(only.dot().replica(), only.key(), only.key()), only.sum());
+    }
     for (int i = 0; i < replicas.length; i++) {
       ReplicaId replica = replicas[i];
       tries[i].cut(
@@ -166,6 +227,11 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
   @Override
   public Iterator<E> iterator() {
+    if (tries.length == 0) {
+      return only == null
+          ? Collections.emptyIterator()
+          : Collections.singleton(only).iterator();
+    }
     return new Iterator<>() {
       private int next = 0;
       private Iterator<E> current = Trie.<E>empty().iterator();

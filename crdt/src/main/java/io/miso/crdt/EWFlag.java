@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,10 +14,11 @@ import java.util.TreeMap;
 public final class EWFlag extends WritesCrdt<EWFlag, Value> {
 
   private static final EWFlag EMPTY =
-      new EWFlag(new Causal<>(Writes.empty(), CausalContext.empty()));
+      new EWFlag(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private EWFlag(Causal<Writes<Value>> causal) {
-    super(causal);
+  private EWFlag(
+      Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static EWFlag empty() {
@@ -35,11 +35,11 @@ public final class EWFlag extends WritesCrdt<EWFlag, Value> {
   public static EWFlag of(Collection<Dot> liveDots, CausalContext context) {
     Map<Dot, Value> live = new TreeMap<>();
     liveDots.forEach(dot -> live.put(dot, ENABLED));
-    return new EWFlag(rebuilt(live, context));
+    return EMPTY.rebuilt(live, context);
   }
 
   public Mutation<EWFlag> enable(ReplicaId replica) {
-    return write(replica, ENABLED, dots());
+    return overwrite(replica, ENABLED);
   }
 
   /** Disables the flag if it is enabled. Writes no dot, so it needs no replica id. */
@@ -62,7 +62,7 @@ public final class EWFlag extends WritesCrdt<EWFlag, Value> {
   }
 
   @Override
-  EWFlag with(Causal<Writes<Value>> changed) {
-    return new EWFlag(changed);
+  EWFlag create(Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new EWFlag(store, context, deadlines, times);
   }
 }

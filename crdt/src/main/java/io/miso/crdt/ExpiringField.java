@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -73,8 +72,7 @@ final class ExpiringField extends Store<ExpiringField> {
       return own.self();
     }
     CausalContext context = CausalContext.of(shared.dots().toList());
-    return own.join(
-        own.with(new Causal<>((T) shared, context, Deadlines.NONE, shared.lastWrites())));
+    return own.join(own.create((T) shared, context, Deadlines.NONE, shared.lastWrites()));
   }
 
   /** Returns the value with all writes, including expired ones. */
@@ -230,8 +228,8 @@ final class ExpiringField extends Store<ExpiringField> {
   }
 
   @Override
-  void addCounting(Set<ReplicaId> replicas) {
-    shared.addCounting(replicas);
+  List<ReplicaId> countingReplicas() {
+    return shared.countingReplicas();
   }
 
   @Override

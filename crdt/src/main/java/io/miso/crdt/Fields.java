@@ -69,7 +69,7 @@ final class Fields extends Store<Fields> {
     for (Map.Entry<Field, Store<?>> entry : stores.entrySet()) {
       Field field = entry.getKey();
       Store<?> store = entry.getValue();
-      fields = fields.with(field, fields.get(field), store, new Changes(), new Changes());
+      fields = fields.with(field, fields.get(field), store, Changes.IGNORED, Changes.IGNORED);
       long hash = field.hash();
       store.dots().forEach(inner -> routes.add(Route.of(inner, field, hash)));
     }
@@ -147,7 +147,7 @@ final class Fields extends Store<Fields> {
   Fields with(Field field, Store<?> store) {
     Changes all = new Changes();
     store.dots().forEach(all::add);
-    return with(field, get(field), store, all, new Changes());
+    return with(field, get(field), store, all, Changes.IGNORED);
   }
 
   /** With another store in a field, given the dots that come and go by that; tells what that means for the dots of this store. */
@@ -181,11 +181,10 @@ final class Fields extends Store<Fields> {
     if (!store.hasCounters()) {
       return counterReplicas;
     }
-    Set<ReplicaId> replicas = new HashSet<>();
-    store.addCounting(replicas);
-    if (counterReplicas.containsAll(replicas)) {
+    if (counterReplicas.containsAll(store.countingReplicas())) {
       return counterReplicas;
     }
+    Set<ReplicaId> replicas = new HashSet<>(store.countingReplicas());
     replicas.addAll(counterReplicas);
     return Set.copyOf(replicas);
   }
@@ -306,7 +305,7 @@ final class Fields extends Store<Fields> {
         table, routes, weight, live, shown, counting, counterReplicas, schedule.at(timeMs));
     for (Field field : stale) {
       Store<?> store = get(field);
-      now = now.with(field, store, store.at(timeMs), new Changes(), new Changes());
+      now = now.with(field, store, store.at(timeMs), Changes.IGNORED, Changes.IGNORED);
     }
     return now;
   }
@@ -328,7 +327,7 @@ final class Fields extends Store<Fields> {
       ExpiringField store = (ExpiringField) get(field);
       Changes changes = new Changes();
       ExpiringField rest = store.purged(scope, changes);
-      left = rest.equals(store) ? left : left.with(field, store, rest, changes, new Changes());
+      left = rest.equals(store) ? left : left.with(field, store, rest, changes, Changes.IGNORED);
     }
     return left;
   }
@@ -408,8 +407,8 @@ final class Fields extends Store<Fields> {
   }
 
   @Override
-  void addCounting(Set<ReplicaId> replicas) {
-    replicas.addAll(counterReplicas);
+  List<ReplicaId> countingReplicas() {
+    return List.copyOf(counterReplicas);
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
-import io.miso.crdt.Tallies.Tally;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
@@ -16,10 +14,10 @@ import java.util.List;
 public final class GCounter extends CausalCrdt<GCounter, Tallies> {
 
   private static final GCounter EMPTY =
-      new GCounter(new Causal<>(Tallies.EMPTY, CausalContext.empty()));
+      new GCounter(Tallies.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private GCounter(Causal<Tallies> causal) {
-    super(causal);
+  private GCounter(Tallies store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static GCounter empty() {
@@ -32,13 +30,12 @@ public final class GCounter extends CausalCrdt<GCounter, Tallies> {
    * @throws IllegalArgumentException if a replica occurs twice
    */
   public static GCounter of(Collection<CounterEntry> entries) {
-    return EMPTY.with(
-        new Causal<>(new Tallies(Tally.of(entries), Tally.EMPTY), CausalContext.empty()));
+    return EMPTY.create(Tallies.of(entries, List.of()), CausalContext.empty());
   }
 
   /** Returns each replica's total, sorted by replica. */
   public List<CounterEntry> entries() {
-    return store().added().entries();
+    return store().entries(Tallies.ADDED);
   }
 
   /**
@@ -48,8 +45,7 @@ public final class GCounter extends CausalCrdt<GCounter, Tallies> {
    * @throws ArithmeticException if the replica's total additions would exceed 2^63 - 1
    */
   public Mutation<GCounter> add(ReplicaId replica, long amount) {
-    return mutation(
-        new Tallies(store().added().added(replica, amount), Tally.EMPTY), CausalContext.empty());
+    return mutation(store().counted(Tallies.ADDED, replica, amount), CausalContext.empty());
   }
 
   /**
@@ -77,7 +73,7 @@ public final class GCounter extends CausalCrdt<GCounter, Tallies> {
   }
 
   @Override
-  GCounter with(Causal<Tallies> changed) {
-    return new GCounter(changed);
+  GCounter create(Tallies store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new GCounter(store, context, deadlines, times);
   }
 }

@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,10 +14,11 @@ import java.util.Optional;
  */
 public final class GSet extends WritesCrdt<GSet, Value> {
 
-  private static final GSet EMPTY = new GSet(new Causal<>(Writes.empty(), CausalContext.empty()));
+  private static final GSet EMPTY =
+      new GSet(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private GSet(Causal<Writes<Value>> causal) {
-    super(causal);
+  private GSet(Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static GSet empty() {
@@ -31,7 +31,7 @@ public final class GSet extends WritesCrdt<GSet, Value> {
    * @throws IllegalArgumentException if a live dot is not in the context, or a value is null
    */
   public static GSet of(Map<Dot, Value> liveDots, CausalContext context) {
-    return new GSet(rebuilt(liveDots, context));
+    return EMPTY.rebuilt(liveDots, context);
   }
 
   /**
@@ -80,7 +80,7 @@ public final class GSet extends WritesCrdt<GSet, Value> {
   }
 
   @Override
-  GSet with(Causal<Writes<Value>> changed) {
-    return new GSet(changed);
+  GSet create(Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new GSet(store, context, deadlines, times);
   }
 }

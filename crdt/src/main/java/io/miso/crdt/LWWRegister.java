@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,10 +20,11 @@ import java.util.Optional;
 public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
 
   private static final LWWRegister EMPTY =
-      new LWWRegister(new Causal<>(Writes.empty(), CausalContext.empty()));
+      new LWWRegister(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private LWWRegister(Causal<Writes<Stamped>> causal) {
-    super(causal);
+  private LWWRegister(
+      Writes<Stamped> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static LWWRegister empty() {
@@ -37,7 +37,7 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
    * @throws IllegalArgumentException if a live dot is not in the context, or a value is null
    */
   public static LWWRegister of(Map<Dot, Stamped> liveDots, CausalContext context) {
-    return new LWWRegister(rebuilt(liveDots, context));
+    return EMPTY.rebuilt(liveDots, context);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
     long stamp = latest.isPresent() && latest.get().stamp() >= clock
         ? Math.addExact(latest.get().stamp(), 1)
         : clock;
-    return write(replica, new Stamped(stamp, value), dots());
+    return overwrite(replica, new Stamped(stamp, value));
   }
 
   /** Returns the value with the highest timestamp; empty if never assigned or deleted. */
@@ -62,6 +62,10 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
 
   /** Returns the highest timestamp and its value. */
   public Optional<Stamped> latest() {
+    Live<Stamped> only = store().dots().only();
+    if (only != null) {
+      return Optional.of(only.write());
+    }
     Stamped latest = null;
     for (Live<Stamped> live : store().dots()) { // ascending by replica: the last of equals wins
       if (latest == null || live.write().stamp() >= latest.stamp()) {
@@ -82,7 +86,8 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
   }
 
   @Override
-  LWWRegister with(Causal<Writes<Stamped>> changed) {
-    return new LWWRegister(changed);
+  LWWRegister create(
+      Writes<Stamped> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new LWWRegister(store, context, deadlines, times);
   }
 }

@@ -1,6 +1,7 @@
 package io.miso.crdt;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,9 +39,9 @@ public record Lifetime(
   /** Returns the latest of the current deadlines. */
   long deadlineMs() {
     long latest = Long.MIN_VALUE;
-    for (Value value : deadline.store().terms()) {
-      latest =
-          Math.max(latest, value instanceof Value.Whole whole ? whole.value() : Deadlines.NEVER);
+    for (Live<Value> live : deadline.store().dots()) {
+      latest = Math.max(
+          latest, live.write() instanceof Value.Whole whole ? whole.value() : Deadlines.NEVER);
     }
     return latest == Long.MIN_VALUE ? Deadlines.NEVER : latest;
   }
@@ -73,7 +74,7 @@ public record Lifetime(
   }
 
   Lifetime withDeadline(ReplicaId setter, long deadlineMs) {
-    MVRegister assigned = deadline.assign(setter, Value.of(deadlineMs)).state();
+    MVRegister assigned = deadline.overwritten(setter, Value.of(deadlineMs));
     return new Lifetime(
         id, members, assigned, Math.max(keepUntilMs, deadlineMs), startMs, deletions);
   }
@@ -89,22 +90,36 @@ public record Lifetime(
   }
 
   Lifetime keptUntil(long timeMs) {
-    return new Lifetime(id, members, deadline, Math.max(keepUntilMs, timeMs), startMs, deletions);
+    return timeMs <= keepUntilMs
+        ? this
+        : new Lifetime(id, members, deadline, timeMs, startMs, deletions);
   }
 
+  boolean hasMember(ReplicaId replica) {
+    return members.size() == 1
+        ? members.get(0).equals(replica)
+        : Collections.binarySearch(members, replica) >= 0;
+  }
+
+  /** Returns this instance if the other adds nothing, and the other if it is a later version of this one. */
   Lifetime join(Lifetime other) {
-    return new Lifetime(
+    Lifetime joined = new Lifetime(
         id,
         union(other.members),
         deadline.join(other.deadline),
         Math.max(keepUntilMs, other.keepUntilMs),
         Math.max(startMs, other.startMs),
         Math.max(deletions, other.deletions));
+    return joined.equals(this) ? this : joined.equals(other) ? other : joined;
   }
 
+  @SuppressWarnings("ReferenceEquality") // versions of a lifetime share their list
   private List<ReplicaId> union(Collection<ReplicaId> more) {
-    if (members.containsAll(more)) {
+    if (more == members || members.containsAll(more)) {
       return members;
+    }
+    if (members.isEmpty() && more.size() == 1) {
+      return List.copyOf(more);
     }
     Set<ReplicaId> union = new TreeSet<>(members);
     union.addAll(more);

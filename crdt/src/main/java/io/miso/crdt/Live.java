@@ -1,36 +1,88 @@
 package io.miso.crdt;
 
 /**
- * A live dot and its payload.
+ * A live dot and its payload. Immutable.
  *
- * @param termHash the hash of the indexed value, kept so that a removal need not read a long value
- * @param sum the hash of dot and payload, which is the same on every node
- * @param timeMs the time of the write if it is in a map value, and otherwise {@link WriteTimes#UNKNOWN}; not part of equality
+ * <p>The hashes are computed on first use, because a register's value is often replaced before any digest needs it.
  */
-record Live<W extends Write<W>>(Dot dot, W write, long termHash, long sum, long timeMs)
-    implements Dots.Entry {
+final class Live<W extends Write<W>> implements Dots.Entry {
+  private final Dot dot;
+  private final W write;
+  private final long timeMs;
 
-  static <W extends Write<W>> Live<W> of(Dot dot, W write) {
-    long termHash = write.term().hash();
-    long sum = Hash.of(Hash.of(dot.replica()), dot.sequence(), write.hash(termHash));
-    return new Live<>(dot, write, termHash, sum, WriteTimes.UNKNOWN);
+  // Valid once `hashed` is true. Threads that race write the same values.
+  private long termHash;
+  private long sum;
+  private volatile boolean hashed;
+
+  private Live(Dot dot, W write, long timeMs) {
+    this.dot = dot;
+    this.write = write;
+    this.timeMs = timeMs;
   }
 
+  static <W extends Write<W>> Live<W> of(Dot dot, W write) {
+    return new Live<>(dot, write, WriteTimes.UNKNOWN);
+  }
+
+  /** Returns the same write with another time. */
   Live<W> at(long writtenMs) {
-    return new Live<>(dot, write, termHash, sum, writtenMs);
+    Live<W> timed = new Live<>(dot, write, writtenMs);
+    if (hashed) {
+      timed.setHashes(termHash, sum);
+    }
+    return timed;
+  }
+
+  @Override
+  public Dot dot() {
+    return dot;
+  }
+
+  W write() {
+    return write;
+  }
+
+  /** Returns the time of the write if it is in a map value, and otherwise {@link WriteTimes#UNKNOWN}. It is not part of equality. */
+  long timeMs() {
+    return timeMs;
+  }
+
+  /** Returns the hash of the indexed value. */
+  long termHash() {
+    hash();
+    return termHash;
+  }
+
+  /** Returns the hash of dot and payload, which is the same on every node. */
+  @Override
+  public long sum() {
+    hash();
+    return sum;
+  }
+
+  private void hash() {
+    if (!hashed) {
+      long ofTerm = write.term().hash();
+      setHashes(ofTerm, Hash.of(Hash.of(dot.replica()), dot.sequence(), write.hash(ofTerm)));
+    }
+  }
+
+  private void setHashes(long ofTerm, long ofAll) {
+    termHash = ofTerm;
+    sum = ofAll;
+    hashed = true;
   }
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Live<?> that
-        && sum == that.sum
-        && dot.equals(that.dot)
-        && write.equals(that.write);
+    return this == other
+        || (other instanceof Live<?> that && dot.equals(that.dot) && write.equals(that.write));
   }
 
   @Override
   public int hashCode() {
-    return Long.hashCode(sum);
+    return Long.hashCode(sum());
   }
 
   @Override

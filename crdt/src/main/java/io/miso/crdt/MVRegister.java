@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.List;
 import java.util.Map;
 
@@ -14,10 +13,11 @@ import java.util.Map;
 public final class MVRegister extends WritesCrdt<MVRegister, Value> {
 
   private static final MVRegister EMPTY =
-      new MVRegister(new Causal<>(Writes.empty(), CausalContext.empty()));
+      new MVRegister(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private MVRegister(Causal<Writes<Value>> causal) {
-    super(causal);
+  private MVRegister(
+      Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static MVRegister empty() {
@@ -30,7 +30,7 @@ public final class MVRegister extends WritesCrdt<MVRegister, Value> {
    * @throws IllegalArgumentException if a live dot is not in the context, or a value is null
    */
   public static MVRegister of(Map<Dot, Value> liveDots, CausalContext context) {
-    return new MVRegister(rebuilt(liveDots, context));
+    return EMPTY.rebuilt(liveDots, context);
   }
 
   /**
@@ -39,7 +39,7 @@ public final class MVRegister extends WritesCrdt<MVRegister, Value> {
    * @throws IllegalArgumentException if the value is null
    */
   public Mutation<MVRegister> assign(ReplicaId replica, Value value) {
-    return write(replica, value, dots());
+    return overwrite(replica, value);
   }
 
   /**
@@ -61,7 +61,8 @@ public final class MVRegister extends WritesCrdt<MVRegister, Value> {
   }
 
   @Override
-  MVRegister with(Causal<Writes<Value>> changed) {
-    return new MVRegister(changed);
+  MVRegister create(
+      Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new MVRegister(store, context, deadlines, times);
   }
 }

@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,10 +15,11 @@ import java.util.Optional;
 public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
 
   private static final MaxRegister EMPTY =
-      new MaxRegister(new Causal<>(Writes.empty(), CausalContext.empty()));
+      new MaxRegister(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private MaxRegister(Causal<Writes<Value>> causal) {
-    super(causal);
+  private MaxRegister(
+      Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static MaxRegister empty() {
@@ -32,7 +32,7 @@ public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
    * @throws IllegalArgumentException if a live dot is not in the context, or a value is null
    */
   public static MaxRegister of(Map<Dot, Value> liveDots, CausalContext context) {
-    return new MaxRegister(rebuilt(liveDots, context));
+    return EMPTY.rebuilt(liveDots, context);
   }
 
   /**
@@ -43,7 +43,7 @@ public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
   public Mutation<MaxRegister> write(ReplicaId replica, Value value) {
     Optional<Value> shown = value();
     boolean changes = shown.isEmpty() || value.compareTo(shown.get()) > 0;
-    return changes ? write(replica, value, dots()) : remove(List.of());
+    return changes ? overwrite(replica, value) : remove(List.of());
   }
 
   /** Returns the greatest value; empty if never written or deleted. */
@@ -62,7 +62,8 @@ public final class MaxRegister extends WritesCrdt<MaxRegister, Value> {
   }
 
   @Override
-  MaxRegister with(Causal<Writes<Value>> changed) {
-    return new MaxRegister(changed);
+  MaxRegister create(
+      Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new MaxRegister(store, context, deadlines, times);
   }
 }

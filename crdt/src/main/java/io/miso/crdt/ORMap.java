@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -33,10 +32,11 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
    */
   public static final int MAX_DEPTH = 8;
 
-  private static final ORMap EMPTY = new ORMap(new Causal<>(Fields.empty(), CausalContext.empty()));
+  private static final ORMap EMPTY =
+      new ORMap(Fields.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private ORMap(Causal<Fields> causal) {
-    super(causal);
+  private ORMap(Fields store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static ORMap empty() {
@@ -81,7 +81,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
     if (fields.height() > MAX_DEPTH) {
       throw new IllegalArgumentException("maps are nested deeper than " + MAX_DEPTH);
     }
-    return EMPTY.with(Causal.of(fields, context));
+    return EMPTY.validated(fields, context);
   }
 
   private static Store<?> storeOf(Field field, Crdt<?> value) {
@@ -230,7 +230,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   @SuppressWarnings("unchecked") // a field holds the store of its type
   private <S extends CausalCrdt<S, T>, T extends Store<T>> Crdt<?> valueOf(
       Crdt<?> empty, Store<?> store) {
-    return ((S) empty).with(new Causal<>((T) store, context()));
+    return ((S) empty).create((T) store, context());
   }
 
   /**
@@ -371,7 +371,7 @@ public final class ORMap extends CausalCrdt<ORMap, Fields> {
   }
 
   @Override
-  ORMap with(Causal<Fields> changed) {
-    return new ORMap(changed);
+  ORMap create(Fields store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new ORMap(store, context, deadlines, times);
   }
 }

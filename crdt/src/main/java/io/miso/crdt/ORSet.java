@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,10 +14,11 @@ import java.util.Optional;
  */
 public final class ORSet extends WritesCrdt<ORSet, Value> {
 
-  private static final ORSet EMPTY = new ORSet(new Causal<>(Writes.empty(), CausalContext.empty()));
+  private static final ORSet EMPTY =
+      new ORSet(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private ORSet(Causal<Writes<Value>> causal) {
-    super(causal);
+  private ORSet(Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static ORSet empty() {
@@ -31,7 +31,7 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
    * @throws IllegalArgumentException if a live dot is not in the context, or a value is null
    */
   public static ORSet of(Map<Dot, Value> liveDots, CausalContext context) {
-    return new ORSet(rebuilt(liveDots, context));
+    return EMPTY.rebuilt(liveDots, context);
   }
 
   /**
@@ -85,7 +85,7 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
   }
 
   @Override
-  ORSet with(Causal<Writes<Value>> changed) {
-    return new ORSet(changed);
+  ORSet create(Writes<Value> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new ORSet(store, context, deadlines, times);
   }
 }

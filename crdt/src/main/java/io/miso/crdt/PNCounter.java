@@ -1,7 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
-import io.miso.crdt.Tallies.Tally;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
@@ -16,10 +14,10 @@ import java.util.List;
 public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
 
   private static final PNCounter EMPTY =
-      new PNCounter(new Causal<>(Tallies.EMPTY, CausalContext.empty()));
+      new PNCounter(Tallies.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private PNCounter(Causal<Tallies> causal) {
-    super(causal);
+  private PNCounter(Tallies store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static PNCounter empty() {
@@ -33,18 +31,17 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
    */
   public static PNCounter of(
       Collection<CounterEntry> additions, Collection<CounterEntry> subtractions) {
-    Tallies tallies = new Tallies(Tally.of(additions), Tally.of(subtractions));
-    return EMPTY.with(new Causal<>(tallies, CausalContext.empty()));
+    return EMPTY.create(Tallies.of(additions, subtractions), CausalContext.empty());
   }
 
   /** Returns each replica's additions, sorted by replica. */
   public List<CounterEntry> additions() {
-    return store().added().entries();
+    return store().entries(Tallies.ADDED);
   }
 
   /** Returns each replica's subtractions, sorted by replica. */
   public List<CounterEntry> subtractions() {
-    return store().subtracted().entries();
+    return store().entries(Tallies.SUBTRACTED);
   }
 
   /**
@@ -54,8 +51,7 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
    * @throws ArithmeticException if the replica's total additions would exceed 2^63 - 1
    */
   public Mutation<PNCounter> add(ReplicaId replica, long amount) {
-    return mutation(
-        new Tallies(store().added().added(replica, amount), Tally.EMPTY), CausalContext.empty());
+    return mutation(store().counted(Tallies.ADDED, replica, amount), CausalContext.empty());
   }
 
   /**
@@ -65,9 +61,7 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
    * @throws ArithmeticException if the replica's total subtractions would exceed 2^63 - 1
    */
   public Mutation<PNCounter> subtract(ReplicaId replica, long amount) {
-    return mutation(
-        new Tallies(Tally.EMPTY, store().subtracted().added(replica, amount)),
-        CausalContext.empty());
+    return mutation(store().counted(Tallies.SUBTRACTED, replica, amount), CausalContext.empty());
   }
 
   /**
@@ -95,7 +89,7 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
   }
 
   @Override
-  PNCounter with(Causal<Tallies> changed) {
-    return new PNCounter(changed);
+  PNCounter create(Tallies store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new PNCounter(store, context, deadlines, times);
   }
 }

@@ -5,11 +5,10 @@ import static io.miso.crdt.Deadlines.RETAINED_LIFETIMES;
 import static io.miso.crdt.Deadlines.RETENTION_MS;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes expired data from a state. A purge forgets a replica instead of deleting its writes, so it takes nothing from peers: a peer that has renewed the
@@ -41,12 +40,13 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   private final boolean deleted;
 
   /** The lifetimes that may be dropped, by effective deadline. Those with the same deadline may depend on each other, so they are dropped together. */
-  private final Map<Long, Group> groups = new HashMap<>();
+  private final List<Group> groups;
 
   /** @param orderMs orders successive lifetimes, even if a deadline was set to a time in the past */
-  private record Group(long orderMs, long keepUntilMs, int size) {
+  private record Group(long deadlineMs, long orderMs, long keepUntilMs, int size) {
     private Group merge(Group other) {
       return new Group(
+          deadlineMs,
           Math.max(orderMs, other.orderMs),
           Math.max(keepUntilMs, other.keepUntilMs),
           size + other.size);
@@ -63,19 +63,39 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     this.expiration = new Expiration<>(state);
     this.excluded = excluded;
     this.deleted = !state.isLive() && deadlines.latest(Lifetime::isDeleted) != null;
+    this.groups = new ArrayList<>(deadlines.lifetimes().size());
     for (Lifetime each : deadlines.lifetimes()) {
       long deadlineMs = deadlines.deadlineOf(each);
-      groups.merge(
-          deadlineMs,
-          new Group(
-              Math.max(deadlineMs, each.startMs()), Math.max(deadlineMs, each.keepUntilMs()), 1),
-          Group::merge);
+      if (deadlineMs != NEVER) {
+        add(new Group(
+            deadlineMs,
+            Math.max(deadlineMs, each.startMs()),
+            Math.max(deadlineMs, each.keepUntilMs()),
+            1));
+      }
     }
-    groups.remove(NEVER);
     for (ReplicaId replica : pinned) {
-      groups.remove(expiration.deadlineOf(replica));
-      groups.remove(expiration.memberDeadlineOf(replica));
+      groups.remove(groupOf(expiration.deadlineOf(replica)));
+      groups.remove(groupOf(expiration.memberDeadlineOf(replica)));
     }
+  }
+
+  private void add(Group group) {
+    Group known = groupOf(group.deadlineMs());
+    if (known == null) {
+      groups.add(group);
+    } else {
+      groups.set(groups.indexOf(known), known.merge(group));
+    }
+  }
+
+  private @Nullable Group groupOf(long deadlineMs) {
+    for (Group group : groups) {
+      if (group.deadlineMs() == deadlineMs) {
+        return group;
+      }
+    }
+    return null;
   }
 
   /** Returns the time at which data that expires at the given time is no longer retained. */
@@ -86,16 +106,16 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   /** Returns the earliest time at which a purge removes something, or {@link Deadlines#NEVER}. */
   long dueMs() {
     long firstMs = NEVER;
-    for (Group group : groups.values()) {
+    for (Group group : groups) {
       firstMs = Math.min(firstMs, group.keepUntilMs());
     }
-    for (ReplicaId replica : state.replicas()) {
+    for (ReplicaId replica : state.replicaList()) {
       if (!excluded.contains(replica)) {
         firstMs = Math.min(firstMs, firstLossMs(replica));
       }
     }
     long overflowMs = groups.size() > RETAINED_LIFETIMES ? order()[RETAINED_LIFETIMES] : NEVER;
-    for (Group group : groups.values()) {
+    for (Group group : groups) {
       overflowMs =
           group.size() > MAX_GROUP_SIZE ? Math.min(overflowMs, group.orderMs()) : overflowMs;
     }
@@ -105,6 +125,9 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   /** Returns when the first of a replica's writes expires. */
   private long firstLossMs(ReplicaId replica) {
     long allMs = expiration.deadlineOf(replica);
+    if (deadlines.observed().isEmpty()) {
+      return allMs;
+    }
     long observedMs = expiration.memberDeadlineOf(replica);
     return observedMs < allMs
             && !state.join(expiration.observedOf(Set.of(replica))).equals(state)
@@ -113,7 +136,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
   }
 
   private long[] order() {
-    return groups.values().stream().mapToLong(Group::orderMs).sorted().toArray();
+    return groups.stream().mapToLong(Group::orderMs).sorted().toArray();
   }
 
   /**
@@ -138,7 +161,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     List<Lifetime> kept = new ArrayList<>();
     long unprotectedMs = forgotten.stream().allMatch(deadlines::hasMember) ? 0 : NEVER;
     for (Lifetime each : deadlines.lifetimes()) {
-      Group group = groups.get(deadlines.deadlineOf(each));
+      Group group = groupOf(deadlines.deadlineOf(each));
       if (group != null && group.orderMs() <= evictedMs) {
         unprotectedMs = Math.max(unprotectedMs, group.keepUntilMs());
       } else {
@@ -166,7 +189,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     }
     long evictedMs =
         expired > RETAINED_LIFETIMES ? order[expired - RETAINED_LIFETIMES - 1] : Long.MIN_VALUE;
-    for (Group group : groups.values()) {
+    for (Group group : groups) {
       if (group.size() > MAX_GROUP_SIZE && group.orderMs() <= nowMs) {
         evictedMs = Math.max(evictedMs, group.orderMs());
       }
@@ -189,7 +212,7 @@ final class Purge<S extends CausalCrdt<S, T>, T extends Store<T>> {
     Set<Long> needed = new HashSet<>();
     for (Lifetime each : kept.lifetimes()) {
       long deadlineMs = deadlines.deadlineOf(each);
-      if (!groups.containsKey(deadlineMs)
+      if (groupOf(deadlineMs) == null
           || deadlineMs > scope.cutoffMs()
           || (each.keepUntilMs() > scope.cutoffMs() && !dropsTombstones)) {
         needed.add(deadlineMs);

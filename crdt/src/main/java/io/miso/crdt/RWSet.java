@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.List;
 import java.util.Map;
 
@@ -18,10 +17,11 @@ import java.util.Map;
  */
 public final class RWSet extends WritesCrdt<RWSet, Mark> {
 
-  private static final RWSet EMPTY = new RWSet(new Causal<>(Writes.empty(), CausalContext.empty()));
+  private static final RWSet EMPTY =
+      new RWSet(Writes.empty(), CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
 
-  private RWSet(Causal<Writes<Mark>> causal) {
-    super(causal);
+  private RWSet(Writes<Mark> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
   public static RWSet empty() {
@@ -34,7 +34,7 @@ public final class RWSet extends WritesCrdt<RWSet, Mark> {
    * @throws IllegalArgumentException if a live dot is not in the context, or a value is null
    */
   public static RWSet of(Map<Dot, Mark> liveDots, CausalContext context) {
-    return new RWSet(rebuilt(liveDots, context));
+    return EMPTY.rebuilt(liveDots, context);
   }
 
   /**
@@ -106,7 +106,7 @@ public final class RWSet extends WritesCrdt<RWSet, Mark> {
   }
 
   @Override
-  RWSet with(Causal<Writes<Mark>> changed) {
-    return new RWSet(changed);
+  RWSet create(Writes<Mark> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new RWSet(store, context, deadlines, times);
   }
 }

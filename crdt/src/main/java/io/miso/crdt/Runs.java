@@ -23,10 +23,6 @@ final class Runs {
     return Arrays.copyOf(runs, size);
   }
 
-  static boolean contains(long[] runs, long sequence) {
-    return contains(runs, sequence, sequence);
-  }
-
   static boolean containsAll(long[] runs, long[] others) {
     for (int i = 0; i < others.length; i += 2) {
       if (!contains(runs, others[i], others[i + 1])) {
@@ -36,7 +32,7 @@ final class Runs {
     return true;
   }
 
-  private static boolean contains(long[] runs, long first, long last) {
+  static boolean contains(long[] runs, long first, long last) {
     int run = runAtOrAfter(runs, first);
     return run < runs.length && runs[run] <= first && last <= runs[run + 1];
   }

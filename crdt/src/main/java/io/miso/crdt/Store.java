@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -10,7 +9,7 @@ import java.util.Set;
 /**
  * What a state holds beside its causal context; immutable. Stores are the dot stores of Almeida, Shoker and Baquero 2018 ({@link
  * Writes} for dots with what they wrote, {@link Fields} for maps of stores) and the two that are joined by maximum and need no context,
- * {@link Tallies} and {@link Escrow}. Each says what only it can know; {@link Causal} and {@link CausalCrdt} say the rest once.
+ * {@link Tallies} and {@link Escrow}. Each says what only it can know; {@link CausalCrdt} says the rest once.
  *
  * @param <T> the store itself
  */
@@ -106,10 +105,12 @@ abstract sealed class Store<T extends Store<T>>
     return writers;
   }
 
-  /** Adds the replicas that counted here, which are in no context. */
-  void addCounting(Set<ReplicaId> replicas) {}
+  /** Returns the replicas that have counted here, each once. They are in no context. */
+  List<ReplicaId> countingReplicas() {
+    return List.of();
+  }
 
-  /** Adds those of them of whose counts something is left. */
+  /** Adds the replicas that have a count that was not removed. */
   void addCounted(Set<ReplicaId> replicas) {}
 
   /** Whether this holds anything that has no dots: counters. */
@@ -173,10 +174,16 @@ abstract sealed class Store<T extends Store<T>>
   /** The live dots that a join brings and takes. A dot in both has a new entry. Joins of counters have none, so that lists come with the first. */
   static final class Changes {
 
+    /** Records nothing, for callers that do not need the changes. */
+    static final Changes IGNORED = new Changes();
+
     private List<Dot> removed = List.of();
     private List<Dots.Entry> added = List.of();
 
     void remove(Dot dot) {
+      if (this == IGNORED) {
+        return;
+      }
       if (removed.isEmpty()) {
         removed = new ArrayList<>();
       }
@@ -184,6 +191,9 @@ abstract sealed class Store<T extends Store<T>>
     }
 
     void add(Dots.Entry entry) {
+      if (this == IGNORED) {
+        return;
+      }
       if (added.isEmpty()) {
         added = new ArrayList<>();
       }

@@ -1,101 +1,236 @@
 package io.miso.crdt;
 
-import io.miso.crdt.Store.Changes;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
- * What a counter holds: what was added and what was subtracted. Joined by maximum, so it needs no context. A counter that only goes up
- * leaves the second part empty.
+ * The store of a counter: an immutable table with one row per replica, in ascending order. For each direction, {@link #ADDED} and {@link #SUBTRACTED}, a row has
+ * two columns: the total, and the part of it that deletions have removed. All cells are joined by maximum, so the store needs no context.
+ *
+ * <p>Invariants: {@code total >= removed} in each direction, and each row has a total above 0.
  */
-final class Tallies extends Store<Tallies> {
+abstract sealed class Tallies extends Store<Tallies> {
 
-  static final Tallies EMPTY = new Tallies(Tally.EMPTY, Tally.EMPTY);
+  /** A direction is the column of its total. The next column has the removed part. */
+  static final int ADDED = 0;
 
-  private final Tally added;
-  private final Tally subtracted;
+  static final int SUBTRACTED = 2;
 
-  /** Recorded only for a counter in a map; not part of equality. */
-  private final WriteTimes times;
+  static final Tallies EMPTY = new Table(new ReplicaId[0], new long[0], WriteTimes.NONE);
 
-  Tallies(Tally added, Tally subtracted) {
-    this(added, subtracted, WriteTimes.NONE);
+  private static final int COLUMNS = 4;
+  private static final long ENTRY_WEIGHT = 34;
+
+  private Tallies() {}
+
+  abstract int rows();
+
+  abstract ReplicaId replica(int row);
+
+  /** Returns a negative number if the replica has no row. */
+  abstract int rowOf(ReplicaId replica);
+
+  abstract long cell(int row, int column);
+
+  /** Returns the replicas of the rows. The caller must not modify the array. */
+  abstract ReplicaId[] replicas();
+
+  /** @throws IllegalArgumentException if a replica occurs twice in one direction */
+  static Tallies of(Collection<CounterEntry> additions, Collection<CounterEntry> subtractions) {
+    return of(additions, subtractions, WriteTimes.NONE);
   }
 
-  private Tallies(Tally added, Tally subtracted, WriteTimes times) {
-    this.times = times;
-    this.added = added;
-    this.subtracted = subtracted;
+  private static Tallies of(
+      Collection<CounterEntry> additions, Collection<CounterEntry> subtractions, WriteTimes times) {
+    SortedMap<ReplicaId, long[]> rows = new TreeMap<>();
+    additions.forEach(entry -> put(rows, ADDED, entry));
+    subtractions.forEach(entry -> put(rows, SUBTRACTED, entry));
+    long[] cells = new long[COLUMNS * rows.size()];
+    int next = 0;
+    for (long[] row : rows.values()) {
+      System.arraycopy(row, 0, cells, COLUMNS * next++, COLUMNS);
+    }
+    return of(rows.keySet().toArray(new ReplicaId[0]), cells, times);
   }
 
-  Tally added() {
-    return added;
+  private static void put(Map<ReplicaId, long[]> rows, int direction, CounterEntry entry) {
+    long[] row = rows.computeIfAbsent(entry.replica(), replica -> new long[COLUMNS]);
+    if (row[direction] > 0) {
+      throw new IllegalArgumentException("two entries for " + entry.replica());
+    }
+    row[direction] = entry.total();
+    row[direction + 1] = entry.removed();
   }
 
-  Tally subtracted() {
-    return subtracted;
+  private static Tallies of(ReplicaId[] replicas, long[] cells, WriteTimes times) {
+    return replicas.length == 1 && times.isEmpty()
+        ? new Row(replicas[0], cells[0], cells[1], cells[2], cells[3])
+        : new Table(replicas, cells, times);
   }
 
-  Tallies join(Tallies other) {
-    Tally up = added.join(other.added);
-    Tally down = subtracted.join(other.subtracted);
-    WriteTimes last = times.join(other.times);
-    if (has(up, down, last)) {
+  private long[] copyOfCells() {
+    long[] cells = new long[COLUMNS * rows()];
+    Arrays.setAll(cells, index -> cell(index / COLUMNS, index % COLUMNS));
+    return cells;
+  }
+
+  /** Returns 0 if the replica has no row. */
+  private long cellOf(ReplicaId replica, int column) {
+    int row = rowOf(replica);
+    return row < 0 ? 0 : cell(row, column);
+  }
+
+  private long remaining(int row, int direction) {
+    return cell(row, direction) - cell(row, direction + 1);
+  }
+
+  /** Returns the entries of one direction, sorted by replica. */
+  List<CounterEntry> entries(int direction) {
+    List<CounterEntry> entries = new ArrayList<>(rows());
+    for (int row = 0; row < rows(); row++) {
+      if (cell(row, direction) > 0) {
+        entries.add(new CounterEntry(replica(row), cell(row, direction), cell(row, direction + 1)));
+      }
+    }
+    return Collections.unmodifiableList(entries);
+  }
+
+  private List<CounterEntry> entries(int direction, Predicate<CounterEntry> test) {
+    return entries(direction).stream().filter(test).toList();
+  }
+
+  /**
+   * Returns the delta of counting an amount: the replica's new entry in that direction.
+   *
+   * @throws IllegalArgumentException if the amount is not above 0
+   * @throws ArithmeticException if the replica's total would not fit in 63 bits
+   */
+  Tallies counted(int direction, ReplicaId replica, long amount) {
+    if (amount <= 0) {
+      throw new IllegalArgumentException("amount must be above 0, not " + amount);
+    }
+    int row = rowOf(replica);
+    long before = row < 0 ? 0 : cell(row, direction);
+    if (amount > Long.MAX_VALUE - before) {
+      throw new ArithmeticException("the amount would overflow the total of replica " + replica);
+    }
+    long removed = row < 0 ? 0 : cell(row, direction + 1);
+    return direction == ADDED
+        ? new Row(replica, before + amount, removed, 0, 0)
+        : new Row(replica, 0, 0, before + amount, removed);
+  }
+
+  /** Returns one of the two instances if it contains the other. */
+  @Override
+  @SuppressWarnings("ReferenceEquality") // the same instance: the join added no time
+  Tallies join(CausalContext mine, Tallies theirs, CausalContext theirContext, Changes changes) {
+    if (this instanceof Row ours && theirs instanceof Row other && ours.rowOf(other.replica) == 0) {
+      return ours.max(other);
+    }
+    WriteTimes times = lastWrites().join(theirs.lastWrites());
+    if (times == lastWrites() && contains(theirs)) {
       return this;
     }
-    return other.has(up, down, last) ? other : new Tallies(up, down, last);
+    if (times == theirs.lastWrites() && theirs.contains(this)) {
+      return theirs;
+    }
+    ReplicaId[] replicas = union(theirs);
+    long[] cells = new long[COLUMNS * replicas.length];
+    raise(replicas, cells);
+    theirs.raise(replicas, cells);
+    return of(replicas, cells, times);
   }
 
-  @SuppressWarnings("ReferenceEquality") // the same instances: nothing changed
-  private boolean has(Tally up, Tally down, WriteTimes last) {
-    return up == added && down == subtracted && last == times;
+  private boolean contains(Tallies other) {
+    for (int theirs = 0; theirs < other.rows(); theirs++) {
+      int mine = rowOf(other.replica(theirs));
+      for (int column = 0; column < COLUMNS; column++) {
+        if (mine < 0 || cell(mine, column) < other.cell(theirs, column)) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
-  @Override
-  Tallies join(CausalContext mine, Tallies theirs, CausalContext theirContext, Changes changes) {
-    return join(theirs);
+  private ReplicaId[] union(Tallies other) {
+    for (int theirs = 0; theirs < other.rows(); theirs++) {
+      if (rowOf(other.replica(theirs)) < 0) {
+        ReplicaId[] all = Arrays.copyOf(replicas(), rows() + other.rows());
+        System.arraycopy(other.replicas(), 0, all, rows(), other.rows());
+        return Arrays.stream(all).sorted().distinct().toArray(ReplicaId[]::new);
+      }
+    }
+    return replicas();
   }
 
-  /** What this has and the other lacks. */
-  Tallies minus(Tallies other) {
-    return new Tallies(added.minus(other.added), subtracted.minus(other.subtracted));
+  /** Raises the cells of another table, which has a row for each of these replicas, to at least these cells. */
+  private void raise(ReplicaId[] replicas, long[] cells) {
+    for (int row = 0, target = 0; row < rows(); row++, target++) {
+      while (replicas[target].compareTo(replica(row)) < 0) {
+        target++;
+      }
+      for (int column = 0; column < COLUMNS; column++) {
+        int index = COLUMNS * target + column;
+        cells[index] = Math.max(cells[index], cell(row, column));
+      }
+    }
   }
 
   @Override
   Tallies countersBeyond(Summary peer) {
-    return minus(new Tallies(
-        Tally.of(peer.counters().additions()), Tally.of(peer.counters().subtractions())));
+    Tallies known = of(peer.counters().additions(), peer.counters().subtractions());
+    return of(
+        entries(ADDED, entry -> known.lacks(ADDED, entry)),
+        entries(SUBTRACTED, entry -> known.lacks(SUBTRACTED, entry)));
+  }
+
+  private boolean lacks(int direction, CounterEntry entry) {
+    return cellOf(entry.replica(), direction) < entry.total()
+        || cellOf(entry.replica(), direction + 1) < entry.removed();
   }
 
   @Override
   List<Tallies> counterParts(long partWeight) {
-    int entries = (int) Math.max(1, Math.min(Integer.MAX_VALUE, partWeight / Tally.ENTRY_WEIGHT));
+    int size = (int) Math.max(1, Math.min(rows(), partWeight / ENTRY_WEIGHT));
     List<Tallies> parts = new ArrayList<>();
-    added.cut(entries).forEach(part -> parts.add(new Tallies(part, Tally.EMPTY, times)));
-    subtracted.cut(entries).forEach(part -> parts.add(new Tallies(Tally.EMPTY, part, times)));
+    split(entries(ADDED), size).forEach(part -> parts.add(of(part, List.of(), lastWrites())));
+    split(entries(SUBTRACTED), size).forEach(part -> parts.add(of(List.of(), part, lastWrites())));
+    return parts;
+  }
+
+  private static List<List<CounterEntry>> split(List<CounterEntry> entries, int size) {
+    List<List<CounterEntry>> parts = new ArrayList<>();
+    for (int from = 0; from < entries.size(); from += size) {
+      parts.add(entries.subList(from, Math.min(entries.size(), from + size)));
+    }
     return parts;
   }
 
   @Override
   void summarizeCounters(int perRange, Summary.Counters summary) {
-    summary.additions().addAll(added.entries());
-    summary.subtractions().addAll(subtracted.entries());
+    summary.additions().addAll(entries(ADDED));
+    summary.subtractions().addAll(entries(SUBTRACTED));
   }
 
   @Override
   Tallies deleted() {
-    return new Tallies(added.deleted(), subtracted.deleted(), times);
+    long[] cells = copyOfCells();
+    for (int total = 0; total < cells.length; total += 2) {
+      cells[total + 1] = cells[total];
+    }
+    return of(replicas(), cells, lastWrites());
   }
 
   @Override
@@ -105,72 +240,82 @@ final class Tallies extends Store<Tallies> {
 
   @Override
   Tallies without(Set<ReplicaId> replicas, CausalContext rest) {
-    return new Tallies(
-        added.without(replicas),
-        subtracted.without(replicas),
-        times.filter(replica -> !replicas.contains(replica)));
+    Predicate<CounterEntry> kept = entry -> !replicas.contains(entry.replica());
+    return of(
+        entries(ADDED, kept),
+        entries(SUBTRACTED, kept),
+        lastWrites().filter(replica -> !replicas.contains(replica)));
   }
 
   @Override
   Tallies stamped(ReplicaId writer, long timeMs) {
-    return added.total(writer) == 0 && subtracted.total(writer) == 0
+    return rowOf(writer) < 0
         ? this
-        : new Tallies(added, subtracted, times.with(writer, timeMs));
+        : of(replicas(), copyOfCells(), lastWrites().with(writer, timeMs));
   }
 
   @Override
   long[] entryTimes() {
-    return replicas().stream().mapToLong(times::get).toArray();
+    return Arrays.stream(replicas()).mapToLong(lastWrites()::get).toArray();
   }
 
   @Override
-  Tallies withEntryTimes(long[] entryTimes) {
+  Tallies withEntryTimes(long[] times) {
     Map<ReplicaId, Long> byReplica = new HashMap<>();
-    replicas().forEach(replica -> byReplica.put(replica, entryTimes[byReplica.size()]));
-    return new Tallies(added, subtracted, WriteTimes.of(byReplica));
+    for (int row = 0; row < rows(); row++) {
+      byReplica.put(replica(row), times[row]);
+    }
+    return of(replicas(), copyOfCells(), WriteTimes.of(byReplica));
   }
 
   @Override
-  WriteTimes lastWrites() {
-    return times;
-  }
-
-  private Set<ReplicaId> replicas() {
-    Set<ReplicaId> sorted = new TreeSet<>();
-    addCounting(sorted);
-    return sorted;
-  }
-
-  @Override
-  void addCounting(Set<ReplicaId> replicas) {
-    replicas.addAll(List.of(added.replicas));
-    replicas.addAll(List.of(subtracted.replicas));
+  List<ReplicaId> countingReplicas() {
+    return rows() == 1 ? List.of(replica(0)) : List.of(replicas());
   }
 
   @Override
   void addCounted(Set<ReplicaId> replicas) {
-    added.addCounted(replicas);
-    subtracted.addCounted(replicas);
+    for (int row = 0; row < rows(); row++) {
+      if (isLive(row)) {
+        replicas.add(replica(row));
+      }
+    }
   }
 
-  /**
-   * The value.
-   *
-   * @throws ArithmeticException if it does not fit 64 bits
-   */
+  /** @throws ArithmeticException if the value does not fit in 64 bits */
   long value() {
-    long up = added.sumOrOverflow();
-    long down = subtracted.sumOrOverflow();
-    return up >= 0 && down >= 0 ? up - down : exactValue().longValueExact();
+    long up = 0;
+    long down = 0;
+    for (int row = 0; row < rows(); row++) {
+      up += remaining(row, ADDED);
+      down += remaining(row, SUBTRACTED);
+      if (up < 0 || down < 0) { // a sum overflowed, but the difference may still fit
+        return exactValue().longValueExact();
+      }
+    }
+    return up - down;
   }
 
   BigInteger exactValue() {
-    return added.sum().subtract(subtracted.sum());
+    BigInteger sum = BigInteger.ZERO;
+    for (int row = 0; row < rows(); row++) {
+      sum = sum.add(BigInteger.valueOf(remaining(row, ADDED) - remaining(row, SUBTRACTED)));
+    }
+    return sum;
   }
 
   @Override
   boolean isLive() {
-    return added.isLive() || subtracted.isLive();
+    for (int row = 0; row < rows(); row++) {
+      if (isLive(row)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isLive(int row) {
+    return remaining(row, ADDED) > 0 || remaining(row, SUBTRACTED) > 0;
   }
 
   @Override
@@ -180,293 +325,185 @@ final class Tallies extends Store<Tallies> {
 
   @Override
   long countersDigest() {
-    return Hash.of(1, added.digest()) + Hash.of(2, subtracted.digest());
+    return Hash.of(1, digest(ADDED)) + Hash.of(2, digest(SUBTRACTED));
+  }
+
+  private long digest(int direction) {
+    long sum = 0;
+    for (int row = 0; row < rows(); row++) {
+      if (cell(row, direction) > 0) {
+        sum += Hash.of(Hash.of(replica(row)), cell(row, direction), cell(row, direction + 1));
+      }
+    }
+    return sum;
   }
 
   @Override
   boolean exceeds(Tallies other, ReplicaId replica) {
-    return added.exceeds(other.added, replica) || subtracted.exceeds(other.subtracted, replica);
+    return cellOf(replica, ADDED) > other.cellOf(replica, ADDED)
+        || cellOf(replica, SUBTRACTED) > other.cellOf(replica, SUBTRACTED);
   }
 
   @Override
   long digestOf(ReplicaId replica) {
-    long up = added.total(replica);
-    long down = subtracted.total(replica);
-    return up == 0 && down == 0 ? 0 : Hash.of(Hash.of(replica), up, down);
+    int row = rowOf(replica);
+    return row < 0 ? 0 : Hash.of(Hash.of(replica), cell(row, ADDED), cell(row, SUBTRACTED));
   }
 
   @Override
   long weight() {
-    return added.weight() + subtracted.weight();
+    return ENTRY_WEIGHT * breadth();
   }
 
   @Override
-  int breadth() {
-    return added.size() + subtracted.size();
-  }
-
-  @Override
-  public boolean equals(Object other) {
+  public final boolean equals(Object other) {
     return this == other
-        || (other instanceof Tallies that
-            && added.equals(that.added)
-            && subtracted.equals(that.subtracted));
+        || (other instanceof Tallies that && contains(that) && that.contains(this));
   }
 
   @Override
-  public int hashCode() {
-    return 31 * added.hashCode() + subtracted.hashCode();
+  public final int hashCode() {
+    return Long.hashCode(countersDigest());
   }
 
   @Override
-  public String toString() {
-    return "added " + added + ", subtracted " + subtracted;
+  public final String toString() {
+    return "added " + toString(ADDED) + ", subtracted " + toString(SUBTRACTED);
   }
 
-  /**
-   * What each replica has counted in one direction; immutable. Per replica a total, and how much of it has been removed by deletions,
-   * both joined by maximum. They never fall, and every state and delta has {@code total >= removed}, so every join has it too.
-   *
-   * <p>The arrays run in parallel, ordered by replica, and are never written to after construction.
-   */
-  static final class Tally {
+  private String toString(int direction) {
+    return entries(direction).stream()
+        .map(CounterEntry::toString)
+        .collect(Collectors.joining(", ", "{", "}"));
+  }
 
-    static final Tally EMPTY = new Tally(new ReplicaId[0], new long[0], new long[0]);
-    static final long ENTRY_WEIGHT = 34;
+  /** One row and no write times, in a single object. Most counters and all their deltas have this form. */
+  private static final class Row extends Tallies {
+    private final ReplicaId replica;
+    private final long added;
+    private final long addedRemoved;
+    private final long subtracted;
+    private final long subtractedRemoved;
 
-    private final ReplicaId[] replicas;
-    private final long[] totals;
-    private final long[] removed;
-
-    private Tally(ReplicaId[] replicas, long[] totals, long[] removed) {
-      this.replicas = replicas;
-      this.totals = totals;
-      this.removed = removed;
+    Row(ReplicaId replica, long added, long addedRemoved, long subtracted, long subtractedRemoved) {
+      this.replica = replica;
+      this.added = added;
+      this.addedRemoved = addedRemoved;
+      this.subtracted = subtracted;
+      this.subtractedRemoved = subtractedRemoved;
     }
 
-    /**
-     * @throws IllegalArgumentException if a replica occurs twice
-     */
-    static Tally of(Collection<CounterEntry> entries) {
-      List<CounterEntry> ordered =
-          entries.stream().sorted(Comparator.comparing(CounterEntry::replica)).toList();
-      for (int i = 1; i < ordered.size(); i++) {
-        if (ordered.get(i).replica().equals(ordered.get(i - 1).replica())) {
-          throw new IllegalArgumentException("two entries for " + ordered.get(i).replica());
-        }
-      }
-      return new Tally(
-          ordered.stream().map(CounterEntry::replica).toArray(ReplicaId[]::new),
-          ordered.stream().mapToLong(CounterEntry::total).toArray(),
-          ordered.stream().mapToLong(CounterEntry::removed).toArray());
-    }
-
-    List<CounterEntry> entries() {
-      CounterEntry[] entries = new CounterEntry[replicas.length];
-      Arrays.setAll(entries, this::entry);
-      return Collections.unmodifiableList(Arrays.asList(entries));
-    }
-
-    private CounterEntry entry(int index) {
-      return new CounterEntry(replicas[index], totals[index], removed[index]);
-    }
-
-    /**
-     * The delta of counting on: the entry of the replica, alone.
-     *
-     * @throws IllegalArgumentException if the amount is not above 0
-     * @throws ArithmeticException if the total of the replica would not fit 63 bits
-     */
-    Tally added(ReplicaId replica, long amount) {
-      if (amount <= 0) {
-        throw new IllegalArgumentException("amount must be above 0, not " + amount);
-      }
-      int index = Arrays.binarySearch(replicas, replica);
-      long before = index < 0 ? 0 : totals[index];
-      if (amount > Long.MAX_VALUE - before) {
-        throw new ArithmeticException("the amount would overflow the total of replica " + replica);
-      }
-      long gone = index < 0 ? 0 : removed[index];
-      return new Tally(new ReplicaId[] {replica}, new long[] {before + amount}, new long[] {gone});
-    }
-
-    /** The delta, and the state, of a deletion: everything counted so far is removed. */
-    Tally deleted() {
-      return new Tally(replicas, totals, totals);
-    }
-
-    /** The join; this very tally where the other adds nothing to it, and the other where this adds nothing, as with two changes of one replica. */
-    Tally join(Tally other) {
-      if (containsAll(other)) {
+    /** Joins a row of the same replica. */
+    Row max(Row other) {
+      if (isAtLeast(other)) {
         return this;
       }
-      if (other.containsAll(this)) {
-        return other;
+      return other.isAtLeast(this)
+          ? other
+          : new Row(
+              replica,
+              Math.max(added, other.added),
+              Math.max(addedRemoved, other.addedRemoved),
+              Math.max(subtracted, other.subtracted),
+              Math.max(subtractedRemoved, other.subtractedRemoved));
+    }
+
+    private boolean isAtLeast(Row other) {
+      return added >= other.added
+          && addedRemoved >= other.addedRemoved
+          && subtracted >= other.subtracted
+          && subtractedRemoved >= other.subtractedRemoved;
+    }
+
+    @Override
+    int rows() {
+      return 1;
+    }
+
+    @Override
+    ReplicaId replica(int row) {
+      return replica;
+    }
+
+    @Override
+    int rowOf(ReplicaId other) {
+      return replica.equals(other) ? 0 : -1;
+    }
+
+    @Override
+    long cell(int row, int column) {
+      return switch (column) {
+        case ADDED -> added;
+        case ADDED + 1 -> addedRemoved;
+        case SUBTRACTED -> subtracted;
+        default -> subtractedRemoved;
+      };
+    }
+
+    @Override
+    ReplicaId[] replicas() {
+      return new ReplicaId[] {replica};
+    }
+
+    @Override
+    int breadth() {
+      return Long.signum(added) + Long.signum(subtracted);
+    }
+  }
+
+  /** Any number of rows. */
+  private static final class Table extends Tallies {
+    private final ReplicaId[] replicas;
+    private final long[] cells; // row by row
+    private final int entryCount;
+
+    /** Recorded only for a counter in a map; not part of equality. */
+    private final WriteTimes times;
+
+    Table(ReplicaId[] replicas, long[] cells, WriteTimes times) {
+      this.replicas = replicas;
+      this.cells = cells;
+      this.times = times;
+      int count = 0;
+      for (int total = 0; total < cells.length; total += 2) {
+        count += Long.signum(cells[total]);
       }
-      ReplicaId[] names = containsReplicas(other) ? replicas : union(other);
-      long[] joinedTotals = align(names, totals);
-      long[] joinedRemoved = align(names, removed);
-      for (int theirs = 0, at = 0; theirs < other.replicas.length; theirs++, at++) {
-        while (!names[at].equals(other.replicas[theirs])) {
-          at++;
-        }
-        joinedTotals[at] = Math.max(joinedTotals[at], other.totals[theirs]);
-        joinedRemoved[at] = Math.max(joinedRemoved[at], other.removed[theirs]);
-      }
-      return new Tally(names, joinedTotals, joinedRemoved);
+      this.entryCount = count;
     }
 
-    private boolean containsAll(Tally other) {
-      for (int theirs = 0; theirs < other.replicas.length; theirs++) {
-        if (lacks(other, theirs)) {
-          return false;
-        }
-      }
-      return true;
-    }
-
-    /** Whether the other's entry adds something to what is here. */
-    private boolean lacks(Tally other, int theirs) {
-      int mine = Arrays.binarySearch(replicas, other.replicas[theirs]);
-      return mine < 0
-          || totals[mine] < other.totals[theirs]
-          || removed[mine] < other.removed[theirs];
-    }
-
-    /** The entries that add something to the other. */
-    Tally minus(Tally other) {
-      return of(IntStream.range(0, replicas.length)
-          .filter(index -> other.lacks(this, index))
-          .mapToObj(this::entry)
-          .toList());
-    }
-
-    private void addCounted(Set<ReplicaId> counted) {
-      for (int i = 0; i < replicas.length; i++) {
-        if (totals[i] > removed[i]) {
-          counted.add(replicas[i]);
-        }
-      }
-    }
-
-    private Tally without(Set<ReplicaId> gone) {
-      return of(
-          entries().stream().filter(entry -> !gone.contains(entry.replica())).toList());
-    }
-
-    /** The entries in parts of so many. */
-    List<Tally> cut(int entries) {
-      List<Tally> parts = new ArrayList<>();
-      for (int from = 0; from < replicas.length; ) {
-        int to = (int) Math.min(replicas.length, (long) from + entries);
-        parts.add(new Tally(
-            Arrays.copyOfRange(replicas, from, to),
-            Arrays.copyOfRange(totals, from, to),
-            Arrays.copyOfRange(removed, from, to)));
-        from = to;
-      }
-      return parts;
-    }
-
-    /** The sum of a hash of each entry. */
-    long digest() {
-      long sum = 0;
-      for (int i = 0; i < replicas.length; i++) {
-        sum += Hash.of(Hash.of(replicas[i]), totals[i], removed[i]);
-      }
-      return sum;
-    }
-
-    private boolean containsReplicas(Tally other) {
-      for (ReplicaId replica : other.replicas) {
-        if (Arrays.binarySearch(replicas, replica) < 0) {
-          return false;
-        }
-      }
-      return true;
-    }
-
-    private ReplicaId[] union(Tally other) {
-      ReplicaId[] all = Arrays.copyOf(replicas, replicas.length + other.replicas.length);
-      System.arraycopy(other.replicas, 0, all, replicas.length, other.replicas.length);
-      return Arrays.stream(all).sorted().distinct().toArray(ReplicaId[]::new);
-    }
-
-    /** The numbers of these replicas, moved to where the names have them; 0 for the other names. */
-    private long[] align(ReplicaId[] names, long[] numbers) {
-      if (names == replicas) {
-        return numbers.clone();
-      }
-      long[] aligned = new long[names.length];
-      for (int from = 0, to = 0; from < replicas.length; to++) {
-        if (names[to].equals(replicas[from])) {
-          aligned[to] = numbers[from++];
-        }
-      }
-      return aligned;
-    }
-
-    int size() {
+    @Override
+    int rows() {
       return replicas.length;
     }
 
-    /** All that the replica ever counted, removed or not. */
-    long total(ReplicaId replica) {
-      int index = Arrays.binarySearch(replicas, replica);
-      return index < 0 ? 0 : totals[index];
-    }
-
-    /** Whether this has counted more for the replica than the other. */
-    boolean exceeds(Tally other, ReplicaId replica) {
-      return total(replica) > other.total(replica);
-    }
-
-    boolean isLive() {
-      return !Arrays.equals(totals, removed);
-    }
-
-    /** The sum of what is left, or -1 if it does not fit 63 bits. */
-    long sumOrOverflow() {
-      long sum = 0;
-      for (int i = 0; i < totals.length && sum >= 0; i++) {
-        sum += totals[i] - removed[i];
-      }
-      return sum < 0 ? -1 : sum;
-    }
-
-    /** The sum of what is left, exact. */
-    BigInteger sum() {
-      BigInteger sum = BigInteger.ZERO;
-      for (int i = 0; i < totals.length; i++) {
-        sum = sum.add(BigInteger.valueOf(totals[i] - removed[i]));
-      }
-      return sum;
-    }
-
-    long weight() {
-      return ENTRY_WEIGHT * replicas.length;
+    @Override
+    ReplicaId replica(int row) {
+      return replicas[row];
     }
 
     @Override
-    public boolean equals(Object other) {
-      return this == other
-          || (other instanceof Tally that
-              && Arrays.equals(replicas, that.replicas)
-              && Arrays.equals(totals, that.totals)
-              && Arrays.equals(removed, that.removed));
+    int rowOf(ReplicaId replica) {
+      return Arrays.binarySearch(replicas, replica);
     }
 
     @Override
-    public int hashCode() {
-      return 31 * (31 * Arrays.hashCode(replicas) + Arrays.hashCode(totals))
-          + Arrays.hashCode(removed);
+    long cell(int row, int column) {
+      return cells[COLUMNS * row + column];
     }
 
     @Override
-    public String toString() {
-      return entries().stream()
-          .map(CounterEntry::toString)
-          .collect(Collectors.joining(", ", "{", "}"));
+    ReplicaId[] replicas() {
+      return replicas;
+    }
+
+    @Override
+    WriteTimes lastWrites() {
+      return times;
+    }
+
+    @Override
+    int breadth() {
+      return entryCount;
     }
   }
 }

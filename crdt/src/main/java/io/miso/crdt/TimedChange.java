@@ -1,6 +1,6 @@
 package io.miso.crdt;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -84,7 +84,8 @@ public final class TimedChange<S extends Crdt<S>> {
     }
     Expiration<?, ?> expiration = causal(state).expiration();
     long ownMs = expiration.memberDeadlineOf(replica);
-    if (Math.min(ownMs, expiration.deadlineOf(replica)) <= context.nowMs()) {
+    long allMs = expiration.deadlineOf(replica);
+    if (Math.min(ownMs, allMs) <= context.nowMs()) {
       return false;
     }
     Lifetime current = currentLifetime();
@@ -94,7 +95,7 @@ public final class TimedChange<S extends Crdt<S>> {
     long currentMs = visible.deadlines().deadlineOf(current);
     long lastWriteMs = state.writeTimes().get(replica);
     return lastWriteMs < currentMs
-        && (expiration.deadlineOf(replica) == currentMs
+        && (allMs == currentMs
             || (lastWriteMs == WriteTimes.UNKNOWN && !state.deadlines().hasMember(replica)));
   }
 
@@ -140,7 +141,7 @@ public final class TimedChange<S extends Crdt<S>> {
     }
   }
 
-  /** Returns true if a deadline can be set: the CRDT has content, or is empty but still has a deadline. */
+  /** Returns true if a deadline can be set: the CRDT has content, or is empty but still has an open lifetime. Unlike {@link Crdt#exists}, this includes an empty CRDT whose deadline was removed. */
   public boolean exists() {
     return visible.isLive() || visible.deadlines().latest(Lifetime::isOpen) != null;
   }
@@ -156,44 +157,82 @@ public final class TimedChange<S extends Crdt<S>> {
     if (!exists()) {
       return;
     }
-    Set<ReplicaId> newMembers = new HashSet<>(visible.replicas());
-    newMembers.add(setter);
-    newMembers.removeAll(pending.members());
+    List<ReplicaId> replicas = causal(visible).replicaList();
+    Set<ReplicaId> newMembers = newMembers(replicas, setter);
+    Lifetime first =
+        pending.isEmpty() ? Lifetime.create(setter) : pending.lifetimes().get(0);
+    Lifetime renewedFirst = open(enrol(first, newMembers)).withDeadline(setter, deadlineMs);
+    Deadlines renewed = pending.lifetimes().size() <= 1
+        ? Deadlines.of(renewedFirst)
+        : pending.map(each -> each.id().equals(first.id())
+            ? renewedFirst
+            : open(each).withDeadline(setter, deadlineMs));
+    renewed = renewed.withObserved(observed(replicas, setter, newMembers, deadlineMs));
 
-    List<Lifetime> lifetimes = new ArrayList<>(pending.lifetimes());
-    if (lifetimes.isEmpty()) {
-      lifetimes.add(Lifetime.create(setter));
-    }
-    lifetimes.set(0, enrol(lifetimes.get(0), newMembers));
-    lifetimes.replaceAll(each -> open(each).withDeadline(setter, deadlineMs));
-    Deadlines renewed = Deadlines.of(lifetimes, observed(setter, newMembers, deadlineMs));
-
-    // A late writer that joins the new lifetime must not bring its expired writes along.
-    Expiration<?, ?> expiration = causal(state).expiration();
-    newMembers.removeIf(replica -> expiration.memberDeadlineOf(replica) > context.nowMs());
     WriteTimes times = state.writeTimes().get(setter) == WriteTimes.UNKNOWN
         ? WriteTimes.NONE.with(setter, context.nowMs())
         : WriteTimes.NONE;
-    S change = cast(expiration.observedOf(newMembers).withMetadata(renewed, times));
+    S change = cast(expiredWritesOf(newMembers).withMetadata(renewed, times));
     commit(change, visible.join(change));
   }
 
+  /** Returns those of the replicas and the setter that are in no pending lifetime. */
+  private Set<ReplicaId> newMembers(List<ReplicaId> replicas, ReplicaId setter) {
+    Deadlines pending = visible.deadlines();
+    Set<ReplicaId> found = pending.hasMember(setter) ? Set.of() : Set.of(setter);
+    for (ReplicaId replica : replicas) {
+      if (!replica.equals(setter) && !pending.hasMember(replica)) {
+        found = plus(found, replica);
+      }
+    }
+    return found;
+  }
+
+  /** Adds to a set, after copying it if it is immutable. Most changes add nothing, and then allocate no hash table. */
+  private static Set<ReplicaId> plus(Set<ReplicaId> replicas, ReplicaId added) {
+    Set<ReplicaId> more = replicas instanceof HashSet ? replicas : new HashSet<>(replicas);
+    more.add(added);
+    return more;
+  }
+
+  /** Returns the deletion of the new members' expired writes. A late writer must not bring them into the new lifetime. */
+  private Crdt<?> expiredWritesOf(Set<ReplicaId> newMembers) {
+    if (newMembers.isEmpty() || state.deadlines().observed().isEmpty()) {
+      return state.type().empty();
+    }
+    Expiration<?, ?> expiration = causal(state).expiration();
+    Set<ReplicaId> late = new HashSet<>(newMembers);
+    late.removeIf(replica -> expiration.memberDeadlineOf(replica) > context.nowMs());
+    return expiration.observedOf(late);
+  }
+
   /** Returns the writes to record with a new deadline: those of every replica that could still write after the deadline without knowing it. */
-  private @Nullable Crdt<?> observed(ReplicaId setter, Set<ReplicaId> newMembers, long deadlineMs) {
+  private @Nullable Crdt<?> observed(
+      List<ReplicaId> replicas, ReplicaId setter, Set<ReplicaId> newMembers, long deadlineMs) {
     Deadlines pending = visible.deadlines();
     if (deadlineMs == Deadlines.NEVER
         || (context.legacyPeers() && pending.latest(each -> !each.isLegacy()) == null)) {
       return null;
     }
+    Set<ReplicaId> recorded = Set.of();
+    boolean earlier = isEarlier(deadlineMs);
+    for (ReplicaId replica : replicas) {
+      if (visible.writeTimes().get(replica) >= deadlineMs
+          || (!replica.equals(setter) && (earlier || newMembers.contains(replica)))) {
+        recorded = plus(recorded, replica);
+      }
+    }
+    return recorded.isEmpty() ? null : causal(visible).deletionOf(recorded);
+  }
+
+  /** Returns true if a deadline brings a pending one forward, or replaces a legacy one. */
+  private boolean isEarlier(long deadlineMs) {
+    Deadlines pending = visible.deadlines();
     // With a sliding TTL, clock skew makes many renewals slightly earlier than the one before.
     long toleranceMs = Math.max(0, deadlineMs - context.nowMs()) / 100;
-    boolean earlier = pending.latest(
+    return pending.latest(
             each -> each.isLegacy() || pending.deadlineOf(each) - toleranceMs > deadlineMs)
         != null;
-    Set<ReplicaId> replicas = new HashSet<>(visible.replicas());
-    replicas.removeIf(replica -> visible.writeTimes().get(replica) < deadlineMs
-        && (replica.equals(setter) || !(earlier || newMembers.contains(replica))));
-    return replicas.isEmpty() ? null : causal(visible).deletionOf(replicas);
   }
 
   /** Returns the lifetime that the next write joins, or null if the CRDT has no deadline. */
@@ -221,14 +260,16 @@ public final class TimedChange<S extends Crdt<S>> {
   }
 
   private Lifetime enrol(Lifetime lifetime, Set<ReplicaId> replicas) {
-    if (lifetime.members().containsAll(replicas)) {
+    if (replicas.isEmpty() || lifetime.members().containsAll(replicas)) {
       return lifetime;
     }
-    Set<ReplicaId> published = initial.replicas();
-    boolean sentWithoutDeadline = context.replicated()
-        && replicas.stream()
-            .anyMatch(
-                replica -> published.contains(replica) && !initial.deadlines().hasMember(replica));
+    boolean sentWithoutDeadline = false;
+    if (context.replicated()) {
+      for (ReplicaId published : causal(initial).replicaList()) {
+        sentWithoutDeadline |=
+            replicas.contains(published) && !initial.deadlines().hasMember(published);
+      }
+    }
     return lifetime.withMembers(replicas).keptUntil(sentWithoutDeadline ? Deadlines.NEVER : 0);
   }
 
@@ -243,13 +284,23 @@ public final class TimedChange<S extends Crdt<S>> {
     if (writer != null && state.type() != CrdtType.BOUNDED_COUNTER) {
       times = times.with(writer, context.nowMs());
     }
-    Set<ReplicaId> mentioned = mutation.delta().replicas();
-    S change = cast(causal(mutation.delta())
-        .withMetadata(
-            pending.withObserved(null),
-            times.filter(replica -> replica.equals(writer) || mentioned.contains(replica))));
-    CausalCrdt<?, ?> after = causal(mutation.state());
-    commit(change, cast(after.withMetadata(after.deadlines().join(pending), times)));
+    CausalCrdt<?, ?> mutated = causal(mutation.state());
+    CausalCrdt<?, ?> after = causal(mutated.withMetadata(mutated.deadlines().join(pending), times));
+    CausalCrdt<?, ?> content = causal(mutation.delta());
+    Deadlines lifetimes = pending.withObserved(null);
+    WriteTimes relevant = times.hasOnly(writer) ? times : relevantTimes(times, content, writer);
+    // The delta of a counter with one writer is often its whole state.
+    Crdt<?> change = after.consistsOf(content.store(), content.context(), lifetimes, relevant)
+        ? after
+        : content.withMetadata(lifetimes, relevant);
+    commit(cast(change), cast(after));
+  }
+
+  private static WriteTimes relevantTimes(
+      WriteTimes times, CausalCrdt<?, ?> delta, @Nullable ReplicaId writer) {
+    List<ReplicaId> mentioned = delta.replicaList();
+    Collection<ReplicaId> lookup = mentioned.size() > 1 ? new HashSet<>(mentioned) : mentioned;
+    return times.filter(replica -> replica.equals(writer) || lookup.contains(replica));
   }
 
   @SuppressWarnings("ReferenceEquality") // the same instance: nothing has expired

@@ -1,12 +1,12 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time of each replica's last write, as Unix time in milliseconds by that replica's clock. Immutable, and joined by maximum.
@@ -20,23 +20,43 @@ public final class WriteTimes {
 
   static final WriteTimes NONE = new WriteTimes(new ReplicaId[0], new long[0]);
 
-  private final ReplicaId[] replicas; // ascending
+  // Most states have one writer, so one entry is stored without arrays.
+  private final @Nullable ReplicaId onlyReplica;
+  private final long onlyTimeMs;
+  private final ReplicaId[] replicas; // ascending; empty if there is one entry
   private final long[] times;
 
+  private WriteTimes(ReplicaId replica, long timeMs) {
+    this.onlyReplica = replica;
+    this.onlyTimeMs = timeMs;
+    this.replicas = NONE.replicas;
+    this.times = NONE.times;
+  }
+
   private WriteTimes(ReplicaId[] replicas, long[] times) {
+    this.onlyReplica = null;
+    this.onlyTimeMs = UNKNOWN;
     this.replicas = replicas;
     this.times = times;
+  }
+
+  /** Returns the first entries of the arrays. */
+  private static WriteTimes of(ReplicaId[] replicas, long[] times, int count) {
+    return switch (count) {
+      case 0 -> NONE;
+      case 1 -> new WriteTimes(replicas[0], times[0]);
+      default -> new WriteTimes(Arrays.copyOf(replicas, count), Arrays.copyOf(times, count));
+    };
   }
 
   /** Rebuilds the times from {@link #toMap()}. Ignores times that are not positive. */
   public static WriteTimes of(Map<ReplicaId, Long> times) {
     SortedMap<ReplicaId, Long> known = new TreeMap<>(times);
     known.values().removeIf(timeMs -> timeMs <= UNKNOWN);
-    return known.isEmpty()
-        ? NONE
-        : new WriteTimes(
-            known.keySet().toArray(new ReplicaId[0]),
-            known.values().stream().mapToLong(Long::longValue).toArray());
+    return of(
+        known.keySet().toArray(new ReplicaId[0]),
+        known.values().stream().mapToLong(Long::longValue).toArray(),
+        known.size());
   }
 
   /**
@@ -61,47 +81,55 @@ public final class WriteTimes {
 
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> Crdt<?> withEntryTimes(
       CausalCrdt<S, T> value, long[] times) {
-    return value.with(new Causal<>(value.store().withEntryTimes(times), value.context()));
+    return value.create(value.store().withEntryTimes(times), value.context());
+  }
+
+  private int size() {
+    return onlyReplica == null ? replicas.length : 1;
+  }
+
+  private ReplicaId replica(int index) {
+    return onlyReplica == null ? replicas[index] : onlyReplica;
+  }
+
+  private long timeMs(int index) {
+    return onlyReplica == null ? times[index] : onlyTimeMs;
   }
 
   /** Returns the time of a replica's last write, or {@link #UNKNOWN}. */
   public long get(ReplicaId replica) {
+    if (onlyReplica != null) {
+      return onlyReplica.equals(replica) ? onlyTimeMs : UNKNOWN;
+    }
     int index = Arrays.binarySearch(replicas, replica);
     return index < 0 ? UNKNOWN : times[index];
   }
 
   public boolean isEmpty() {
-    return replicas.length == 0;
+    return size() == 0;
+  }
+
+  /** Returns true if the replica has a time, and no other replica has one. */
+  boolean hasOnly(@Nullable ReplicaId replica) {
+    return onlyReplica != null && onlyReplica.equals(replica);
   }
 
   /** Returns the known times, sorted by replica. */
   public SortedMap<ReplicaId, Long> toMap() {
     SortedMap<ReplicaId, Long> map = new TreeMap<>();
-    for (int i = 0; i < replicas.length; i++) {
-      map.put(replicas[i], times[i]);
+    for (int i = 0; i < size(); i++) {
+      map.put(replica(i), timeMs(i));
     }
     return Collections.unmodifiableSortedMap(map);
   }
 
   /** Records a write. Returns this instance if the replica already has a time that is at least as late. */
   WriteTimes with(ReplicaId replica, long timeMs) {
-    int index = Arrays.binarySearch(replicas, replica);
-    if (timeMs <= (index < 0 ? UNKNOWN : times[index])) {
+    if (timeMs <= get(replica)) {
       return this;
     }
-    if (index >= 0) {
-      long[] later = times.clone();
-      later[index] = timeMs;
-      return new WriteTimes(replicas, later);
-    }
-    int at = -index - 1;
-    ReplicaId[] moreReplicas = Arrays.copyOf(replicas, replicas.length + 1);
-    long[] moreTimes = Arrays.copyOf(times, times.length + 1);
-    System.arraycopy(replicas, at, moreReplicas, at + 1, replicas.length - at);
-    System.arraycopy(times, at, moreTimes, at + 1, times.length - at);
-    moreReplicas[at] = replica;
-    moreTimes[at] = timeMs;
-    return new WriteTimes(moreReplicas, moreTimes);
+    WriteTimes written = new WriteTimes(replica, timeMs);
+    return isEmpty() || hasOnly(replica) ? written : merge(written);
   }
 
   /** Returns one of the two instances if it contains the other. */
@@ -109,18 +137,13 @@ public final class WriteTimes {
     if (contains(other)) {
       return this;
     }
-    if (other.contains(this)) {
-      return other;
-    }
-    if (other.replicas.length == 1) {
-      return with(other.replicas[0], other.times[0]);
-    }
-    Map<ReplicaId, Long> both = new TreeMap<>(toMap());
-    other.toMap().forEach((replica, timeMs) -> both.merge(replica, timeMs, Math::max));
-    return of(both);
+    return other.contains(this) ? other : merge(other);
   }
 
   private boolean contains(WriteTimes other) {
+    if (other.onlyReplica != null) {
+      return get(other.onlyReplica) >= other.onlyTimeMs;
+    }
     for (int i = 0; i < other.replicas.length; i++) {
       if (get(other.replicas[i]) < other.times[i]) {
         return false;
@@ -129,20 +152,39 @@ public final class WriteTimes {
     return true;
   }
 
+  private WriteTimes merge(WriteTimes other) {
+    int known = other.onlyReplica == null ? -1 : Arrays.binarySearch(replicas, other.onlyReplica);
+    if (known >= 0) {
+      long[] later = times.clone();
+      later[known] = Math.max(later[known], other.onlyTimeMs);
+      return new WriteTimes(replicas, later);
+    }
+    ReplicaId[] allReplicas = new ReplicaId[size() + other.size()];
+    long[] allTimes = new long[allReplicas.length];
+    int count = 0;
+    for (int mine = 0, theirs = 0; mine < size() || theirs < other.size(); count++) {
+      int order = mine == size()
+          ? 1
+          : theirs == other.size() ? -1 : replica(mine).compareTo(other.replica(theirs));
+      allReplicas[count] = order <= 0 ? replica(mine) : other.replica(theirs);
+      allTimes[count] = Math.max(
+          order <= 0 ? timeMs(mine++) : UNKNOWN, order >= 0 ? other.timeMs(theirs++) : UNKNOWN);
+    }
+    return of(allReplicas, allTimes, count);
+  }
+
   /** Returns the times of the replicas that pass the test. */
   WriteTimes filter(Predicate<ReplicaId> test) {
-    ReplicaId[] keptReplicas = new ReplicaId[replicas.length];
-    long[] keptTimes = new long[times.length];
+    ReplicaId[] keptReplicas = new ReplicaId[size()];
+    long[] keptTimes = new long[size()];
     int count = 0;
-    for (int i = 0; i < replicas.length; i++) {
-      if (test.test(replicas[i])) {
-        keptReplicas[count] = replicas[i];
-        keptTimes[count++] = times[i];
+    for (int i = 0; i < size(); i++) {
+      if (test.test(replica(i))) {
+        keptReplicas[count] = replica(i);
+        keptTimes[count++] = timeMs(i);
       }
     }
-    return count == replicas.length
-        ? this
-        : new WriteTimes(Arrays.copyOf(keptReplicas, count), Arrays.copyOf(keptTimes, count));
+    return count == size() ? this : of(keptReplicas, keptTimes, count);
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.miso.crdt;
 import io.miso.crdt.Store.Changes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -26,7 +28,10 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   private static final long DOT_WEIGHT = 6;
 
   private final Dots<Live<W>> dots;
-  private final Trie<IndexedValue> terms;
+
+  /** Null if a store of one dot was created without an index, which saves hashing the value. */
+  private final @Nullable Trie<IndexedValue> terms;
+
   private final long weight;
   private final int away; // how many terms a live dot takes away
   private final @Nullable Ordering<IndexedValue, Value> ordering;
@@ -34,7 +39,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   /** @param before of what this comes of */
   private Writes(
       Dots<Live<W>> dots,
-      Trie<IndexedValue> terms,
+      @Nullable Trie<IndexedValue> terms,
       long weight,
       int away,
       @Nullable Ordering<IndexedValue, Value> before) {
@@ -42,7 +47,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     this.terms = terms;
     this.weight = weight;
     this.away = away;
-    this.ordering = Ordering.after(before, terms.count());
+    this.ordering = terms == null ? null : Ordering.after(before, terms.count());
   }
 
   @SuppressWarnings("unchecked") // it has no writes of any type
@@ -51,7 +56,27 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   }
 
   static <W extends Write<W>> Writes<W> of(Dot dot, W write) {
-    return Writes.<W>empty().plus(Live.of(dot, write));
+    return of(Live.of(dot, write));
+  }
+
+  private static <W extends Write<W>> Writes<W> of(Live<W> only) {
+    W write = only.write();
+    return new Writes<>(
+        Dots.of(only), null, write.weight() + DOT_WEIGHT, write.takesAway() ? 1 : 0, null);
+  }
+
+  private Live<W> only() {
+    return Objects.requireNonNull(dots.only());
+  }
+
+  /** Returns the index, and builds it if there is none. */
+  private Trie<IndexedValue> index() {
+    if (terms != null) {
+      return terms;
+    }
+    Live<W> only = only();
+    return Trie.<IndexedValue>empty()
+        .plus(IndexedValue.of(only.termHash(), only.write().term(), only.dot()));
   }
 
   static <W extends Write<W>> Writes<W> of(Map<Dot, W> writes) {
@@ -63,6 +88,9 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   /** Builds both trees once, which is cheaper than adding one write after the other. */
   private static <W extends Write<W>> Writes<W> ofAscending(List<Live<W>> live) {
+    if (live.size() < 2) {
+      return live.isEmpty() ? empty() : of(live.get(0));
+    }
     List<IndexedValue> terms = new ArrayList<>(live.size());
     Set<Value> away = new HashSet<>();
     long weight = 0;
@@ -87,11 +115,15 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   }
 
   private Writes<W> plus(Live<W> live) {
+    if (dots.isEmpty()) {
+      return of(live);
+    }
+    Trie<IndexedValue> index = index();
     Value value = live.write().term();
     long key = live.termHash();
     return new Writes<>(
         dots.plus(live),
-        terms.plus(IndexedValue.with(terms.get(key), key, value, live.dot())),
+        index.plus(IndexedValue.with(index.get(key), key, value, live.dot())),
         weight + live.write().weight() + DOT_WEIGHT,
         away + (live.write().takesAway() && !isAway(value) ? 1 : 0),
         ordering);
@@ -102,12 +134,16 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     if (live == null) {
       return this;
     }
+    if (dots.size() == 1) {
+      return empty();
+    }
+    Trie<IndexedValue> index = index();
     Value value = live.write().term();
     long key = live.termHash();
-    IndexedValue rest = IndexedValue.without(terms.get(key), key, value, dot);
+    IndexedValue rest = IndexedValue.without(index.get(key), key, value, dot);
     Writes<W> left = new Writes<>(
         dots.minus(dot),
-        rest == null ? terms.minus(key) : terms.plus(rest),
+        rest == null ? index.minus(key) : index.plus(rest),
         weight - live.write().weight() - DOT_WEIGHT,
         away,
         ordering);
@@ -131,6 +167,27 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   @Override
   Writes<W> join(
+      CausalContext mine, Writes<W> theirs, CausalContext theirContext, Changes changes) {
+    if (theirContext.isEmpty()) {
+      return this;
+    }
+    Live<W> ours = dots.only();
+    Live<W> next = theirs.dots.only();
+    // An assignment to a register: their write is new, and has observed ours.
+    if (ours != null
+        && next != null
+        && !next.dot().equals(ours.dot())
+        && !mine.contains(next.dot())
+        && theirContext.contains(next.dot())
+        && theirContext.contains(ours.dot())) {
+      changes.remove(ours.dot());
+      changes.add(next);
+      return theirs;
+    }
+    return joinByRanges(mine, theirs, theirContext, changes);
+  }
+
+  private Writes<W> joinByRanges(
       CausalContext mine, Writes<W> theirs, CausalContext theirContext, Changes changes) {
     Comparison<W> comparison = new Comparison<>(mine);
     for (DotRange range : theirContext.ranges()) {
@@ -259,6 +316,9 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   /** The dots that wrote a value, in order; none if it is not in here. */
   Collection<Dot> dotsOf(Value value) {
+    if (terms == null) {
+      return only().write().term().equals(value) ? List.of(only().dot()) : List.of();
+    }
     return IndexedValue.dots(terms.get(value.hash()), value);
   }
 
@@ -270,24 +330,27 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   /** How many different values no live dot takes away. */
   int shownCount() {
-    return terms.count() - away;
+    return termCount() - away;
   }
 
   /** How many different values there are. */
   int termCount() {
-    return terms.count();
+    return terms == null ? 1 : terms.count();
   }
 
   /** One of the values. */
   Optional<Value> anyTerm() {
+    if (terms == null) {
+      return Optional.of(only().write().term());
+    }
     Iterator<IndexedValue> first = terms.iterator();
     return first.hasNext() ? Optional.of(first.next().value()) : Optional.empty();
   }
 
   /** The different values, in no order that means anything. */
   List<Value> terms() {
-    List<Value> values = new ArrayList<>(terms.count());
-    for (IndexedValue first : terms) {
+    List<Value> values = new ArrayList<>(termCount());
+    for (IndexedValue first : index()) {
       Collisions.forEach(first, term -> values.add(term.value()));
     }
     return values;
@@ -295,12 +358,26 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   /** See {@link WritesCrdt#forEachChanged}. */
   void forEachChanged(Writes<W> before, Consumer<Value> action) {
-    Collisions.forEachChanged(before.terms, terms, term -> action.accept(term.value()));
+    // An index that is built on demand shares no entries with another, so compare the dots.
+    boolean shared = terms != null && before.terms != null;
+    Collisions.forEachChanged(before.index(), index(), term -> {
+      if (shared || !livesOf(term.value()).equals(before.livesOf(term.value()))) {
+        action.accept(term.value());
+      }
+    });
+  }
+
+  private List<Live<W>> livesOf(Value value) {
+    return dotsOf(value).stream()
+        .map(dot -> Objects.requireNonNull(dots.get(dot)))
+        .toList();
   }
 
   /** The different values in canonical order; see {@link Ordering}. */
   List<Value> orderedTerms() {
-    return Ordering.names(ordering, terms);
+    return terms == null
+        ? Collections.singletonList(only().write().term())
+        : Ordering.names(ordering, terms);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.miso.crdt;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -17,15 +16,31 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
     extends CausalCrdt<S, Writes<W>>
     permits GSet, ORSet, RWSet, MVRegister, LWWRegister, MaxRegister, MinRegister, EWFlag, DWFlag {
 
-  WritesCrdt(Causal<Writes<W>> causal) {
-    super(causal);
+  WritesCrdt(Writes<W> store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
   }
 
-  /** Puts together what a decoder read. */
-  static <W extends Write<W>> Causal<Writes<W>> rebuilt(
-      Map<Dot, W> liveDots, CausalContext context) {
+  /** Returns an instance of this type with decoded content. */
+  final S rebuilt(Map<Dot, W> liveDots, CausalContext context) {
     liveDots.values().forEach(write -> requireNotNull(write.term()));
-    return Causal.of(Writes.of(liveDots), context);
+    return validated(Writes.of(liveDots), context);
+  }
+
+  /** Returns the mutation that replaces all live dots with a new one. */
+  final Mutation<S> overwrite(ReplicaId replica, W write) {
+    Live<W> only = store().dots().only();
+    CausalContext superseded =
+        only == null ? CausalContext.of(dots()) : CausalContext.of(only.dot());
+    S state = overwritten(replica, write);
+    CausalContext written = CausalContext.of(context().next(replica));
+    return new Mutation<>(state, create(state.store(), superseded.join(written)));
+  }
+
+  /** Returns only the state of {@link #overwrite}. */
+  final S overwritten(ReplicaId replica, W write) {
+    requireNotNull(write.term());
+    Dot dot = context().next(replica);
+    return withContent(Writes.of(dot, write), context().join(CausalContext.of(dot)));
   }
 
   /** The mutation that writes a new dot in place of others. */

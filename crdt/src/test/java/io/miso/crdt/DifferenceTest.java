@@ -3,7 +3,6 @@ package io.miso.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +31,7 @@ class DifferenceTest {
       ORSet repaired = peer.join(mine);
       for (Dot dot : dots(difference.context())) {
         CausalContext fewer = difference.context().minus(CausalContext.of(dot));
-        ORSet less = difference.with(new Causal<>(difference.store().within(fewer), fewer));
+        ORSet less = difference.create(difference.store().within(fewer), fewer);
         assertThat(peer.join(less)).as("without %s of %s", dot, difference).isNotEqualTo(repaired);
       }
     });

@@ -316,4 +316,16 @@ class ExpiryTest {
   private static long value(TimedReplica replica, long nowMs) {
     return ((PNCounter) replica.at(nowMs)).value();
   }
+
+  @Test
+  void emptiedSet_existsUntilItsDeadline() {
+    TimedReplica set = TimedReplica.of(0, CrdtType.OR_SET, false);
+    assertThat(set.at(1).exists()).isFalse();
+    set = set.change(1, (value, id) -> ((ORSet) value).add(id, Value.of(1)), 100);
+    assertThat(set.at(1).exists()).isTrue();
+    set = set.change(2, (value, id) -> ((ORSet) value).remove(Value.of(1)));
+    assertThat(set.at(99).exists()).isTrue();
+    assertThat(set.at(100).exists()).isFalse();
+    assertThat(set.expireAt(3, Deadlines.NEVER).at(3).exists()).isFalse();
+  }
 }

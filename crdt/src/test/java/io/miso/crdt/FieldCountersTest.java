@@ -2,7 +2,6 @@ package io.miso.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +60,7 @@ class FieldCountersTest {
     List<Fields> parts = counters(map).parts(1_000);
     ORMap joined = ORMap.empty();
     for (Fields part : parts) {
-      joined = joined.join(map.with(new Causal<>(part, CausalContext.empty())));
+      joined = joined.join(map.create(part, CausalContext.empty()));
     }
     assertThat(joined.get(K, PNCounter.empty()).value()).isEqualTo(3);
   }

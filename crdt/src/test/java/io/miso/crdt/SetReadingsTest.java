@@ -2,6 +2,7 @@ package io.miso.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -68,5 +69,14 @@ class SetReadingsTest {
       history.step(random, true);
     }
     return history.state(0);
+  }
+
+  @Test
+  void firstElementOfASet_isNotReportedAsChanged_whenASecondIsAdded() {
+    ReplicaId writer = new ReplicaId(1, 1, 1);
+    ORSet one = ORSet.empty().add(writer, Value.of(1)).state();
+    List<Value> changed = new ArrayList<>();
+    one.add(writer, Value.of(2)).state().forEachChanged(one, changed::add);
+    assertThat(changed).containsOnly(Value.of(2));
   }
 }

@@ -2,7 +2,6 @@ package io.miso.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.crdt.CausalCrdt.Causal;
 import io.miso.crdt.spec.ExpirySpec;
 import io.miso.crdt.spec.ExpirySpec.Kind;
 import io.miso.crdt.spec.ExpirySpec.Operation;
@@ -129,7 +128,7 @@ final class TimedHistory<S extends Crdt<S>> {
 
   private static <S extends CausalCrdt<S, T>, T extends Store<T>> Crdt<?> tombstone(
       CausalCrdt<S, T> write, CausalContext before) {
-    return write.with(new Causal<>(write.store().deleted(), write.context().minus(before)));
+    return write.create(write.store().deleted(), write.context().minus(before));
   }
 
   /** Sets a deadline. Returns false if the CRDT does not exist. */
