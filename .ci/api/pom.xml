@@ -19,13 +19,13 @@
             <configurationFile><path>${jars}/released/crdt.jar</path></configurationFile>
             <configurationFile><path>${jars}/released/sdk.jar</path></configurationFile>
             <configurationFile><path>${jars}/released/actors.jar</path></configurationFile>
-            <configurationFile><path>${jars}/released/actors-tests.jar</path></configurationFile>
+            <configurationFile><path>${jars}/released/simulation.jar</path></configurationFile>
           </oldVersions>
           <newVersions>
             <configurationFile><path>${jars}/this/crdt.jar</path></configurationFile>
             <configurationFile><path>${jars}/this/sdk.jar</path></configurationFile>
             <configurationFile><path>${jars}/this/actors.jar</path></configurationFile>
-            <configurationFile><path>${jars}/this/actors-tests.jar</path></configurationFile>
+            <configurationFile><path>${jars}/this/simulation.jar</path></configurationFile>
           </newVersions>
           <parameter>
             <skipPomModules>false</skipPomModules>
@@ -33,28 +33,76 @@
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>
             <excludes>
-              <!-- Parts of a node, public since its other packages use them. No program is handed any. -->
+              <!-- Internal packages, by their released names. No type in them is reachable from MisoNode, LocalNode, NodeMetrics,
+                   NodeTracing, EmbeddedMiso or SimulatedCluster. -->
+              <exclude>io.miso.node.actor</exclude>
               <exclude>io.miso.node.codec</exclude>
-              <exclude>io.miso.node.connection</exclude>
+              <exclude>io.miso.node.comparison</exclude>
+              <exclude>io.miso.node.conversation</exclude>
+              <exclude>io.miso.node.copy</exclude>
+              <exclude>io.miso.node.core</exclude>
+              <exclude>io.miso.node.debounce</exclude>
+              <exclude>io.miso.node.digest</exclude>
+              <exclude>io.miso.node.discovery</exclude>
+              <exclude>io.miso.node.dropping</exclude>
               <exclude>io.miso.node.endpoint</exclude>
+              <exclude>io.miso.node.exchange</exclude>
               <exclude>io.miso.node.forgotten</exclude>
-              <exclude>io.miso.node.function.FunctionDiscovery</exclude>
-              <exclude>io.miso.node.function.FunctionDiscovery$*</exclude>
-              <exclude>io.miso.node.operation.NameFields</exclude>
-              <exclude>io.miso.node.operation.NameMap</exclude>
-              <exclude>io.miso.node.operation.Names</exclude>
+              <exclude>io.miso.node.heap</exclude>
+              <exclude>io.miso.node.mdns</exclude>
+              <exclude>io.miso.node.object</exclude>
+              <exclude>io.miso.node.outbox</exclude>
               <exclude>io.miso.node.overlay</exclude>
+              <exclude>io.miso.node.peer</exclude>
               <exclude>io.miso.node.replication</exclude>
+              <exclude>io.miso.node.rights</exclude>
+              <exclude>io.miso.node.rules</exclude>
+              <exclude>io.miso.node.security</exclude>
               <exclude>io.miso.node.session</exclude>
-              <exclude>io.miso.node.storage.KeptNode</exclude>
-              <exclude>io.miso.node.storage.StorageActor</exclude>
-              <exclude>io.miso.node.storage.StorageActor$*</exclude>
-              <exclude>io.miso.node.state</exclude>
               <exclude>io.miso.node.transport</exclude>
-              <!-- For MISO's own tests. -->
-              <exclude>io.miso.node.simulation.core</exclude>
-              <exclude>io.miso.node.function.SimulatedFunctions</exclude>
-              <exclude>io.miso.node.function.SimulatedFunctions$*</exclude>
+              <exclude>io.miso.node.watch</exclude>
+              <!-- The internal classes beside FunctionView, Inventory, Disk and DiskException. -->
+              <exclude>io.miso.node.function.Endings</exclude>
+              <exclude>io.miso.node.function.Endings$*</exclude>
+              <exclude>io.miso.node.function.FunctionDirectory</exclude>
+              <exclude>io.miso.node.function.FunctionDirectory$*</exclude>
+              <exclude>io.miso.node.function.FunctionDiscoveryStrategy</exclude>
+              <exclude>io.miso.node.function.FunctionDiscoveryStrategy$*</exclude>
+              <exclude>io.miso.node.function.FunctionRows</exclude>
+              <exclude>io.miso.node.function.FunctionRows$*</exclude>
+              <exclude>io.miso.node.function.FunctionScope</exclude>
+              <exclude>io.miso.node.function.FunctionUse</exclude>
+              <exclude>io.miso.node.function.FunctionUses</exclude>
+              <exclude>io.miso.node.function.FunctionsCore</exclude>
+              <exclude>io.miso.node.function.FunctionsCore$*</exclude>
+              <exclude>io.miso.node.function.OwnRow</exclude>
+              <exclude>io.miso.node.function.OwnRow$*</exclude>
+              <exclude>io.miso.node.function.RowExchange</exclude>
+              <exclude>io.miso.node.function.RowExchange$*</exclude>
+              <exclude>io.miso.node.state.AsideCopies</exclude>
+              <exclude>io.miso.node.state.AsideCopies$*</exclude>
+              <exclude>io.miso.node.state.CrdtHandle</exclude>
+              <exclude>io.miso.node.state.CrdtHandle$*</exclude>
+              <exclude>io.miso.node.state.CrdtTable</exclude>
+              <exclude>io.miso.node.state.Durability</exclude>
+              <exclude>io.miso.node.state.Durability$*</exclude>
+              <exclude>io.miso.node.state.Intake</exclude>
+              <exclude>io.miso.node.state.Intake$*</exclude>
+              <exclude>io.miso.node.state.Replication</exclude>
+              <exclude>io.miso.node.state.SavedCopies</exclude>
+              <exclude>io.miso.node.state.SavedCrdt</exclude>
+              <exclude>io.miso.node.state.Unsaved</exclude>
+              <exclude>io.miso.node.state.Unsaved$*</exclude>
+              <exclude>io.miso.node.storage.Committing</exclude>
+              <exclude>io.miso.node.storage.KeptNode</exclude>
+              <exclude>io.miso.node.storage.MvDisk</exclude>
+              <exclude>io.miso.node.storage.MvDisk$*</exclude>
+              <exclude>io.miso.node.storage.Records</exclude>
+              <exclude>io.miso.node.storage.Records$*</exclude>
+              <exclude>io.miso.node.storage.Storage</exclude>
+              <exclude>io.miso.node.storage.Storage$*</exclude>
+              <exclude>io.miso.node.storage.Turns</exclude>
+              <exclude>io.miso.node.storage.Turns$*</exclude>
               <!-- What is behind the interfaces that functions use. -->
               <exclude>io.miso.sdk.binding</exclude>
               <exclude>io.miso.sdk.remote</exclude>
