@@ -18,7 +18,7 @@ final class Busy {
         object.getLWWRegister("last", ElementType.NUMBER).assign(i);
         object.getEWFlag("even").getValue();
         try {
-          object.getPNCounter("x".repeat(300) + i).add(1);
+          object.getPNCounter("x".repeat(1025) + i).add(1);
           throw new IllegalStateException("a name of any length is taken");
         } catch (MisoException expected) {
           // One of the things that the metrics are to show.

@@ -178,7 +178,7 @@ final class BadRequestsTest {
         wrong("keyNumber", MAPS + "Set", REQUESTS.name(Double.NaN, ORSET, "x").toBuilder()),
         wrong("keyNumber", MAPS + "Get", REQUESTS.named(Double.NaN, ORSET).toBuilder()),
         wrong("keyString", MAPS + "Has", REQUESTS.named("k", ORSET).toBuilder().clearKeyString()),
-        wrong("keyString", MAPS + "Remove", REQUESTS.remove("k".repeat(257)).toBuilder()),
+        wrong("keyString", MAPS + "Remove", REQUESTS.remove("k".repeat(1025)).toBuilder()),
         wrong("keyString", MAPS + "Remove", REQUESTS.remove("").toBuilder().clearKeyString()),
         wrong("valueCrdtName", MAPS + "Set", REQUESTS.name("k", ORSET, "").toBuilder()),
         wrong(

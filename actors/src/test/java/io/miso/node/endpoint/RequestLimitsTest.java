@@ -24,7 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What one request may cost a node, however it is sent. */
 final class RequestLimitsTest {
   @RegisterExtension
-  static final ServedNode NODE = new ServedNode("limits.request-time = 2 s");
+  static final ServedNode NODE =
+      new ServedNode("limits { request-time = 2 s, value-bytes = 1 MiB }");
 
   private static final int VALUE_BYTES = 1 << 20;
   private static final int REQUEST_BYTES = 4 << 20;

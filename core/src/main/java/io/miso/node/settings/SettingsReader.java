@@ -96,11 +96,11 @@ final class SettingsReader extends SectionReader {
 
   private Limits limits() {
     int nameBytes = count("limits.name-bytes");
-    long valueBytes = bytes("limits.value-bytes");
-    RequestSizes requests = RequestSizes.read(miso, valueBytes, nameBytes);
+    RequestSizes requests =
+        RequestSizes.read(miso, nameBytes, maxFrameBytes(), Runtime.getRuntime().maxMemory());
     return new Limits(
         nameBytes,
-        valueBytes,
+        requests.value(),
         requests.each(),
         requests.inFlight(),
         positive("limits.request-time"),

@@ -246,7 +246,7 @@ final class NodeSettingsTest {
   void requestsThatCouldNotHoldAValueOfTheLimit_areNamed() {
     assertNamed("limits.request-bytes", 1 << 20);
     assertNamed("limits.request-bytes", 2L << 30);
-    assertThat(NodeSettings.from(REFERENCE).limits().requestBytes()).isEqualTo(4 << 20);
+    assertThat(NodeSettings.from(REFERENCE).limits().requestBytes()).isEqualTo(17 << 20);
   }
 
   @Test

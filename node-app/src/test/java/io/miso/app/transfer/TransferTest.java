@@ -238,14 +238,14 @@ final class TransferTest {
             "refused",
             List.of(
                 "{\"name\":\"a\",\"type\":\"GCounter\",\"value\":1}",
-                "{\"name\":\"%s\",\"type\":\"GCounter\",\"value\":1}".formatted("b".repeat(300)),
+                "{\"name\":\"%s\",\"type\":\"GCounter\",\"value\":1}".formatted("b".repeat(1025)),
                 "{\"name\":\"c\",\"type\":\"GCounter\",\"value\":1}")));
     assertThat(told).isEqualTo("3 in the file: 2 changed, 0 already the same, 1 refused");
     assertThat(notes)
         .singleElement()
         .asString()
         .startsWith("miso: line 3: 'bbb")
-        .contains("256");
+        .contains("1024");
     assertThat(taken(target, "refused")).hasLineCount(4);
   }
 

@@ -100,7 +100,7 @@ interface BatchContract {
   @Test
   default void nameThatTheNodeRefuses_endsTheBatch_andItsStages() {
     Batch batch = pair().objectHere().batch();
-    CompletionStage<Long> added = batch.getGCounter("x".repeat(1_000)).addAsync(1);
+    CompletionStage<Long> added = batch.getGCounter("x".repeat(1025)).addAsync(1);
 
     assertThatExceptionOfType(MisoException.InvalidRequest.class).isThrownBy(batch::apply);
     assertThat(added)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.MisoNode;
 import io.miso.sdk.ElementType;
+import io.miso.sdk.MVRegister;
 import io.miso.sdk.Miso;
 import io.miso.sdk.ORMap;
 import io.miso.sdk.ORSet;
@@ -39,5 +40,15 @@ final class EmbeddedBindingTest extends BindingSuite implements EveryTypeContrac
     assertThat(counter.getValueAsync().toCompletableFuture()).isCompletedWithValue(5L);
     assertThat(map.getORSet("k").containsAsync("x").toCompletableFuture())
         .isCompletedWithValue(true);
+  }
+
+  @Test
+  void valueAndNameOfTheDefaultLimits_areStored() {
+    String largest = "x".repeat(16 << 20);
+    MVRegister<String> register = pair().objectHere().getMVRegister("n".repeat(1024));
+
+    register.assign(largest);
+
+    assertThat(register.getValue().contains(largest)).isTrue();
   }
 }

@@ -144,13 +144,13 @@ interface ObjectContract {
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> object.getPNCounter("\udc00"));
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
-        .isThrownBy(() -> object.getPNCounter("n".repeat(257)).add(1))
+        .isThrownBy(() -> object.getPNCounter("n".repeat(1025)).add(1))
         .returns("name", MisoException.InvalidRequest::field);
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(
-            () -> pair().here().statefulObject("o".repeat(257)).getEWFlag("f").getValue())
+            () -> pair().here().statefulObject("o".repeat(1025)).getEWFlag("f").getValue())
         .returns("object_id", MisoException.InvalidRequest::field);
-    assertThat(object.getPNCounter("n".repeat(256)).add(1)).isEqualTo(1);
+    assertThat(object.getPNCounter("n".repeat(1024)).add(1)).isEqualTo(1);
   }
 
   @Test

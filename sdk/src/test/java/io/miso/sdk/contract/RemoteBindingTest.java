@@ -46,7 +46,7 @@ final class RemoteBindingTest extends BindingSuite implements EveryTypeContract 
     assertThatExceptionOfType(MisoException.LimitExceeded.class)
         .isThrownBy(() -> register.assign(fifty))
         .withMessageMatching(
-            "request too large: 50000\\d{3} bytes, the node at 127.0.0.1:\\d+ accepts at most 4194240");
+            "request too large: 50000\\d{3} bytes, the node at 127.0.0.1:\\d+ accepts at most 17825728");
     assertThat(before.toCompletableFuture().join()).isEqualTo(1);
     assertThat(counter.add(1)).isEqualTo(2);
     assertThat(register.getValue()).isEmpty();
@@ -57,7 +57,7 @@ final class RemoteBindingTest extends BindingSuite implements EveryTypeContract 
     MVRegister<String> register = pair().objectHere().getMVRegister("register");
 
     assertThatExceptionOfType(MisoException.LimitExceeded.class)
-        .isThrownBy(() -> register.assign("x".repeat(2 << 20)))
+        .isThrownBy(() -> register.assign("x".repeat((16 << 20) + 1)))
         .withMessageContaining("miso.limits.value-bytes");
     assertThat(register.getValue()).isEmpty();
   }

@@ -160,7 +160,7 @@ interface SetContract {
     set.add("ann");
 
     assertThatExceptionOfType(MisoException.LimitExceeded.class)
-        .isThrownBy(() -> set.add("x".repeat(2 << 20)))
+        .isThrownBy(() -> set.add("x".repeat((16 << 20) + 1)))
         .withMessageContaining("value");
     assertThat(set.getValue()).containsExactly("ann");
   }

@@ -215,7 +215,7 @@ interface WatchContract {
   @Test
   default void watchOfANameThatIsNone_endsAsInvalid() throws InterruptedException {
     Recorder<Long> told = new Recorder<>();
-    try (Watch watch = pair().objectHere().getPNCounter("n".repeat(257)).watch(told)) {
+    try (Watch watch = pair().objectHere().getPNCounter("n".repeat(1025)).watch(told)) {
       assertThat(told.next())
           .isInstanceOfSatisfying(
               MisoException.InvalidRequest.class, why -> assertThat(why.field()).isEqualTo("name"));

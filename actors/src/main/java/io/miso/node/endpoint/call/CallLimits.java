@@ -12,7 +12,10 @@ import java.util.Set;
 import scala.collection.Iterator;
 
 /** What one call may bring and take beside its message, so that it fails alone and its client learns what became of it. */
-record CallLimits(long headerBytes, long replyBytes, LimitCounts refusals) {
+record CallLimits(long headerBytes, long replyBytes, long requestBytes, LimitCounts refusals) {
+
+  /** The size above which gRPC libraries reject a response by default. */
+  private static final long CLIENT_DEFAULT_BYTES = 4 << 20;
 
   /** What HTTP/2 counts for each header beside its text (RFC 9113, 6.5.2). */
   private static final int HEADER_OVERHEAD = 32;
@@ -57,10 +60,22 @@ record CallLimits(long headerBytes, long replyBytes, LimitCounts refusals) {
     }
     String path = request.getUri().path();
     boolean isRead = READS.contains(path.substring(path.lastIndexOf('/') + 1));
+    long limit = isRead ? readReplyBytes() : replyBytes;
+    if (bytes <= limit) {
+      return response;
+    }
     throw Statuses.tooLarge(
         "reply",
         (isRead ? "" : "the change was applied, so do not repeat it; ") + "the response has "
-            + bytes + " bytes, which exceeds the limit of " + replyBytes + " bytes "
+            + bytes + " bytes, which exceeds the limit of " + limit + " bytes "
             + refusals.refusedBy(Limit.REPLY_BYTES));
+  }
+
+  /**
+   * Returns the limit for the response to a read. It holds any value that a client can write, unless
+   * the operator lowered the limit. A client that rejects the response loses nothing.
+   */
+  private long readReplyBytes() {
+    return replyBytes < CLIENT_DEFAULT_BYTES ? replyBytes : Math.max(replyBytes, requestBytes);
   }
 }

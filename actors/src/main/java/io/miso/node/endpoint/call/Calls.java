@@ -77,7 +77,10 @@ public final class Calls {
         new RequestBudget(Long.MAX_VALUE / 2, 100, refusals),
         mat);
     this.limits = new CallLimits(
-        settings.connections().headerBytes(), settings.connections().replyBytes(), refusals);
+        settings.connections().headerBytes(),
+        settings.connections().replyBytes(),
+        settings.limits().requestBytes(),
+        refusals);
   }
 
   /**

@@ -62,7 +62,7 @@ public final class Packing {
   Optional<Outgoing> next(Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots, long nowMs) {
     while (true) {
       Optional<Outgoing> question = question(snapshots, nowMs);
-      if (question.isPresent() || inFlight.size() >= bounds.window()) {
+      if (question.isPresent() || isWindowFull()) {
         return question;
       }
       int large = pending.largeCount();
@@ -74,6 +74,16 @@ public final class Packing {
         return Optional.empty();
       }
     }
+  }
+
+  /**
+   * Returns whether the next batch has to wait for an acknowledgement. A batch with one large value
+   * exceeds the batch size, so the window also counts bytes: the transport closes a stream on which
+   * twice the pending bytes are queued.
+   */
+  private boolean isWindowFull() {
+    long maxBytes = Math.max(bounds.window() * bounds.batchBytes(), bounds.pendingBytes() / 2);
+    return inFlight.size() >= bounds.window() || inFlight.weight() > maxBytes;
   }
 
   private Optional<Outgoing> question(
@@ -225,15 +235,24 @@ public final class Packing {
   static final class InFlight {
 
     /** What was in a batch. */
-    record Flight(List<Item> items, long sentAtMs) {}
+    record Flight(List<Item> items, long weight, long sentAtMs) {}
 
-    private static final Flight NONE = new Flight(List.of(), 0);
+    private static final Flight NONE = new Flight(List.of(), 0, 0);
 
     private final TreeMap<Long, Flight> flights = new TreeMap<>();
     private long lastSequence;
 
     int size() {
       return flights.size();
+    }
+
+    /** Returns the approximate size of all batches as they were sent. */
+    long weight() {
+      long weight = 0;
+      for (Flight flight : flights.values()) {
+        weight += flight.weight();
+      }
+      return weight;
     }
 
     OptionalLong sentAtMs(long sequence) {
@@ -248,7 +267,7 @@ public final class Packing {
 
     /** Sent with the next number. */
     void add(List<Item> items, long nowMs) {
-      flights.put(++lastSequence, new Flight(List.copyOf(items), nowMs));
+      flights.put(++lastSequence, new Flight(List.copyOf(items), Packing.weight(items), nowMs));
     }
 
     /** A batch, which is not in flight any more; one of nothing where it was not. */
@@ -280,6 +299,7 @@ public final class Packing {
     void drop(Predicate<CrdtKey> matches) {
       flights.replaceAll((sequence, flight) -> new Flight(
           flight.items().stream().filter(item -> !matches.test(item.key())).toList(),
+          flight.weight(),
           flight.sentAtMs()));
     }
 

@@ -71,6 +71,20 @@ final class OutboxCoreTest {
   }
 
   @Test
+  void batchLargerThanTheWholeWindow_isAloneInFlight() {
+    Outbox small = outbox(2, 100, 2_000);
+    GSet large = GSet.empty().add(REPLICA, Value.of("x".repeat(1_500))).state();
+    small.add(SET, Deltas.of(large));
+    assertThat(next(small)).extracting(Item::key).containsExactly(SET);
+
+    small.add(A, Deltas.of(counted(1)));
+    assertThat(next(small)).isEmpty();
+
+    small.acknowledge(1);
+    assertThat(next(small)).extracting(Item::key).containsExactly(A);
+  }
+
+  @Test
   void batchEndsBeforeTheItemThatWouldPassItsSize() {
     Outbox small = outbox(9, 2 * weight(A, elements(10)) + 1, ROOMY);
     small.add(A, Deltas.of(elements(10)));
