@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path the map fields that lead to the value, outermost first; empty for the CRDT itself
  */
+@SuppressWarnings("SameNameButDifferent") // each family has its own Kind
 public record Question(List<Field> path, What what) {
 
   /** Reads the whole CRDT. */

@@ -11,6 +11,7 @@ import io.miso.node.identity.NodeId;
  *
  * <p>Every update belongs to one family, whose {@code kind()} allows an exhaustive {@code switch}. Later releases add families and kinds.
  */
+@SuppressWarnings("SameNameButDifferent") // each family has its own Kind
 public sealed interface Update
     permits Update.OfCounter,
         Update.OfRights,
