@@ -10,6 +10,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.CrdtKind.Trait;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -73,8 +74,8 @@ final class LineReading {
     CrdtKind kind = kind(members);
     Content content = content(kind, present(members, "value"), TOP);
     Optional<Instant> expiresAt = expiresAt(members);
-    if (expiresAt.isPresent() && kind == CrdtKind.BOUNDED_COUNTER) {
-      throw new Malformed(line, "a BoundedCounter cannot expire; remove expiresAt");
+    if (expiresAt.isPresent() && kind.has(Trait.NO_EXPIRY)) {
+      throw new Malformed(line, "a " + kind.label() + " cannot expire; remove expiresAt");
     }
     return new ExportedCrdt(
         line,
@@ -141,31 +142,30 @@ final class LineReading {
   }
 
   private Content content(CrdtKind kind, @Nullable Object value, String where) throws Malformed {
-    return switch (kind) {
-      case GCOUNTER, BOUNDED_COUNTER -> {
+    return switch (kind.family()) {
+      case COUNTER -> {
         Content.Count count = count(value, where);
-        if (count.value() < 0) {
+        if (count.value() < 0 && kind.has(Trait.NON_NEGATIVE)) {
           throw new Malformed(line, where + " of a " + kind.label() + " must not be negative");
         }
         yield count;
       }
-      case PNCOUNTER -> count(value, where);
-      case EW_FLAG, DW_FLAG -> {
+      case FLAG -> {
         if (!(value instanceof Boolean on)) {
           throw new Malformed(line, where + " of a flag must be true or false");
         }
         yield new Content.Flag(on);
       }
-      case GSET, OR_SET, RW_SET, MV_REGISTER -> {
+      case SET, MULTI_VALUE_REGISTER -> {
         Set<Element> elements = new LinkedHashSet<>();
         for (Object item : list(value, where)) {
           elements.add(element(item, where));
         }
         yield new Content.Elements(elements);
       }
-      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER ->
+      case REGISTER ->
         new Content.One(value == null ? Optional.empty() : Optional.of(element(value, where)));
-      case OR_MAP -> entries(list(value, where), where);
+      case MAP -> entries(list(value, where), where);
     };
   }
 
@@ -193,8 +193,8 @@ final class LineReading {
       Map<String, @Nullable Object> entry = members(raw);
       requireKnown(entry.keySet(), ENTRY_MEMBERS);
       CrdtKind kind = kind(entry);
-      if (kind == CrdtKind.BOUNDED_COUNTER) {
-        throw new Malformed(line, place + ": a map cannot hold a BoundedCounter");
+      if (kind.has(Trait.NOT_IN_MAPS)) {
+        throw new Malformed(line, place + ": a map cannot hold a " + kind.label());
       }
       Content.Field field = new Content.Field(element(present(entry, "key"), place + ".key"), kind);
       Content content = content(kind, present(entry, "value"), place + ".value");

@@ -13,10 +13,10 @@ import io.miso.app.value.ValueForm;
 import io.miso.app.value.ValueLines;
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.CrdtKind.Trait;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -134,10 +134,6 @@ public abstract class ChangeCommand implements Callable<Integer> {
         "Registers the function with the node for ten minutes."
       })
   public static final class Add extends ChangeCommand {
-    private static final Set<CrdtKind> COUNTERS =
-        Set.of(CrdtKind.GCOUNTER, CrdtKind.PNCOUNTER, CrdtKind.BOUNDED_COUNTER);
-    private static final Set<CrdtKind> SETS =
-        Set.of(CrdtKind.GSET, CrdtKind.OR_SET, CrdtKind.RW_SET);
 
     @Override
     public Integer call() {
@@ -157,17 +153,17 @@ public abstract class ChangeCommand implements Callable<Integer> {
     int change(FunctionObject object) {
       Place<?> place = object.toWrite(name, path);
       TypedPlace<?> typed = place.as(place.kind(path.type()).orElseGet(() -> counter(place)));
-      if (COUNTERS.contains(typed.kind())) {
-        long value = typed.add(checkedAmount());
-        return report(object, typed, List.of(Long.toString(value)));
-      }
-      if (!SETS.contains(typed.kind())) {
-        throw new UserFailure(
-            typed.label() + " has type " + typed.kind().label()
-                + ", which does not support 'add'. Use 'assign' for a register or flag, or --key for a map");
-      }
-      typed.add(element(typed::kinds));
-      return report(object, typed, List.of());
+      return switch (typed.kind().family()) {
+        case COUNTER -> report(object, typed, List.of(Long.toString(typed.add(checkedAmount()))));
+        case SET -> {
+          typed.add(element(typed::kinds));
+          yield report(object, typed, List.of());
+        }
+        case FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP ->
+          throw new UserFailure(
+              typed.label() + " has type " + typed.kind().label()
+                  + ", which does not support 'add'. Use 'assign' for a register or flag, or --key for a map");
+      };
     }
 
     private CrdtKind counter(Place<?> place) {
@@ -202,9 +198,6 @@ public abstract class ChangeCommand implements Callable<Integer> {
         "Registers the function with the node for ten minutes."
       })
   public static final class Assign extends ChangeCommand {
-    private static final Set<CrdtKind> FLAGS = Set.of(CrdtKind.EW_FLAG, CrdtKind.DW_FLAG);
-    private static final Set<CrdtKind> REGISTERS = Set.of(
-        CrdtKind.MV_REGISTER, CrdtKind.LWW_REGISTER, CrdtKind.MAX_REGISTER, CrdtKind.MIN_REGISTER);
 
     @Override
     int change(FunctionObject object) {
@@ -216,15 +209,15 @@ public abstract class ChangeCommand implements Callable<Integer> {
                   () -> new Misuse(
                       place.label()
                           + " does not exist, or is a flag that is false. Pass its --type, such as LWWRegister or EWFlag")));
-      if (FLAGS.contains(typed.kind())) {
-        typed.assign(truth());
-      } else if (REGISTERS.contains(typed.kind())) {
-        typed.assign(element(typed::kinds));
-      } else {
-        throw new UserFailure(
-            typed.label() + " has type " + typed.kind().label()
-                + ", which does not support 'assign'. Use 'add' for a counter or set, or --key for a map");
-      }
+      Runnable assignment = switch (typed.kind().family()) {
+        case FLAG -> () -> typed.assign(truth());
+        case REGISTER, MULTI_VALUE_REGISTER -> () -> typed.assign(element(typed::kinds));
+        case COUNTER, SET, MAP ->
+          throw new UserFailure(
+              typed.label() + " has type " + typed.kind().label()
+                  + ", which does not support 'assign'. Use 'add' for a counter or set, or --key for a map");
+      };
+      assignment.run();
       return report(object, typed, List.of());
     }
 
@@ -246,13 +239,15 @@ public abstract class ChangeCommand implements Callable<Integer> {
         "Registers the function with the node for ten minutes."
       })
   public static final class Remove extends ChangeCommand {
-    private static final Set<CrdtKind> REMOVABLE =
-        Set.of(CrdtKind.OR_SET, CrdtKind.RW_SET, CrdtKind.OR_MAP);
 
     @Override
     int change(FunctionObject object) {
       TypedPlace<?> place = object.existing(name, path);
-      if (!REMOVABLE.contains(place.kind())) {
+      boolean canRemove = switch (place.kind().family()) {
+        case SET, MAP -> !place.kind().has(Trait.MONOTONIC);
+        case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER -> false;
+      };
+      if (!canRemove) {
         throw new UserFailure(place.label() + " has type " + place.kind().label()
             + ", which does not support 'remove'. Use 'delete' to delete the whole value");
       }

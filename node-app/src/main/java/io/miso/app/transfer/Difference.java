@@ -11,6 +11,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.CrdtKind.Trait;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -45,19 +46,18 @@ final class Difference {
 
   /** Whether only a deletion leads from one to the other. */
   static boolean needsDeletion(CrdtKind kind, Content present, Content wanted) {
-    return switch (kind) {
-      case GCOUNTER -> ((Content.Count) present).value() > ((Content.Count) wanted).value();
-      case GSET ->
-        !((Content.Elements) wanted).all().containsAll(((Content.Elements) present).all());
-      case MAX_REGISTER, MIN_REGISTER, LWW_REGISTER ->
+    boolean isMonotonic = kind.has(Trait.MONOTONIC);
+    return switch (kind.family()) {
+      case COUNTER ->
+        isMonotonic && ((Content.Count) present).value() > ((Content.Count) wanted).value();
+      case SET -> isMonotonic && !elements(wanted).containsAll(elements(present));
+      case REGISTER ->
         ((Content.One) present).element().isPresent()
             && !present.equals(wanted)
-            && (kind != CrdtKind.LWW_REGISTER
-                || ((Content.One) wanted).element().isEmpty());
-      case MV_REGISTER ->
-        ((Content.Elements) wanted).all().isEmpty()
-            && !((Content.Elements) present).all().isEmpty();
-      case PNCOUNTER, BOUNDED_COUNTER, EW_FLAG, DW_FLAG, OR_SET, RW_SET, OR_MAP -> false;
+            && (isMonotonic || ((Content.One) wanted).element().isEmpty());
+      case MULTI_VALUE_REGISTER ->
+        elements(wanted).isEmpty() && !elements(present).isEmpty();
+      case FLAG, MAP -> false;
     };
   }
 
@@ -132,35 +132,35 @@ final class Difference {
   }
 
   private <K> void find(At<K> at, @Nullable Content present, Content wanted) {
-    switch (at.kind()) {
-      case GCOUNTER, PNCOUNTER, BOUNDED_COUNTER -> count(at, present, wanted);
-      case EW_FLAG, DW_FLAG -> {
-        boolean on = ((Content.Flag) wanted).on();
-        if (!wanted.equals(present)) {
-          changes.accept(
-              Change.of(at.weight(), at.operation(place -> place.flag().assignAsync(on))));
-        }
-      }
-      case GSET, OR_SET, RW_SET -> {
-        each(
-            elements(wanted),
-            elements(present),
-            element -> at.with(element, place -> place.set().addAsync(element)));
-        if (isExact && at.kind() != CrdtKind.GSET) {
-          each(
-              elements(present),
-              elements(wanted),
-              element -> at.with(element, place -> place.removeAsync(element)));
-        }
-      }
-      case MV_REGISTER -> assignOneOfSeveral(at, elements(present), elements(wanted));
-      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER -> {
-        if (!wanted.equals(present)) {
-          ((Content.One) wanted).element().ifPresent(element -> assign(at, element));
-        }
-      }
-      case OR_MAP -> entries(at, present, wanted, Expiry.NONE, Expiry.NONE);
-      default -> throw new IllegalArgumentException("unknown type: " + at.kind());
+    Runnable search = switch (at.kind().family()) {
+      case COUNTER -> () -> count(at, present, wanted);
+      case FLAG -> () -> flag(at, present, (Content.Flag) wanted);
+      case SET -> () -> set(at, elements(present), elements(wanted));
+      case REGISTER -> () -> register(at, present, (Content.One) wanted);
+      case MULTI_VALUE_REGISTER ->
+        () -> assignOneOfSeveral(at, elements(present), elements(wanted));
+      case MAP -> () -> entries(at, present, wanted, Expiry.NONE, Expiry.NONE);
+    };
+    search.run();
+  }
+
+  private void flag(At<?> at, @Nullable Content present, Content.Flag wanted) {
+    if (!wanted.equals(present)) {
+      changes.accept(
+          Change.of(at.weight(), at.operation(place -> place.flag().assignAsync(wanted.on()))));
+    }
+  }
+
+  private void set(At<?> at, Set<Element> present, Set<Element> wanted) {
+    each(wanted, present, element -> at.with(element, place -> place.set().addAsync(element)));
+    if (isExact && !at.kind().has(Trait.MONOTONIC)) {
+      each(present, wanted, element -> at.with(element, place -> place.removeAsync(element)));
+    }
+  }
+
+  private void register(At<?> at, @Nullable Content present, Content.One wanted) {
+    if (!wanted.equals(present)) {
+      wanted.element().ifPresent(element -> assign(at, element));
     }
   }
 
@@ -169,11 +169,11 @@ final class Difference {
     long to = ((Content.Count) wanted).value();
     long difference = to - from;
     boolean isBeyond64Bits = ((to ^ from) & (to ^ difference)) < 0;
-    if (at.kind() == CrdtKind.GCOUNTER && to < from) {
-      notes.accept("stays at " + from + ": a GCounter cannot decrease to " + to
+    if (at.kind().has(Trait.MONOTONIC) && to < from) {
+      notes.accept("stays at " + from + ": a " + at.kind().label() + " cannot decrease to " + to
           + ". Use --exact to replace it");
     } else if (from == to) {
-      if (present == null && at.kind() != CrdtKind.GCOUNTER) { // it is there, at 0
+      if (present == null && !at.kind().has(Trait.MONOTONIC)) { // it is there, at 0
         changes.accept(Change.of(2 * at.weight(), at.add(1), at.add(-1)));
       }
     } else if (isBeyond64Bits || difference == Long.MIN_VALUE) {

@@ -60,7 +60,7 @@ record ExpiryLookup(StatefulObject object) {
     return ask(kinds.keySet(), name -> 2 * Weight.of(name), (batch, name) -> {
       TypedPlace<String> place =
           new TypedPlace<>(batch, name, Objects.requireNonNull(kinds.get(name)), name);
-      CompletionStage<Optional<Instant>> time = place.kind() == CrdtKind.BOUNDED_COUNTER
+      CompletionStage<Optional<Instant>> time = place.kind().has(CrdtKind.Trait.NO_EXPIRY)
           ? CompletableFuture.completedFuture(Optional.empty())
           : place.expiring().expiresAtAsync();
       return new Pending(time, hasValue(place));
@@ -68,15 +68,10 @@ record ExpiryLookup(StatefulObject object) {
   }
 
   private static CompletionStage<Boolean> hasValue(TypedPlace<String> place) {
-    return switch (place.kind()) {
-      case GSET, OR_SET, RW_SET -> place.set().sizeAsync().thenApply(size -> size > 0);
-      case OR_MAP ->
-        place
-            .around()
-            .getORMap(place.key(), ElementType.ELEMENT)
-            .sizeAsync()
-            .thenApply(size -> size > 0);
-      default ->
+    return switch (place.kind().family()) {
+      case SET -> place.set().sizeAsync().thenApply(size -> size > 0);
+      case MAP -> place.map().sizeAsync().thenApply(size -> size > 0);
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER ->
         place
             .readAsync()
             .thenApply(value -> !ObjectSnapshot.isBlank(ObjectSnapshot.content(value)));

@@ -13,6 +13,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.proxy.DataTypes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -212,7 +213,7 @@ final class ObjectSnapshot {
         CrdtKind kind = ValueLines.kind(type)
             .orElseThrow(() -> new MisoException.WrongType(
                 "the map holds a value of a type that this release does not know: " + type));
-        entries.put(new Content.Field(key, kind), content(ValueLines.in(map, key, kind)));
+        entries.put(new Content.Field(key, kind), content(DataTypes.value(map, key, kind)));
       }
     });
     return new Content.Entries(entries);

@@ -3,17 +3,22 @@ package io.miso.app.value;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.app.value.ElementWord.Kinds;
-import io.miso.sdk.BoundedCounter;
 import io.miso.sdk.CrdtFlag;
 import io.miso.sdk.CrdtSet;
 import io.miso.sdk.Crdts;
 import io.miso.sdk.Element;
-import io.miso.sdk.ElementType;
 import io.miso.sdk.Expiring;
+import io.miso.sdk.MVRegister;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.ORMap;
+import io.miso.sdk.ORSet;
 import io.miso.sdk.ObjectCrdts;
+import io.miso.sdk.PNCounter;
 import io.miso.sdk.SingleValueRegister;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.CrdtKind.Family;
+import io.miso.sdk.binding.CrdtKind.Trait;
+import io.miso.sdk.binding.proxy.DataTypes;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param label for messages
  */
 public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label) {
-  private static final ElementType<Element> ANY = ElementType.ELEMENT;
 
   /**
    * What is there: a {@code Long}, a {@code Boolean}, a {@code Set} of elements for a set and for a register that keeps several values, an optional one for any other
@@ -34,72 +38,49 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     return awaited(readAsync());
   }
 
-  /** The same without waiting. */
+  /** Like {@link #read}, without waiting. */
   public CompletionStage<?> readAsync() {
-    return switch (kind) {
-      case GCOUNTER -> around.getGCounter(key).getValueAsync();
-      case PNCOUNTER -> around.getPNCounter(key).getValueAsync();
-      case BOUNDED_COUNTER -> bounded().getValueAsync();
-      case EW_FLAG, DW_FLAG -> flag().getValueAsync();
-      case GSET, OR_SET, RW_SET -> set().getValueAsync();
-      case MV_REGISTER -> around.getMVRegister(key, ANY).getValueAsync();
-      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER -> register().getValueAsync();
-      case OR_MAP -> around.getORMap(key, ANY).getValueAsync();
-    };
+    requirePossible();
+    return DataTypes.read(around, key, kind);
   }
 
   /**
-   * What is there, to set or ask when it expires.
+   * Returns the proxy that sets and reads the expiry time.
    *
-   * @throws UserFailure where it is a BoundedCounter
+   * @throws UserFailure if the type cannot expire
    */
   public Expiring expiring() {
-    Object value = switch (kind) {
-      case GCOUNTER -> around.getGCounter(key);
-      case PNCOUNTER -> around.getPNCounter(key);
-      case BOUNDED_COUNTER ->
-        throw new UserFailure(label + " is a BoundedCounter, which cannot expire");
-      case EW_FLAG, DW_FLAG -> flag();
-      case GSET, OR_SET, RW_SET -> set();
-      case MV_REGISTER -> around.getMVRegister(key, ANY);
-      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER -> register();
-      case OR_MAP -> around.getORMap(key, ANY);
-    };
-    return (Expiring) value; // the type of a map alone does not say that it is one
+    if (kind.has(Trait.NO_EXPIRY)) {
+      throw new UserFailure(label + " is a " + kind.label() + ", which cannot expire");
+    }
+    return proxy(kind.family());
   }
 
-  /** The elements of a set or register, among which a new one is to be. */
+  /** Returns the kinds of the present elements or keys, which a new one should match. */
   public Kinds kinds() {
-    return switch (kind) {
-      case GSET, OR_SET, RW_SET -> Kinds.of(set().getValue());
-      case MV_REGISTER -> Kinds.of(around.getMVRegister(key, ANY).getValue());
-      case OR_MAP -> Kinds.of(around.getORMap(key, ANY).keys());
-      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER ->
-        Kinds.of(register().getValue().stream().toList());
-      default -> throw isNot("a set, a register or a map");
+    return switch (kind.family()) {
+      case SET -> Kinds.of(set().getValue());
+      case MULTI_VALUE_REGISTER -> Kinds.of(multiValueRegister().getValue());
+      case REGISTER -> Kinds.of(register().getValue().stream().toList());
+      case MAP -> Kinds.of(map().keys());
+      case COUNTER, FLAG -> throw isNot("a set, a register or a map");
     };
   }
 
   /** Adds to a counter; below 0 subtracts. */
   public long add(long amount) {
-    if (kind == CrdtKind.GCOUNTER && amount < 0) {
-      throw new UserFailure(label + " is a GCounter, which cannot decrease");
+    if (kind.has(Trait.MONOTONIC) && amount < 0) {
+      throw new UserFailure(label + " is a " + kind.label() + ", which cannot decrease");
     }
     return awaited(addAsync(amount));
   }
 
-  /** The same without waiting. */
+  /** Like {@link #add(long)}, without waiting. */
   public CompletionStage<Long> addAsync(long amount) {
-    return switch (kind) {
-      case GCOUNTER -> around.getGCounter(key).addAsync(amount);
-      case BOUNDED_COUNTER ->
-        amount > 0 ? bounded().addAsync(amount) : bounded().subtractAsync(-amount);
-      case PNCOUNTER ->
-        amount > 0
-            ? around.getPNCounter(key).addAsync(amount)
-            : around.getPNCounter(key).subtractAsync(-amount);
-      default -> throw isNot("a counter");
-    };
+    PNCounter counter = proxy(Family.COUNTER);
+    return amount > 0 || kind.has(Trait.MONOTONIC)
+        ? counter.addAsync(amount)
+        : counter.subtractAsync(-amount);
   }
 
   public void add(Element element) {
@@ -108,28 +89,25 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
 
   /** Removes from a set, or what is under a key of a map; answers whether that did anything. An RWSet keeps every removal. */
   public boolean remove(Element element) {
-    boolean there = switch (kind) {
-      case OR_MAP -> around.getORMap(key, ANY).contains(element);
-      case RW_SET -> true;
-      default -> set().contains(element);
-    };
+    boolean there = kind.family() == Family.MAP
+        ? map().contains(element)
+        : kind.has(Trait.STORES_REMOVALS) || set().contains(element);
     awaited(removeAsync(element));
     return there;
   }
 
-  /** Removes from a set, or what is under a key of a map, without waiting. */
+  /** Like {@link #remove}, without waiting. */
   public CompletionStage<?> removeAsync(Element element) {
-    return switch (kind) {
-      case OR_MAP -> around.getORMap(key, ANY).removeAsync(element);
-      case RW_SET -> around.getRWSet(key, ANY).removeAsync(element);
-      case OR_SET -> around.getORSet(key, ANY).removeAsync(element);
-      default -> throw isNot("an ORSet, an RWSet or a map");
-    };
+    if (kind.family() == Family.MAP) {
+      return map().removeAsync(element);
+    }
+    ORSet<Element> set = proxy(Family.SET);
+    return set.removeAsync(element);
   }
 
   public CompletionStage<?> assignAsync(Element value) {
-    return kind == CrdtKind.MV_REGISTER
-        ? around.getMVRegister(key, ANY).assignAsync(value)
+    return kind.family() == Family.MULTI_VALUE_REGISTER
+        ? multiValueRegister().assignAsync(value)
         : register().assignAsync(value);
   }
 
@@ -153,37 +131,40 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     }
   }
 
-  private BoundedCounter bounded() {
-    if (around instanceof ObjectCrdts object && key instanceof String name) {
-      return object.getBoundedCounter(name);
-    }
-    throw new Misuse("a map cannot hold a BoundedCounter");
-  }
-
   public CrdtFlag flag() {
-    return switch (kind) {
-      case DW_FLAG -> around.getDWFlag(key);
-      case EW_FLAG -> around.getEWFlag(key);
-      default -> throw isNot("a flag");
-    };
+    return proxy(Family.FLAG);
   }
 
   public CrdtSet<Element> set() {
-    return switch (kind) {
-      case GSET -> around.getGSet(key, ANY);
-      case RW_SET -> around.getRWSet(key, ANY);
-      case OR_SET -> around.getORSet(key, ANY);
-      default -> throw isNot("a set");
-    };
+    return proxy(Family.SET);
+  }
+
+  public ORMap<Element> map() {
+    return proxy(Family.MAP);
   }
 
   private SingleValueRegister<Element> register() {
-    return switch (kind) {
-      case MAX_REGISTER -> around.getMaxRegister(key, ANY);
-      case MIN_REGISTER -> around.getMinRegister(key, ANY);
-      case LWW_REGISTER -> around.getLWWRegister(key, ANY);
-      default -> throw isNot("a single-value register");
-    };
+    return proxy(Family.REGISTER);
+  }
+
+  private MVRegister<Element> multiValueRegister() {
+    return proxy(Family.MULTI_VALUE_REGISTER);
+  }
+
+  /** Returns the proxy. It implements the interfaces of all types in its family; the node refuses what the type lacks. */
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  private <P> P proxy(Family expected) {
+    if (kind.family() != expected) {
+      throw isNot("the family " + expected);
+    }
+    requirePossible();
+    return (P) DataTypes.proxy(around, key, kind);
+  }
+
+  private void requirePossible() {
+    if (kind.has(Trait.NOT_IN_MAPS) && !(around instanceof ObjectCrdts)) {
+      throw new Misuse("a map cannot hold a " + kind.label());
+    }
   }
 
   private IllegalStateException isNot(String expected) {

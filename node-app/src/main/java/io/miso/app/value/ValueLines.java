@@ -3,13 +3,12 @@ package io.miso.app.value;
 import io.miso.app.terminal.JsonLine;
 import io.miso.app.terminal.Table;
 import io.miso.app.value.ElementWord.Kinds;
-import io.miso.sdk.CrdtChange;
 import io.miso.sdk.Element;
-import io.miso.sdk.ElementType;
 import io.miso.sdk.MapValue;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.proxy.DataTypes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * {@link JsonLine} takes, with maps as in the files of {@code MISO_EXPORT_DIR}.
  */
 public final class ValueLines {
-  private static final ElementType<Element> ANY = ElementType.ELEMENT;
 
   private ValueLines() {}
 
@@ -78,7 +76,7 @@ public final class ValueLines {
       return "of a type that this release does not know";
     }
     try {
-      return json(in(map, key, kind.get()));
+      return json(DataTypes.value(map, key, kind.get()));
     } catch (MisoException.OutOfRange e) {
       return String.valueOf(e.getMessage());
     }
@@ -106,45 +104,6 @@ public final class ValueLines {
     members.put("type", kind.label());
     members.put("value", value == null ? null : json(value));
     return members;
-  }
-
-  /** What is under a key. */
-  public static Object in(MapValue<Element> map, Element key, CrdtKind kind) {
-    return switch (kind) {
-      case GCOUNTER -> map.getGCounter(key);
-      case PNCOUNTER -> map.getPNCounter(key);
-      case EW_FLAG -> map.getEWFlag(key);
-      case DW_FLAG -> map.getDWFlag(key);
-      case GSET -> map.getGSet(key, ANY);
-      case OR_SET -> map.getORSet(key, ANY);
-      case RW_SET -> map.getRWSet(key, ANY);
-      case MV_REGISTER -> map.getMVRegister(key, ANY);
-      case LWW_REGISTER -> map.getLWWRegister(key, ANY);
-      case MAX_REGISTER -> map.getMaxRegister(key, ANY);
-      case MIN_REGISTER -> map.getMinRegister(key, ANY);
-      case OR_MAP -> map.getORMap(key, ANY);
-      case BOUNDED_COUNTER ->
-        throw new IllegalStateException("a map holds no BoundedCounter, but one under " + key);
-    };
-  }
-
-  /** What a CRDT was told to hold. */
-  public static Object in(CrdtChange change, CrdtKind kind) {
-    return switch (kind) {
-      case GCOUNTER -> change.getGCounter();
-      case PNCOUNTER -> change.getPNCounter();
-      case BOUNDED_COUNTER -> change.getBoundedCounter();
-      case EW_FLAG -> change.getEWFlag();
-      case DW_FLAG -> change.getDWFlag();
-      case GSET -> change.getGSet(ANY);
-      case OR_SET -> change.getORSet(ANY);
-      case RW_SET -> change.getRWSet(ANY);
-      case MV_REGISTER -> change.getMVRegister(ANY);
-      case LWW_REGISTER -> change.getLWWRegister(ANY);
-      case MAX_REGISTER -> change.getMaxRegister(ANY);
-      case MIN_REGISTER -> change.getMinRegister(ANY);
-      case OR_MAP -> change.getORMap(ANY);
-    };
   }
 
   private static List<Map<String, @Nullable Object>> entries(MapValue<Element> map) {

@@ -49,17 +49,6 @@ public sealed interface OpResult {
   /** One value of a map. */
   record Entry(Op.Field field, OpResult value) {}
 
-  /** What a CRDT answers that was never written. */
-  static OpResult absent(CrdtKind kind) {
-    return switch (kind) {
-      case GCOUNTER, PNCOUNTER, BOUNDED_COUNTER -> new Count(0);
-      case EW_FLAG, DW_FLAG -> new Flag(false);
-      case GSET, OR_SET, RW_SET, MV_REGISTER, LWW_REGISTER, MAX_REGISTER, MIN_REGISTER ->
-        new Values(List.of());
-      case OR_MAP -> new Entries(List.of());
-    };
-  }
-
   /**
    * This.
    *

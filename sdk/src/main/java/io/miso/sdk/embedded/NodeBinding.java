@@ -8,6 +8,7 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Reading;
+import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
@@ -111,8 +112,8 @@ final class NodeBinding implements Binding {
       CrdtKey key, Update update, Crdt<?> before, Function<OpResult, T> answer) {
     return NodeCall.CHANGE.told(
         open().update(key, update),
-        outcome ->
-            answer.apply(Outcomes.answer(Reading.after(update, before, Outcomes.state(outcome)))));
+        outcome -> answer.apply(
+            Outcomes.answer(StepResult.after(update, before, Outcomes.state(outcome)))));
   }
 
   @Override

@@ -42,30 +42,27 @@ final class NodeUpdates {
   private NodeUpdates() {}
 
   static Question question(Op.Read read) {
-    boolean whole = read.what() instanceof Op.What.Whole;
-    if (whole && read.path().isEmpty()) {
+    Op.What what = read.what();
+    if (what.kind() == Op.What.Kind.WHOLE && read.path().isEmpty()) {
       return Question.WHOLE;
     }
-    List<Field> path = read.path().stream().map(NodeUpdates::field).toList();
-    if (read.what() instanceof Op.What.Contains contains) {
-      return new Question(path, new Question.Contains(value(contains.element())));
-    }
-    if (read.what() instanceof Op.What.Range range) {
-      return new Question(
-          path,
-          new Question.Range(
-              range.from() == null ? null : value(range.from()),
-              range.until() == null ? null : value(range.until()),
-              range.prefix(),
-              RANGE_WEIGHT));
-    }
-    if (read.what() instanceof Op.What.End) {
-      return new Question(path, new Question.End());
-    }
-    if (whole || read.what() instanceof Op.What.Count) {
-      return new Question(path, whole ? WHOLE : COUNT);
-    }
-    throw new IllegalArgumentException("unknown read: " + read.what());
+    return new Question(
+        read.path().stream().map(NodeUpdates::field).toList(),
+        switch (what.kind()) {
+          case WHOLE -> WHOLE;
+          case CONTAINS -> new Question.Contains(value(((Op.What.Contains) what).element()));
+          case EXPIRY -> new Question.End();
+          case COUNT -> COUNT;
+          case RANGE -> range((Op.What.Range) what);
+        });
+  }
+
+  private static Question.Range range(Op.What.Range range) {
+    return new Question.Range(
+        range.from() == null ? null : value(range.from()),
+        range.until() == null ? null : value(range.until()),
+        range.prefix(),
+        RANGE_WEIGHT);
   }
 
   static Step step(Op op) {
@@ -76,42 +73,33 @@ final class NodeUpdates {
   }
 
   static Update update(Op op) {
-    if (op instanceof Op.Add add) {
-      return add.amount() < 0
-          ? new Update.CounterSubtract(-add.amount())
-          : new Update.CounterAdd(add.amount());
-    }
-    if (op instanceof Op.AddElement add) {
-      return new Update.SetAdd(value(add.element()));
-    }
-    if (op instanceof Op.RemoveElement remove) {
-      return new Update.SetRemove(value(remove.element()));
-    }
-    if (op instanceof Op.Assign assign) {
-      return new Update.RegisterAssign(value(assign.value()));
-    }
-    if (op instanceof Op.Enable enable) {
-      return new Update.FlagAssign(enable.enabled());
-    }
-    if (op instanceof Op.UpdateField inner) {
-      return new Update.MapUpdate(field(inner.field()), update(inner.op()));
-    }
-    if (op instanceof Op.RemoveKey remove) {
-      return new Update.MapRemove(value(remove.key()));
-    }
-    if (op instanceof Op.Transfer transfer) {
-      return new Update.RightsTransfer(node(transfer.toNodeId()), transfer.amount());
-    }
-    if (op instanceof Op.Expire end) {
-      return end(end);
-    }
-    if (op instanceof Op.Lasting lasting) {
-      return new Update.Lasting(update(lasting.op()), end(lasting.end()));
-    }
-    if (op instanceof Op.Delete) {
-      return new Update.Delete();
-    }
-    throw new IllegalArgumentException("expected a write operation, got " + op);
+    return switch (op.kind()) {
+      case ADD -> {
+        long amount = ((Op.Add) op).amount();
+        yield amount < 0 ? new Update.CounterSubtract(-amount) : new Update.CounterAdd(amount);
+      }
+      case ADD_ELEMENT -> new Update.SetAdd(value(((Op.AddElement) op).element()));
+      case REMOVE_ELEMENT -> new Update.SetRemove(value(((Op.RemoveElement) op).element()));
+      case ASSIGN -> new Update.RegisterAssign(value(((Op.Assign) op).value()));
+      case ENABLE -> new Update.FlagAssign(((Op.Enable) op).enabled());
+      case UPDATE_FIELD -> {
+        Op.UpdateField inner = (Op.UpdateField) op;
+        yield new Update.MapUpdate(field(inner.field()), update(inner.op()));
+      }
+      case REMOVE_KEY -> new Update.MapRemove(value(((Op.RemoveKey) op).key()));
+      case TRANSFER -> {
+        Op.Transfer transfer = (Op.Transfer) op;
+        yield new Update.RightsTransfer(node(transfer.toNodeId()), transfer.amount());
+      }
+      case DELETE -> new Update.Delete();
+      case EXPIRE -> end((Op.Expire) op);
+      case WITH_TTL -> {
+        Op.Lasting lasting = (Op.Lasting) op;
+        yield new Update.Lasting(update(lasting.op()), end(lasting.end()));
+      }
+      case READ, READ_RIGHTS ->
+        throw new IllegalArgumentException("expected a write operation, got " + op);
+    };
   }
 
   private static Update.Expire end(Op.Expire end) {
@@ -121,9 +109,9 @@ final class NodeUpdates {
   }
 
   private static Field field(Op.Field field) {
-    if (field.kind() == CrdtKind.BOUNDED_COUNTER) {
+    if (field.kind().has(CrdtKind.Trait.NOT_IN_MAPS)) {
       throw new MisoException.InvalidRequest(
-          "field", "field: a map cannot contain a BoundedCounter");
+          "field", "field: a map cannot contain a " + field.kind().label());
     }
     return new Field(value(field.key()), type(field.kind()));
   }

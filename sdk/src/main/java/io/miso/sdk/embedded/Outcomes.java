@@ -10,6 +10,7 @@ import io.miso.node.engine.types.NameFields;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Reading;
+import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.StepResult;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class Outcomes {
 
   private static final OpResult DONE = new OpResult.Done();
+
+  private static final Translator TRANSLATOR = new Translator();
 
   private Outcomes() {}
 
@@ -65,53 +68,22 @@ final class Outcomes {
     if (result instanceof StepResult.State && op instanceof Op.ReadRights) {
       return new OpResult.Count(0); // nobody has written the counter
     }
-    if (result instanceof StepResult.Count count) {
-      return new OpResult.Count(count.value());
-    }
-    if (result instanceof StepResult.Flag flag) {
-      return new OpResult.Flag(flag.value());
-    }
-    if (result instanceof StepResult.Refused refused) {
-      return new OpResult.Refused(refusal(refused.refused()));
-    }
-    if (result instanceof StepResult.Done) {
-      return DONE;
-    }
-    throw new IllegalArgumentException("unknown result " + result + " for " + op);
+    return result.accept(TRANSLATOR);
   }
 
-  /** What a reading says. */
+  /** Translates the result of a write, or throws its error. */
+  static OpResult answer(StepResult result) {
+    return result.accept(TRANSLATOR).told();
+  }
+
+  /** Translates a reading, or throws its error. */
   static OpResult answer(Reading reading) {
     return value(reading).told();
   }
 
-  /** What a reading says; one that cannot be told as well. */
+  /** Translates a reading. An error becomes {@link OpResult.Refused}. */
   static OpResult value(Reading reading) {
-    if (reading instanceof Reading.Count count) {
-      return new OpResult.Count(count.value());
-    }
-    if (reading instanceof Reading.Flag flag) {
-      return new OpResult.Flag(flag.value());
-    }
-    if (reading instanceof Reading.Values values) {
-      return new OpResult.Values(values.values().stream().map(Outcomes::element).toList());
-    }
-    if (reading instanceof Reading.Range range) {
-      return new OpResult.Range(
-          range.values().stream().map(Outcomes::element).toList(),
-          range.next() == null ? null : element(range.next()));
-    }
-    if (reading instanceof Reading.Entries entries) {
-      return new OpResult.Entries(
-          entries.entries().stream().map(Outcomes::entry).toList());
-    }
-    if (reading instanceof Reading.Untold untold) {
-      return new OpResult.Refused(refusal(untold.refused()));
-    }
-    if (reading instanceof Reading.Done) {
-      return DONE;
-    }
-    throw new IllegalArgumentException("unknown result: " + reading);
+    return reading.accept(TRANSLATOR);
   }
 
   private static OpResult.Entry entry(Reading.Entry entry) {
@@ -167,5 +139,43 @@ final class Outcomes {
         yield members;
       }
     };
+  }
+
+  private static final class Translator implements ResultVisitor<OpResult> {
+    @Override
+    public OpResult done() {
+      return DONE;
+    }
+
+    @Override
+    public OpResult count(long value) {
+      return new OpResult.Count(value);
+    }
+
+    @Override
+    public OpResult flag(boolean value) {
+      return new OpResult.Flag(value);
+    }
+
+    @Override
+    public OpResult values(List<Value> values) {
+      return new OpResult.Values(values.stream().map(Outcomes::element).toList());
+    }
+
+    @Override
+    public OpResult entries(List<Reading.Entry> entries) {
+      return new OpResult.Entries(entries.stream().map(Outcomes::entry).toList());
+    }
+
+    @Override
+    public OpResult range(List<Value> values, @Nullable Value next) {
+      return new OpResult.Range(
+          values.stream().map(Outcomes::element).toList(), next == null ? null : element(next));
+    }
+
+    @Override
+    public OpResult refused(Outcome.Refused refused, boolean applied) {
+      return new OpResult.Refused(refusal(refused));
+    }
   }
 }

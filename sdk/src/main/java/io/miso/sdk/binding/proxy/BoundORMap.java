@@ -32,7 +32,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed, ORMap<K> {
   }
 
   @Override
-  Place place(K key, CrdtKind kind) {
+  public Place place(K key, CrdtKind kind) {
     return place.field(keys.encode(key), kind);
   }
 

@@ -42,7 +42,7 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
 
   /** By the names that a list has for them; a newer node may list others. */
   private static final Map<String, CrdtKind> EXPIRING = Arrays.stream(CrdtKind.values())
-      .filter(kind -> kind != CrdtKind.BOUNDED_COUNTER)
+      .filter(kind -> !kind.has(CrdtKind.Trait.NO_EXPIRY))
       .collect(Collectors.toUnmodifiableMap(CrdtKind::name, kind -> kind));
 
   BoundObject(Way way, String id) {

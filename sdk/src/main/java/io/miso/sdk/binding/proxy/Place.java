@@ -79,14 +79,9 @@ record Place(
     return way.perform(root, outer, answer);
   }
 
-  /** With the end, where it is a change of content. */
+  /** Adds the expiry time to the operation, if it writes content. */
   static Op renewed(Op op, Op.Expire end) {
-    boolean isOfContent = op.changes()
-        && !(op instanceof Op.Expire
-            || op instanceof Op.Lasting
-            || op instanceof Op.Transfer
-            || op instanceof Op.Delete);
-    return isOfContent ? new Op.Lasting(op, end) : op;
+    return op.takesTtl() ? new Op.Lasting(op, end) : op;
   }
 
   /** A change that is answered by nothing but that it is done. */

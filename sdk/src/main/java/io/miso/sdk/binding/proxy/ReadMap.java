@@ -1,8 +1,8 @@
 package io.miso.sdk.binding.proxy;
 
+import io.miso.sdk.CrdtChange;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
-import io.miso.sdk.MapValue;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
@@ -13,13 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What a map holds. */
-final class ReadMap<K> implements MapValue<K> {
+final class ReadMap<K> implements DataTypes.Fields<K> {
 
   private final Place place;
   private final ElementType<K> keyType;
@@ -74,71 +73,12 @@ final class ReadMap<K> implements MapValue<K> {
   }
 
   @Override
-  public long getGCounter(K key) {
-    return at(key, CrdtKind.GCOUNTER).getGCounter();
-  }
-
-  @Override
-  public long getPNCounter(K key) {
-    return at(key, CrdtKind.PNCOUNTER).getPNCounter();
-  }
-
-  @Override
-  public <E> Set<E> getGSet(K key, ElementType<E> type) {
-    return at(key, CrdtKind.GSET).getGSet(type);
-  }
-
-  @Override
-  public <E> Set<E> getORSet(K key, ElementType<E> type) {
-    return at(key, CrdtKind.OR_SET).getORSet(type);
-  }
-
-  @Override
-  public <E> Set<E> getRWSet(K key, ElementType<E> type) {
-    return at(key, CrdtKind.RW_SET).getRWSet(type);
-  }
-
-  @Override
-  public <E> Set<E> getMVRegister(K key, ElementType<E> type) {
-    return at(key, CrdtKind.MV_REGISTER).getMVRegister(type);
-  }
-
-  @Override
-  public <E> Optional<E> getLWWRegister(K key, ElementType<E> type) {
-    return at(key, CrdtKind.LWW_REGISTER).getLWWRegister(type);
-  }
-
-  @Override
-  public <E> Optional<E> getMaxRegister(K key, ElementType<E> type) {
-    return at(key, CrdtKind.MAX_REGISTER).getMaxRegister(type);
-  }
-
-  @Override
-  public <E> Optional<E> getMinRegister(K key, ElementType<E> type) {
-    return at(key, CrdtKind.MIN_REGISTER).getMinRegister(type);
-  }
-
-  @Override
-  public boolean getEWFlag(K key) {
-    return at(key, CrdtKind.EW_FLAG).getEWFlag();
-  }
-
-  @Override
-  public boolean getDWFlag(K key) {
-    return at(key, CrdtKind.DW_FLAG).getDWFlag();
-  }
-
-  @Override
-  public <J> MapValue<J> getORMap(K key, ElementType<J> innerKeys) {
-    return at(key, CrdtKind.OR_MAP).getORMap(innerKeys);
-  }
-
-  @Override
   public String toString() {
     return content.toString();
   }
 
-  private BoundChange at(K key, CrdtKind kind) {
+  @Override
+  public CrdtChange at(K key, CrdtKind kind) {
     Element name = keyType.encode(key);
     return new BoundChange(place.field(name, kind), content.get(new Op.Field(name, kind)));
   }

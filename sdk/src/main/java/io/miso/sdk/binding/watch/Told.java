@@ -120,7 +120,7 @@ public abstract class Told<V> {
         Watcher<? super V> watcher,
         Function<OpResult, V> read) {
       super(path, watcher);
-      this.absent = OpResult.absent(kind);
+      this.absent = kind.emptyValue();
       this.read = read;
     }
 

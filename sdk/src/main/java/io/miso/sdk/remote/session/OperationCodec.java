@@ -29,44 +29,37 @@ public final class OperationCodec {
 
   public static Operation encode(Op op) {
     Operation.Builder operation = Operation.newBuilder();
-    if (op instanceof Op.Add add) {
-      operation.setAdd(add.amount());
-    } else if (op instanceof Op.Read read && read.what() instanceof Op.What.End) {
-      ReadEnd.Builder end = ReadEnd.newBuilder();
-      read.path().forEach(field -> end.addPath(field(field)));
-      operation.setReadEnd(end);
-    } else if (op instanceof Op.Read read) {
-      operation.setRead(read(read));
-    } else if (op instanceof Op.AddElement add) {
-      operation.setAddElement(ElementCodec.encode(add.element()));
-    } else if (op instanceof Op.RemoveElement remove) {
-      operation.setRemoveElement(ElementCodec.encode(remove.element()));
-    } else if (op instanceof Op.Assign assign) {
-      operation.setAssign(ElementCodec.encode(assign.value()));
-    } else if (op instanceof Op.Enable enable) {
-      operation.setEnable(enable.enabled());
-    } else if (op instanceof Op.UpdateField update) {
-      operation.setUpdateField(UpdateField.newBuilder()
-          .setField(field(update.field()))
-          .setOperation(encode(update.op())));
-    } else if (op instanceof Op.RemoveKey remove) {
-      operation.setRemoveKey(ElementCodec.encode(remove.key()));
-    } else if (op instanceof Op.Transfer transfer) {
-      operation.setTransfer(
-          Transfer.newBuilder().setToNodeId(transfer.toNodeId()).setAmount(transfer.amount()));
-    } else if (op instanceof Op.Expire end) {
-      operation.setExpire(end(end));
-    } else if (op instanceof Op.Lasting lasting) {
-      operation.setLasting(
-          Lasting.newBuilder().setOperation(encode(lasting.op())).setEnd(end(lasting.end())));
-    } else if (op instanceof Op.ReadRights) {
-      operation.setReadRights(ReadRights.getDefaultInstance());
-    } else if (op instanceof Op.Delete) {
-      operation.setDelete(Delete.getDefaultInstance());
-    } else {
-      throw new IllegalArgumentException("unknown operation: " + op);
-    }
-    return operation.build();
+    Operation.Builder encoded = switch (op.kind()) {
+      case READ -> read((Op.Read) op, operation);
+      case READ_RIGHTS -> operation.setReadRights(ReadRights.getDefaultInstance());
+      case ADD -> operation.setAdd(((Op.Add) op).amount());
+      case ADD_ELEMENT ->
+        operation.setAddElement(ElementCodec.encode(((Op.AddElement) op).element()));
+      case REMOVE_ELEMENT ->
+        operation.setRemoveElement(ElementCodec.encode(((Op.RemoveElement) op).element()));
+      case ASSIGN -> operation.setAssign(ElementCodec.encode(((Op.Assign) op).value()));
+      case ENABLE -> operation.setEnable(((Op.Enable) op).enabled());
+      case UPDATE_FIELD -> {
+        Op.UpdateField update = (Op.UpdateField) op;
+        yield operation.setUpdateField(UpdateField.newBuilder()
+            .setField(field(update.field()))
+            .setOperation(encode(update.op())));
+      }
+      case REMOVE_KEY -> operation.setRemoveKey(ElementCodec.encode(((Op.RemoveKey) op).key()));
+      case TRANSFER -> {
+        Op.Transfer transfer = (Op.Transfer) op;
+        yield operation.setTransfer(
+            Transfer.newBuilder().setToNodeId(transfer.toNodeId()).setAmount(transfer.amount()));
+      }
+      case DELETE -> operation.setDelete(Delete.getDefaultInstance());
+      case EXPIRE -> operation.setExpire(end((Op.Expire) op));
+      case WITH_TTL -> {
+        Op.Lasting lasting = (Op.Lasting) op;
+        yield operation.setLasting(
+            Lasting.newBuilder().setOperation(encode(lasting.op())).setEnd(end(lasting.end())));
+      }
+    };
+    return encoded.build();
   }
 
   /** Operations that are applied all or none. */
@@ -102,19 +95,19 @@ public final class OperationCodec {
     return Expire.newBuilder().setAfterMs(end.afterMs()).setAtMs(end.atMs());
   }
 
-  private static Read read(Op.Read asked) {
+  private static Operation.Builder read(Op.Read asked, Operation.Builder operation) {
     Read.Builder read = Read.newBuilder();
     asked.path().forEach(field -> read.addPath(field(field)));
-    if (asked.what() instanceof Op.What.Contains contains) {
-      read.setContains(ElementCodec.encode(contains.element()));
-    } else if (asked.what() instanceof Op.What.Count) {
-      read.setCount(Count.getDefaultInstance());
-    } else if (asked.what() instanceof Op.What.Range range) {
-      read.setRange(range(range));
-    } else if (!(asked.what() instanceof Op.What.Whole)) {
-      throw new IllegalArgumentException("unknown read: " + asked.what());
-    }
-    return read.build();
+    Op.What what = asked.what();
+    return switch (what.kind()) {
+      case WHOLE -> operation.setRead(read);
+      case CONTAINS ->
+        operation.setRead(
+            read.setContains(ElementCodec.encode(((Op.What.Contains) what).element())));
+      case COUNT -> operation.setRead(read.setCount(Count.getDefaultInstance()));
+      case RANGE -> operation.setRead(read.setRange(range((Op.What.Range) what)));
+      case EXPIRY -> operation.setReadEnd(ReadEnd.newBuilder().addAllPath(read.getPathList()));
+    };
   }
 
   private static Range.Builder range(Op.What.Range asked) {
