@@ -8,6 +8,7 @@ import { requireName } from "./names";
 import { Place } from "./place";
 import { type MapEntry, countOf, flagOf, mapEntries, mapKeys } from "./reading";
 import { type ScanRange, scan } from "./scan";
+import type { TypeName } from "./types";
 import { NOTHING, type Watch } from "./watch";
 import type { Way } from "./way";
 
@@ -89,7 +90,7 @@ function typed<E>(type: ElementType<E> | undefined): ElementType<E> {
 }
 
 /** The CRDTs of an object: all types that a map can hold, and bounded counters. */
-export class ObjectCrdts extends Crdts<string> {
+export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}`, unknown> {
   /** @internal */
   constructor(
     private readonly way: Way,

@@ -3,14 +3,14 @@ import { ObjectCrdts } from "./crdts";
 import { Delivering, Delivery } from "./delivery";
 import { InvalidRequest } from "./errors";
 import { after, at, endOf, expire, never } from "./expiry";
-import { CrdtType, type Expire, type ListedCrdt, type Response } from "./generated/miso/session/v1/session";
+import type { Expire, ListedCrdt, Response } from "./generated/miso/session/v1/session";
 import { Renewing } from "./lasting";
 import { requireName, requirePositive, requireText } from "./names";
 import { type Holders, holdersOf } from "./nodes";
 import { Place } from "./place";
 import { type CrdtChange, changeOf, unexpected } from "./reading";
 import { Question, type RequestKind } from "./session/requests";
-import { type TypeName, typeName } from "./types";
+import { type TypeName, dataType, typeName } from "./types";
 import { ObjectLens, type Watch } from "./watch";
 import type { Direct } from "./way";
 
@@ -207,7 +207,7 @@ export class StatefulObject extends ObjectCrdts {
   /** Returns the CRDTs that can expire. Types that this SDK does not know are included: the node decides about them. */
   private expiring(crdts: ListedCrdt[]): Place[] {
     return crdts
-      .filter(({ type }) => type !== CrdtType.BOUNDED_COUNTER)
+      .filter(({ type }) => dataType(type)?.canExpire !== false)
       .map(({ name, type }) => Place.of(this.direct, this.id, name, type));
   }
 

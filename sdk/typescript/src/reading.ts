@@ -1,18 +1,33 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Value, fromWire, shortest } from "./element";
 import { OutOfRange, WrongType } from "./errors";
-import type { Change, Entry, Result, Value as WireValue } from "./generated/miso/session/v1/session";
+import type { Change, CrdtType, Entry, Result, Value as WireValue } from "./generated/miso/session/v1/session";
 import { type Endings, UnexpectedResult } from "./session/endings";
-import { CrdtType } from "./generated/miso/session/v1/session";
-import { type TypeName, typeName } from "./types";
+import { type Form, type KnownType, dataType, typeName } from "./types";
 
 /** A value with its data type, as a discriminated union. If the value is unreadable, accessing `value` throws the reason. */
 export type Reading =
-  | { readonly type: "GCounter" | "PNCounter" | "BoundedCounter"; readonly value: number | bigint }
-  | { readonly type: "GSet" | "ORSet" | "RWSet" | "MVRegister"; readonly value: Value[] }
-  | { readonly type: "LWWRegister" | "MaxRegister" | "MinRegister"; readonly value: Value | undefined }
-  | { readonly type: "EWFlag" | "DWFlag"; readonly value: boolean }
-  | { readonly type: "ORMap"; readonly value: MapEntry<Value>[] };
+  | { readonly type: NamesOf<"count">; readonly value: number | bigint }
+  | { readonly type: NamesOf<"elements">; readonly value: Value[] }
+  | { readonly type: NamesOf<"single">; readonly value: Value | undefined }
+  | { readonly type: NamesOf<"flag">; readonly value: boolean }
+  | { readonly type: NamesOf<"entries">; readonly value: MapEntry<Value>[] };
+
+type NamesOf<F extends Form> = Extract<KnownType, { form: F }>["name"];
+
+type ValueOf<F extends Form> = Extract<Reading, { type: NamesOf<F> }>["value"];
+
+/** For each form of value: the result for a CRDT that was never written, and the decoder. */
+const FORMS: { [F in Form]: { empty(): Result["kind"]; decode(result: Result, endings: Endings): ValueOf<F> } } = {
+  count: { empty: () => ({ $case: "count", value: 0n }), decode: (result) => shortest(countOf(result)) },
+  flag: { empty: () => ({ $case: "flag", value: false }), decode: flagOf },
+  elements: { empty: () => ({ $case: "values", value: { elements: [] } }), decode: valuesOf },
+  single: { empty: () => ({ $case: "values", value: { elements: [] } }), decode: (result) => valuesOf(result)[0] },
+  entries: {
+    empty: () => ({ $case: "map", value: { entries: [] } }),
+    decode: (result, endings) => mapEntries(result, endings, (key) => key),
+  },
+};
 
 /** An entry of a map. One key can have several entries of different types. */
 export type MapEntry<K> = { readonly key: K } & Reading;
@@ -67,29 +82,13 @@ export function unexpected(expected: string, kind: UnexpectedResult["kind"]): ne
   throw new UnexpectedResult(expected, kind);
 }
 
-/** What a CRDT answers that was never written. */
+/** Returns the result for a CRDT that was never written. */
 export function absent(type: CrdtType): Result {
-  switch (type) {
-    case CrdtType.GCOUNTER:
-    case CrdtType.PNCOUNTER:
-    case CrdtType.BOUNDED_COUNTER:
-      return { kind: { $case: "count", value: 0n } };
-    case CrdtType.EW_FLAG:
-    case CrdtType.DW_FLAG:
-      return { kind: { $case: "flag", value: false } };
-    case CrdtType.OR_MAP:
-      return { kind: { $case: "map", value: { entries: [] } } };
-    case CrdtType.GSET:
-    case CrdtType.OR_SET:
-    case CrdtType.RW_SET:
-    case CrdtType.MV_REGISTER:
-    case CrdtType.LWW_REGISTER:
-    case CrdtType.MAX_REGISTER:
-    case CrdtType.MIN_REGISTER:
-      return { kind: { $case: "values", value: { elements: [] } } };
-    default:
-      throw unknownType(type);
+  const known = dataType(type);
+  if (!known) {
+    throw unknownType(type);
   }
+  return { kind: FORMS[known.form].empty() };
 }
 
 /** What a map holds, in the order of its keys. */
@@ -112,13 +111,13 @@ export function changeOf({ name, type, value }: Change, endings: Endings): CrdtC
 }
 
 function readingOf(type: CrdtType, result: Result, endings: Endings): Reading {
-  const name = typeName(type);
-  if (!name) {
+  const known = dataType(type);
+  if (!known) {
     return untold(type, unknownType(type));
   }
   return result.kind?.$case === "refusal"
     ? untold(type, endings.refused(result.kind.value, false))
-    : ({ type: name, value: valueOf(name, result, endings) } as Reading);
+    : ({ type: known.name, value: FORMS[known.form].decode(result, endings) } as Reading);
 }
 
 function unknownType(type: CrdtType): WrongType {
@@ -131,27 +130,4 @@ function untold(type: CrdtType, why: Error): Reading {
     throw why;
   };
   return Object.defineProperty(reading, "value", { get, enumerable: true }) as Reading;
-}
-
-function valueOf(type: TypeName, result: Result, endings: Endings): Reading["value"] {
-  switch (type) {
-    case "GCounter":
-    case "PNCounter":
-    case "BoundedCounter":
-      return shortest(countOf(result));
-    case "EWFlag":
-    case "DWFlag":
-      return flagOf(result);
-    case "ORMap":
-      return mapEntries(result, endings, (key) => key);
-    case "LWWRegister":
-    case "MaxRegister":
-    case "MinRegister":
-      return valuesOf(result)[0];
-    case "GSet":
-    case "ORSet":
-    case "RWSet":
-    case "MVRegister":
-      return valuesOf(result);
-  }
 }

@@ -1,29 +1,50 @@
 import { CrdtType } from "./generated/miso/session/v1/session";
 
-/** The data types, by the names that they have in this SDK. */
-export const TYPES = {
-  GCounter: CrdtType.GCOUNTER,
-  PNCounter: CrdtType.PNCOUNTER,
-  BoundedCounter: CrdtType.BOUNDED_COUNTER,
-  GSet: CrdtType.GSET,
-  ORSet: CrdtType.OR_SET,
-  RWSet: CrdtType.RW_SET,
-  MVRegister: CrdtType.MV_REGISTER,
-  LWWRegister: CrdtType.LWW_REGISTER,
-  MaxRegister: CrdtType.MAX_REGISTER,
-  MinRegister: CrdtType.MIN_REGISTER,
-  EWFlag: CrdtType.EW_FLAG,
-  DWFlag: CrdtType.DW_FLAG,
-  ORMap: CrdtType.OR_MAP,
-} as const;
+/** The forms that the value of a data type can have. `reading.ts` has the empty value and the decoder of each. */
+export type Form = "count" | "flag" | "elements" | "single" | "entries";
 
-export type TypeName = keyof typeof TYPES;
+interface DataType {
+  /** The name of the class, and of its getter after `get`. */
+  readonly name: string;
+  readonly form: Form;
+  readonly canExpire: boolean;
+}
 
-const NAMES = new Map<CrdtType, TypeName>(Object.entries(TYPES).map(([name, type]) => [type, name as TypeName]));
+type WireName = Exclude<keyof typeof CrdtType, "CRDT_TYPE_UNSPECIFIED" | "UNRECOGNIZED">;
 
-/** `undefined` where this SDK does not know the type. */
+/** The data types, by their names in the protocol. The compiler reports a type of the protocol that is missing. */
+const DATA_TYPES = {
+  GCOUNTER: { name: "GCounter", form: "count", canExpire: true },
+  PNCOUNTER: { name: "PNCounter", form: "count", canExpire: true },
+  BOUNDED_COUNTER: { name: "BoundedCounter", form: "count", canExpire: false },
+  GSET: { name: "GSet", form: "elements", canExpire: true },
+  OR_SET: { name: "ORSet", form: "elements", canExpire: true },
+  RW_SET: { name: "RWSet", form: "elements", canExpire: true },
+  MV_REGISTER: { name: "MVRegister", form: "elements", canExpire: true },
+  LWW_REGISTER: { name: "LWWRegister", form: "single", canExpire: true },
+  MAX_REGISTER: { name: "MaxRegister", form: "single", canExpire: true },
+  MIN_REGISTER: { name: "MinRegister", form: "single", canExpire: true },
+  EW_FLAG: { name: "EWFlag", form: "flag", canExpire: true },
+  DW_FLAG: { name: "DWFlag", form: "flag", canExpire: true },
+  OR_MAP: { name: "ORMap", form: "entries", canExpire: true },
+} as const satisfies Record<WireName, DataType>;
+
+export type KnownType = (typeof DATA_TYPES)[WireName];
+export type TypeName = KnownType["name"];
+
+const BY_NUMBER = new Map<CrdtType, KnownType>(Object.entries(DATA_TYPES).map(([name, type]) => [CrdtType[name as WireName], type]));
+
+/** The numbers of the data types, by their names in this SDK. */
+export const TYPES = Object.fromEntries([...BY_NUMBER].map(([number, { name }]) => [name, number])) as Record<TypeName, CrdtType>;
+
+/** Returns `undefined` if this SDK does not know the type. */
+export function dataType(type: CrdtType): KnownType | undefined {
+  return BY_NUMBER.get(type);
+}
+
+/** Returns `undefined` if this SDK does not know the type. */
 export function typeName(type: CrdtType): TypeName | undefined {
-  return NAMES.get(type);
+  return dataType(type)?.name;
 }
 
 /** One CRDT of the function. */

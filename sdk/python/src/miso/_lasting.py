@@ -8,11 +8,11 @@ from typing import Any
 
 from ._durations import Duration
 from ._ends import after, lasting
-from ._places import BOUNDED_COUNTER, TYPES, Ask, Place
+from ._places import TYPES, Ask, Place
 from ._wire import session_pb2 as wire
 from .results import CrdtEntry
 
-_EXPIRING = {kind.name: kind for kind in TYPES.values() if kind is not BOUNDED_COUNTER}
+_EXPIRING = {kind.name: kind for kind in TYPES.values() if kind.can_expire}
 
 
 class Renewal:

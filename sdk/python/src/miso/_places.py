@@ -103,6 +103,7 @@ class Kind(NamedTuple):
     read: Callable[[wire.Result, ElementType[Any]], Any]
     #: The type of that result.
     result: str
+    can_expire: bool = True
 
 
 def _count(told: wire.Result, _of: ElementType[Any]) -> int:
@@ -115,7 +116,7 @@ def _flag(told: wire.Result, _of: ElementType[Any]) -> bool:
 
 G_COUNTER = Kind("GCounter", wire.GCOUNTER, _count, "count")
 PN_COUNTER = Kind("PNCounter", wire.PNCOUNTER, _count, "count")
-BOUNDED_COUNTER = Kind("BoundedCounter", wire.BOUNDED_COUNTER, _count, "count")
+BOUNDED_COUNTER = Kind("BoundedCounter", wire.BOUNDED_COUNTER, _count, "count", can_expire=False)
 G_SET = Kind("GSet", wire.GSET, _values, "values")
 OR_SET = Kind("ORSet", wire.OR_SET, _values, "values")
 RW_SET = Kind("RWSet", wire.RW_SET, _values, "values")
