@@ -3,47 +3,91 @@ package io.miso.crdt;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One use of a name, from its first deadline until its last deadline passes. Every component only grows, so lifetimes with the same id are joined component by
  * component. Times are Unix time in milliseconds.
- *
- * @param id the replica that set the first deadline
- * @param members the replicas whose writes expire with this lifetime, in ascending order
- * @param deadline the deadline. Setting it replaces the observed values, and the latest of concurrent values wins.
- * @param keepUntilMs until when this record is needed as a tombstone, because a peer may show the members' writes until then. It is the latest deadline that
- *     was ever set, or {@link Deadlines#NEVER} if a peer may have the writes without any deadline.
- * @param startMs when the lifetime was opened, or 0 for a {@linkplain #isLegacy() legacy} lifetime
- * @param deletions incremented when the CRDT is deleted and again when the lifetime is reopened, so it is odd after a deletion
  */
-public record Lifetime(
-    ReplicaId id,
-    List<ReplicaId> members,
-    MVRegister deadline,
-    long keepUntilMs,
-    long startMs,
-    long deletions) {
+public final class Lifetime {
+  private final ReplicaId id;
+  private final List<ReplicaId> members;
+  private final DeadlineRegister deadline;
+  private final long keepUntilMs;
+  private final long startMs;
+  private final long deletions;
 
-  /** Copies the members. */
-  public Lifetime {
-    members = List.copyOf(members);
+  /**
+   * Creates a lifetime.
+   *
+   * @param id the replica that set the first deadline
+   * @param members the replicas whose writes expire with this lifetime, in ascending order
+   * @param deadline the deadline. Setting it replaces the observed values, and the latest of concurrent values wins.
+   * @param keepUntilMs until when this record is needed as a tombstone, because a peer may show the members' writes until then. It is the latest deadline that
+   *     was ever set, or {@link Deadlines#NEVER} if a peer may have the writes without any deadline.
+   * @param startMs when the lifetime was opened, or 0 for a {@linkplain #isLegacy() legacy} lifetime
+   * @param deletions incremented when the CRDT is deleted and again when the lifetime is reopened, so it is odd after a deletion
+   */
+  public Lifetime(
+      ReplicaId id,
+      List<ReplicaId> members,
+      MVRegister deadline,
+      long keepUntilMs,
+      long startMs,
+      long deletions) {
+    this(id, members, DeadlineRegister.of(deadline), keepUntilMs, startMs, deletions);
+  }
+
+  private Lifetime(
+      ReplicaId id,
+      List<ReplicaId> members,
+      DeadlineRegister deadline,
+      long keepUntilMs,
+      long startMs,
+      long deletions) {
+    this.id = id;
+    this.members = List.copyOf(members);
+    this.deadline = deadline;
+    this.keepUntilMs = keepUntilMs;
+    this.startMs = startMs;
+    this.deletions = deletions;
+  }
+
+  public ReplicaId id() {
+    return id;
+  }
+
+  public List<ReplicaId> members() {
+    return members;
+  }
+
+  public MVRegister deadline() {
+    return deadline.toRegister();
+  }
+
+  public long keepUntilMs() {
+    return keepUntilMs;
+  }
+
+  public long startMs() {
+    return startMs;
+  }
+
+  public long deletions() {
+    return deletions;
   }
 
   /** Returns a lifetime that has no members and no deadline yet. */
   static Lifetime create(ReplicaId id) {
-    return new Lifetime(id, List.of(), MVRegister.empty(), 0, 0, 0);
+    return new Lifetime(id, List.of(), DeadlineRegister.EMPTY, 0, 0, 0);
   }
 
   /** Returns the latest of the current deadlines. */
   long deadlineMs() {
-    long latest = Long.MIN_VALUE;
-    for (Live<Value> live : deadline.store().dots()) {
-      latest = Math.max(
-          latest, live.write() instanceof Value.Whole whole ? whole.value() : Deadlines.NEVER);
-    }
-    return latest == Long.MIN_VALUE ? Deadlines.NEVER : latest;
+    return deadline.deadlineMs();
   }
 
   /** Returns true if this follows the rules of release 0.2: all writes of its members expire, whenever they were made, and no others. */
@@ -74,7 +118,7 @@ public record Lifetime(
   }
 
   Lifetime withDeadline(ReplicaId setter, long deadlineMs) {
-    MVRegister assigned = deadline.overwritten(setter, Value.of(deadlineMs));
+    DeadlineRegister assigned = deadline.assign(setter, deadlineMs);
     return new Lifetime(
         id, members, assigned, Math.max(keepUntilMs, deadlineMs), startMs, deletions);
   }
@@ -128,7 +172,7 @@ public record Lifetime(
 
   /** A legacy lifetime has the same digest as in release 0.2, so that the two releases can compare states. */
   long digest() {
-    long sum = Hash.of(Hash.of(id), deadline.digest(), keepUntilMs);
+    long sum = Hash.of(Hash.of(id), deadline().digest(), keepUntilMs);
     for (ReplicaId member : members) {
       sum += Hash.of(Hash.of(id), Hash.of(member));
     }
@@ -137,5 +181,29 @@ public record Lifetime(
 
   long weight() {
     return 20 + 2L * members.size() + deadline.weight();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || (other instanceof Lifetime that
+            && keepUntilMs == that.keepUntilMs
+            && startMs == that.startMs
+            && deletions == that.deletions
+            && deadline.equals(that.deadline)
+            && id.equals(that.id)
+            && members.equals(that.members));
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(id, members, deadline, keepUntilMs, startMs, deletions);
+  }
+
+  @Override
+  public String toString() {
+    return "Lifetime[id=" + id + ", members=" + members + ", deadline=" + deadline()
+        + ", keepUntilMs=" + keepUntilMs + ", startMs=" + startMs + ", deletions=" + deletions
+        + "]";
   }
 }
