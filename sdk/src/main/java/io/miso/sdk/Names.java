@@ -27,12 +27,19 @@ public final class Names {
    * @throws MisoException.InvalidRequest if the string contains a lone surrogate
    */
   public static String requireWellFormed(String field, String text) {
-    for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
-      if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i)) && !isPaired(text, i)) {
         throw new MisoException.InvalidRequest(
             field, field + ": contains a lone surrogate, which cannot be encoded as UTF-8");
       }
     }
     return text;
+  }
+
+  private static boolean isPaired(String text, int index) {
+    int high = Character.isHighSurrogate(text.charAt(index)) ? index : index - 1;
+    return high >= 0
+        && high + 1 < text.length()
+        && Character.isSurrogatePair(text.charAt(high), text.charAt(high + 1));
   }
 }
