@@ -19,6 +19,7 @@ import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Family;
 import io.miso.sdk.binding.CrdtKind.Trait;
 import io.miso.sdk.binding.proxy.DataTypes;
+import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -155,7 +156,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   private <P> P proxy(Family expected) {
     if (kind.family() != expected) {
-      throw isNot("the family " + expected);
+      throw isNot("a " + expected.name().toLowerCase(Locale.ROOT).replace("_", " "));
     }
     requirePossible();
     return (P) DataTypes.proxy(around, key, kind);
