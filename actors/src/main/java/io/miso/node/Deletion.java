@@ -1,18 +1,25 @@
 package io.miso.node;
 
 import io.miso.node.actor.Life;
+import io.miso.node.engine.Engine;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Update;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,36 +35,48 @@ record Deletion(
     @Nullable SessionRequest request,
     LongAdder operations) {
 
-  /** What is under a name, of whatever type; an empty name stands for all of the object. */
+  /** Deletes all types under a name, or the whole object if the name is empty. */
   CompletionStage<Integer> of(String name) {
-    CrdtTable table = life.objects().table();
-    return life.objects()
-        .ensureRestored(object, name)
-        .thenCompose(restored ->
-            delete(name.isEmpty() ? table.ofObject(object) : table.ofName(object, name)));
+    Engine engine = life.objects();
+    return engine.ensureRestored(object, name).thenCompose(restored -> {
+      if (name.isEmpty()
+          || (engine.table().here(object, name).isEmpty()
+              && engine.table().countEvicted(object) > 0)) {
+        return engine.scan(() -> delete(name)).thenCompose(deleted -> deleted);
+      }
+      return delete(name);
+    });
   }
 
-  private CompletionStage<Integer> delete(List<CrdtHandle> handles) {
+  private CompletionStage<Integer> delete(String name) {
     if (deadline.isPast(life.node().clock())) {
       return CompletableFuture.failedStage(new DeadlinePassedException());
     }
-    ObjectChange change = new ObjectChange(life, operations);
-    int live = 0;
-    for (CrdtHandle handle : handles) {
-      if (request != null && handle.sessions().answerTo(request) != null) {
-        live++;
-        continue;
+    Set<CrdtKey> withContent = new HashSet<>();
+    Set<CrdtKey> toDelete = new LinkedHashSet<>();
+    Consumer<CrdtHandle> select = handle -> {
+      SessionRecords records = handle.sessions();
+      if (request != null && records != null && records.answerTo(request) != null) {
+        withContent.add(handle.key());
+        return;
       }
       Published now = handle.published().asOf(life.node().clock().millis());
-      live += now.isLive() ? 1 : 0;
-      // Otherwise it was already deleted or has expired.
-      if (now.isLive() || now.isEmptyWithDeadline() || handle.isStarted()) {
-        change.add(handle.key(), new Update.Delete(), request);
+      if (now.isLive()) {
+        withContent.add(handle.key());
       }
+      if (now.isLive() || now.isEmptyWithDeadline()) {
+        toDelete.add(handle.key());
+      }
+    };
+    CrdtTable table = life.objects().table();
+    if (name.isEmpty()) {
+      table.forEach(object, select);
+    } else {
+      table.ofName(object, name).forEach(select);
     }
-    int deleted = live;
-    return change
-        .done("the object was only partly deleted; repeat the deletion")
+    int deleted = withContent.size();
+    return new ObjectChange(life.objects(), new Update.Delete(), request, operations)
+        .applyTo(List.copyOf(toDelete), "the object was only partly deleted; repeat the deletion")
         .thenApply(done -> deleted);
   }
 }

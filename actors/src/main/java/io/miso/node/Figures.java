@@ -2,18 +2,14 @@ package io.miso.node;
 
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.StatusResponse;
-import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -32,22 +28,21 @@ record Figures(
     long diskBytes) {
 
   static Figures of(StatusResponse status, CrdtTable table, int sessions, Storage.Commits commits) {
-    Set<ObjectKey> objects = new HashSet<>();
+    int objects = 0;
     Map<CrdtType, Integer> crdts = new EnumMap<>(CrdtType.class);
     for (String function : table.functions()) {
-      objects.addAll(table.aside(function).keySet());
+      objects += table.countObjects(function);
       table.countEvicted(function, crdts);
-      for (CrdtHandle handle : table.here(function)) {
+      table.forEachHere(function, handle -> {
         if (handle.hasContent()) {
-          objects.add(handle.key().object());
           crdts.merge(handle.key().type(), 1, Integer::sum);
         }
-      }
+      });
     }
     String directory = status.getStorage().getDirectory();
     return new Figures(
         status,
-        objects.size(),
+        objects,
         crdts,
         sessions,
         commits,

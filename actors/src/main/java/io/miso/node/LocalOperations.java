@@ -4,7 +4,9 @@ import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.LifeCycle;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.watch.Watch;
@@ -14,6 +16,7 @@ import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.LimitException;
+import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
@@ -25,6 +28,7 @@ import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.Transaction;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
@@ -32,7 +36,7 @@ import io.miso.node.operation.WatchedNames;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.state.Inventory;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +78,7 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<StepResult> add(CrdtKey key, long amount) {
     CompletableFuture<StepResult> reply = reply(told -> told.one(key, true));
-    submit(key, new Operation.Add(new Update.CounterAdd(amount), reply));
+    submit(key, new Operation.Change(new Update.CounterAdd(amount), reply));
     return reply;
   }
 
@@ -99,7 +103,7 @@ public final class LocalOperations implements NodeOperations {
       if (told != null) {
         told.read(key);
       }
-      handle.use().touch();
+      renew(key.object().function());
     }
     return readable.map(Outcome.Done::new);
   }
@@ -137,14 +141,60 @@ public final class LocalOperations implements NodeOperations {
     return told == null ? new CompletableFuture<>() : observing.apply(told);
   }
 
+  @Override
+  public @Nullable Object way(CrdtKey key) {
+    return lives.objects().lifeCycle(key) == LifeCycle.ACTIVE ? lives.table().here(key) : null;
+  }
+
   BatchCalls batches() {
     return batches;
   }
 
   @Override
-  public @Nullable Object way(CrdtKey key) {
-    @Nullable CrdtHandle handle = lives.table().here(key);
-    return handle == null ? null : handle.actorOrNull();
+  public <T> CompletionStage<T> transact(
+      ObjectKey object, Collection<String> names, Function<Transaction, T> body) {
+    return transact(object, names, true, body);
+  }
+
+  @Override
+  public CompletionStage<Optional<Crdt<?>>> lookup(ObjectKey object, String name) {
+    return transact(object, List.of(name), false, transaction -> transaction.lookup(name));
+  }
+
+  private <T> CompletionStage<T> transact(
+      ObjectKey object, Collection<String> names, boolean writes, Function<Transaction, T> body) {
+    if (names.stream().anyMatch(String::isEmpty)) {
+      return CompletableFuture.failedStage(
+          new IllegalArgumentException("a name must not be empty"));
+    }
+    CompletableFuture<T> reply = new CompletableFuture<>();
+    batches.begin(reply);
+    if (leaving) {
+      reply.completeExceptionally(new NodeLeftException());
+    } else {
+      operations.increment();
+      lives.objects().transact(object, names, writes, body, reply);
+    }
+    return reply;
+  }
+
+  @Override
+  public CompletionStage<NamePage> names(
+      ObjectKey object, String prefix, String cursor, int limit) {
+    if (limit < 1 || limit > NamePage.MAX_SIZE) {
+      return CompletableFuture.failedStage(new IllegalArgumentException(
+          "the page size must be from 1 to " + NamePage.MAX_SIZE + ", not " + limit));
+    }
+    if (leaving) {
+      return left();
+    }
+    renew(object.function());
+    Engine engine = lives.objects();
+    CompletionStage<Void> fetched = cursor.isEmpty()
+        ? engine.ensureRestored(object, "")
+        : CompletableFuture.completedStage(null);
+    return fetched.thenCompose(done -> engine.scan(() ->
+        engine.table().names().page(object, prefix, cursor, limit, lives.clock().millis())));
   }
 
   @Override
@@ -154,23 +204,17 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public void confirmed(ObjectKey object, String name, SessionRequest request) {
-    CrdtTable table = lives.table();
-    (name.isEmpty() ? table.here(object) : table.ofName(object, name))
-        .forEach(handle -> handle.sessions().confirmed(request));
+    lives.objects().confirmed(object, name, request);
   }
 
   @Override
   public void retainSessions(Predicate<SessionId> known) {
-    CrdtTable table = lives.table();
-    table.functions().stream()
-        .flatMap(function -> table.here(function).stream())
-        .filter(CrdtHandle::hasSessions)
-        .forEach(handle -> handle.sessions().retain(known));
+    lives.objects().retainSessions(known);
   }
 
   @Override
   public void sessionOver(String function, SessionId session) {
-    lives.objects().sessionOver(function, session);
+    lives.objects().sessionOver(session);
   }
 
   /** From now on operations are refused, so that nothing is acknowledged that nobody would be told of. */
@@ -180,7 +224,7 @@ public final class LocalOperations implements NodeOperations {
 
   private void submit(CrdtKey key, Operation operation) {
     if (leaving) {
-      operation.answer(new Refused(Reason.UNAVAILABLE, "", "this node is shutting down"));
+      operation.refuse(new Refused(Reason.UNAVAILABLE, "", "this node is shutting down"));
       return;
     }
     operations.increment();
@@ -236,13 +280,10 @@ public final class LocalOperations implements NodeOperations {
     Life life = lives.current();
     return life.objects()
         .ensureRestored(object, "")
-        .thenApply(restored -> life.objects().table().ofObject(object).stream()
-            .filter(CrdtHandle::listed)
-            .filter(handle -> !handle.published().expires()
-                || handle.published().asOf(life.node().clock().millis()).isLive())
-            .map(CrdtHandle::key)
-            .sorted(Comparator.comparing(CrdtKey::name).thenComparing(CrdtKey::type))
-            .toList());
+        .thenCompose(restored -> life.objects().scan(() -> {
+          long nowMs = life.node().clock().millis();
+          return life.objects().table().keys(object, handle -> CrdtTable.isListed(handle, nowMs));
+        }));
   }
 
   @Override
@@ -253,14 +294,12 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public Watched watch(ObjectKey object, WatchedNames names, Runnable ready) {
     renew(object.function());
-    Life life = lives.current();
-    Watch watch = life.objects().table().watch(object, names, ready);
-    if (leaving) {
-      watch.end(new NodeLeftException());
-      return watch;
+    if (!leaving) {
+      return lives.objects().watch(object, names, ready);
     }
-    watch.beginAfter(life.objects().ensureWatchable(object, names.oneName()));
-    return watch;
+    Watch refused = lives.table().watch(object, names, ready);
+    refused.end(new NodeLeftException());
+    return refused;
   }
 
   @Override
@@ -369,11 +408,11 @@ public final class LocalOperations implements NodeOperations {
   /** Batches that have no answer yet. They take longer on their way than single operations, so a node that leaves waits for them. Thread-safe. */
   static final class BatchCalls {
     private final AtomicLong begun = new AtomicLong();
-    private final Map<Long, CompletableFuture<BatchOutcome>> underWay = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<?>> underWay = new ConcurrentHashMap<>();
 
     /** One more, which is answered so. */
     @SuppressWarnings("FutureReturnValueIgnored") // forgetting it does not fail
-    void begin(CompletableFuture<BatchOutcome> reply) {
+    void begin(CompletableFuture<?> reply) {
       long number = begun.incrementAndGet();
       underWay.put(number, reply);
       reply.whenComplete((outcome, failure) -> underWay.remove(number));

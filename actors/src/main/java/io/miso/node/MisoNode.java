@@ -10,6 +10,7 @@ import io.miso.node.actor.NodeAssembly;
 import io.miso.node.actor.NodeSystem;
 import io.miso.node.endpoint.CallObserver;
 import io.miso.node.endpoint.NodeServices;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
@@ -56,6 +57,7 @@ public final class MisoNode implements AutoCloseable {
   private final Lives lives;
   private final CompletionStage<Void> firstRound;
   private final LocalOperations operations;
+  private final NodeOperations embedded;
   private final NodeServices services;
   private final Listening listening;
   private final String host;
@@ -81,6 +83,7 @@ public final class MisoNode implements AutoCloseable {
     this.lives = lives;
     this.firstRound = lives.node().firstRound().ready();
     this.operations = operations;
+    this.embedded = new EmbeddedOperations(operations, new Callbacks(NodeClock.system()));
     this.services = services;
     this.listening = listening;
     this.host = host;
@@ -158,7 +161,7 @@ public final class MisoNode implements AutoCloseable {
 
   /** Returns the operations that the node offers to local functions. */
   public NodeOperations operations() {
-    return operations;
+    return embedded;
   }
 
   /** Returns a read-only view of the node's contents, for monitoring. */

@@ -10,6 +10,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.japi.function.Function;
 import io.grpc.Status;
+import io.miso.node.actor.EventLoops;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
 import io.miso.node.actor.NodeGuardian;
@@ -206,7 +207,7 @@ final class NodeLauncher {
 
   private void begin(NodeAssembly node) {
     try {
-      system.begin(NodeGuardian.create(node, started));
+      system.begin(NodeGuardian.create(node, started, EventLoops.of(system.system())));
     } catch (RuntimeException e) {
       node.storage().ifPresent(Storage::close);
       throw e;

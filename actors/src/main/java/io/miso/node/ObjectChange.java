@@ -1,7 +1,7 @@
 package io.miso.node;
 
-import io.miso.node.actor.Life;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.Outcome;
@@ -13,65 +13,77 @@ import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** A change of several CRDTs of an object, each by itself: some may be refused where others are changed. */
+/** Applies one update to many CRDTs of an object, a window at a time. It is not atomic: some may be refused while others change. */
 final class ObjectChange {
-  private final Life life;
-  private final LongAdder operations;
-  private final List<CompletableFuture<Outcome>> replies = new ArrayList<>();
+  /** Bounds the evicted replicas that are being loaded at the same time. */
+  private static final int WINDOW = 1_000;
 
-  /** Nothing is changed yet. */
-  ObjectChange(Life life, LongAdder operations) {
-    this.life = life;
+  private final Engine engine;
+  private final Update update;
+  private final @Nullable SessionRequest request;
+  private final LongAdder operations;
+  private boolean anyApplied;
+  private @Nullable Refused refusal;
+  private @Nullable Refused unsaved;
+
+  /** @param request recorded with each change; null if no client will retry */
+  ObjectChange(
+      Engine engine, Update update, @Nullable SessionRequest request, LongAdder operations) {
+    this.engine = engine;
+    this.update = update;
+    this.request = request;
     this.operations = operations;
   }
 
-  /** @param request with which it is recorded; null where nobody asks again */
-  void add(CrdtKey crdt, Update update, @Nullable SessionRequest request) {
-    CompletableFuture<Outcome> reply = new CompletableFuture<>();
-    operations.increment();
-    replies.add(reply);
-    life.objects().submit(crdt, new Operation.Apply(update, Deadline.NONE, request, reply));
-  }
-
   /**
-   * Completes once all are changed, and fails where one is refused.
+   * Completes once all CRDTs are changed, and fails if one was refused.
    *
-   * @param inPart says that others are changed, and what to do
+   * @param inPart the message for the case that only some were changed
    */
-  CompletionStage<Void> done(String inPart) {
-    return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
-        .thenAccept(done -> failure(inPart).ifPresent(failure -> {
-          throw failure;
-        }));
+  CompletionStage<Void> applyTo(List<CrdtKey> keys, String inPart) {
+    CompletionStage<Void> all = applyToWindow(keys, 0);
+    for (int next = WINDOW; next < keys.size(); next += WINDOW) {
+      int from = next;
+      all = all.thenCompose(done -> engine.scan(() -> applyToWindow(keys, from)))
+          .thenCompose(window -> window);
+    }
+    return all.thenRun(() -> {
+      // The disk may fail between two CRDTs. The result must not claim then that nothing changed.
+      if (refusal != null) {
+        throw anyApplied || unsaved != null
+            ? new UnsavedException(inPart + ": " + refusal.message())
+            : new UnavailableException(refusal.message());
+      }
+      if (unsaved != null) {
+        throw new UnsavedException(unsaved.message());
+      }
+    });
   }
 
-  /** The disk may fail between one CRDT and the next: then the answer must not be that nothing was changed. */
-  private Optional<RuntimeException> failure(String inPart) {
-    List<Refused> refused = replies.stream()
-        .map(CompletableFuture::join)
-        .filter(Refused.class::isInstance)
-        .map(Refused.class::cast)
-        .toList();
-    if (refused.isEmpty()) {
-      return Optional.empty();
+  private CompletionStage<Void> applyToWindow(List<CrdtKey> keys, int from) {
+    List<CompletableFuture<Outcome>> replies = new ArrayList<>();
+    for (CrdtKey key : keys.subList(from, Math.min(keys.size(), from + WINDOW))) {
+      CompletableFuture<Outcome> reply = new CompletableFuture<>();
+      operations.increment();
+      replies.add(reply);
+      engine.submit(key, new Operation.Apply(update, Deadline.NONE, request, reply));
     }
-    if (refused.stream().allMatch(each -> each.reason() == Reason.INTERNAL)) {
-      return Optional.of(new UnsavedException(refused.get(0).message()));
+    return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
+        .thenRun(() -> replies.forEach(reply -> count(reply.join())));
+  }
+
+  private void count(Outcome outcome) {
+    if (!(outcome instanceof Refused refused)) {
+      anyApplied = true;
+    } else if (refused.reason() == Reason.INTERNAL) {
+      unsaved = refused;
+    } else if (refusal == null) {
+      refusal = refused;
     }
-    String why = refused.stream()
-        .filter(each -> each.reason() != Reason.INTERNAL)
-        .map(Refused::message)
-        .findFirst()
-        .orElseThrow();
-    boolean isInPart = refused.size() < replies.size()
-        || refused.stream().anyMatch(each -> each.reason() == Reason.INTERNAL);
-    return Optional.of(
-        isInPart ? new UnsavedException(inPart + ": " + why) : new UnavailableException(why));
   }
 }

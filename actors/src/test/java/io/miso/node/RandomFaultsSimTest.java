@@ -6,7 +6,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
@@ -69,7 +69,11 @@ class RandomFaultsSimTest {
         "miso.storage.mode",
         storage.name().toLowerCase(Locale.ROOT),
         "miso.storage.directory",
-        "simulated");
+        "simulated",
+        "miso.engine.activate-after",
+        seed % 2 == 0 ? "1" : "1000000",
+        "miso.engine.event-loops",
+        "2");
     try (RecordedLog log = new RecordedLog();
         SimulatedCluster cluster = SimulatedCluster.of(nodes, seed, settings)) {
       ClusterFaults faults = new ClusterFaults(cluster, random, OBJECT.function(), storage);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;

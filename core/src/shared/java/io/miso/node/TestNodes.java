@@ -33,4 +33,31 @@ public final class TestNodes {
     return new PeerIdentity(
         id(number), 1, "node-" + number, new Seed("10.0.0." + number, 5001), 100 << 20, false);
   }
+
+  /** Returns the same settings with another {@code miso.engine.activate-after}. */
+  public static NodeSettings activatingAfter(int operations, NodeSettings base) {
+    return new NodeSettings(
+        base.nodeName(),
+        base.clusterName(),
+        base.grpcHost(),
+        base.grpcPort(),
+        base.advertisedHost(),
+        base.managementPort(),
+        base.exportDirectory(),
+        base.storage(),
+        base.limits(),
+        base.replication(),
+        base.restore(),
+        base.functions(),
+        base.sessions(),
+        base.defaultSyncTimeout(),
+        base.discovery(),
+        base.peers(),
+        base.logFormat(),
+        base.logLevel(),
+        base.connections(),
+        base.console(),
+        base.security(),
+        new NodeSettings.Engine(base.engine().eventLoops(), operations));
+  }
 }

@@ -9,7 +9,6 @@ import akka.actor.typed.ExtensibleBehavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.PreRestart;
 import akka.actor.typed.Signal;
-import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -20,8 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,26 +28,14 @@ import org.jspecify.annotations.Nullable;
  * one runs out: for the actor of a CRDT, which often lives for some seconds, that is more than all else it does.
  */
 public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<M> {
-  /** How many messages the actor was told; below zero once it is over. It outlives a core that fails. */
-  @SuppressWarnings("serial") // never leaves the process
-  private static final class Told extends AtomicLong {
-    private long toEarlierCores;
-  }
 
-  /** What is told after the end is dropped: a line in the log for each would tell nobody anything. */
-  private record ActorMailbox<M>(ActorRef<M> actor, Told told) implements Mailbox<M> {
+  /** Messages to a stopped actor are dropped silently: a dead letter would only name a lambda. */
+  private record ActorMailbox<M>(ActorRef<M> actor, AtomicBoolean stopped) implements Mailbox<M> {
     @Override
     public void tell(M message) {
-      offer(message);
-    }
-
-    @Override
-    public boolean offer(M message) {
-      if (told.getAndIncrement() < 0) {
-        return false;
+      if (!stopped.get()) {
+        actor.tell(message);
       }
-      actor.tell(message);
-      return true;
     }
   }
 
@@ -67,11 +53,6 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     }
   }
 
-  private static final long OVER = Long.MIN_VALUE;
-
-  /** The last message of an actor whose {@link #ending} was asked for. */
-  private static final Object END = new Object();
-
   private final ActorContext<M> context;
   private final ActorMailbox<M> self;
 
@@ -80,41 +61,40 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   private final Core<M> core;
   private long started;
-  private long heard;
+
   private boolean stopping;
 
-  private CoreActor(ActorContext<M> context, Function<Runner<M>, Core<M>> start, Told told) {
+  private CoreActor(
+      ActorContext<M> context, Function<Runner<M>, Core<M>> start, AtomicBoolean stopped) {
     this.context = context;
-    this.heard = told.toEarlierCores;
-    this.self = new ActorMailbox<>(context.getSelf(), told);
+    this.self = new ActorMailbox<>(context.getSelf(), stopped);
     this.core = start.apply(this);
   }
 
-  /** An actor that stops where its core fails. */
+  /** Returns an actor that stops if its core fails. */
   public static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start) {
-    return create(start, new Told());
+    return create(start, new AtomicBoolean());
   }
 
-  private static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start, Told told) {
-    return Behaviors.setup(context -> new CoreActor<>(context, start, told));
-  }
-
-  /** An actor that makes its core anew where that fails. */
-  public static <M> Behavior<M> lasting(Function<Runner<M>, Core<M>> start) {
-    return lasting(create(start));
-  }
-
-  private static <M> Behavior<M> lasting(Behavior<M> behavior) {
-    return Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart());
+  private static <M> Behavior<M> create(Function<Runner<M>, Core<M>> start, AtomicBoolean stopped) {
+    return Behaviors.setup(context -> new CoreActor<>(context, start, stopped));
   }
 
   /** Starts the actor of a core, without which the one that starts it cannot go on. */
   public static <M> Mailbox<M> startVital(
       ActorContext<?> parent, String name, Function<Runner<M>, Core<M>> start) {
-    Told told = new Told();
-    ActorRef<M> actor = parent.spawn(create(start, told), name, DispatcherSelector.sameAsParent());
+    return startVital(parent, name, start, DispatcherSelector.sameAsParent());
+  }
+
+  static <M> Mailbox<M> startVital(
+      ActorContext<?> parent,
+      String name,
+      Function<Runner<M>, Core<M>> start,
+      DispatcherSelector dispatcher) {
+    AtomicBoolean stopped = new AtomicBoolean();
+    ActorRef<M> actor = parent.spawn(create(start, stopped), name, dispatcher);
     parent.watch(actor);
-    return new ActorMailbox<>(actor, told);
+    return new ActorMailbox<>(actor, stopped);
   }
 
   /** Stops an actor that the parent started, and can go on without from now on. */
@@ -126,17 +106,14 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   /** That of an actor. */
   public static <M> Mailbox<M> mailbox(ActorRef<M> actor) {
-    return new ActorMailbox<>(actor, new Told());
+    return new ActorMailbox<>(actor, new AtomicBoolean());
   }
 
   @Override
   public Behavior<M> receive(TypedActorContext<M> same, M message) {
     if ((Object) message instanceof Timer<?> timer) {
       ranOut(timer);
-    } else if (message == END) {
-      stopping = true;
     } else {
-      heard++;
       core.handle(message);
     }
     return stopping ? Behaviors.stopped() : this;
@@ -144,10 +121,9 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   private void ranOut(Timer<?> timer) {
     @Nullable Timer<M> own = timers == null ? null : timers.get(timer.name);
-    if (own != timer || self.told().getAndIncrement() < 0) {
+    if (own != timer) {
       return;
     }
-    heard++;
     if (own.interval == null) {
       forget(own.name);
     } else {
@@ -160,13 +136,12 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   public Behavior<M> receiveSignal(TypedActorContext<M> same, Signal signal) {
     if (signal instanceof PreRestart) {
       cancelAll();
-      self.told().toEarlierCores = heard;
       core.failed();
       return this;
     }
     if (signal instanceof PostStop) {
       cancelAll();
-      self.told().set(OVER);
+      self.stopped().set(true);
       core.stopped();
       return this;
     }
@@ -237,8 +212,8 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
 
   @Override
   public <N> Mailbox<N> start(String name, Function<Runner<N>, Core<N>> other) {
-    Told told = new Told();
-    return new ActorMailbox<>(spawn(name, create(other, told)), told);
+    AtomicBoolean stopped = new AtomicBoolean();
+    return new ActorMailbox<>(spawn(name, create(other, stopped)), stopped);
   }
 
   @Override
@@ -249,12 +224,6 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   @Override
   public void unwatch(Mailbox<?> vital) {
     context.unwatch(((ActorMailbox<?>) vital).actor());
-  }
-
-  @Override
-  public <N> Mailbox<N> startLasting(String name, Function<Runner<N>, Core<N>> other) {
-    Told told = new Told();
-    return new ActorMailbox<>(spawn(name, lasting(create(other, told))), told);
   }
 
   @Override
@@ -273,17 +242,5 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   @Override
   public void stop() {
     stopping = true;
-  }
-
-  @Override
-  public BooleanSupplier ending() {
-    long all = heard;
-    return () -> {
-      boolean ends = self.told().compareAndSet(all, OVER);
-      if (ends) {
-        self.actor().unsafeUpcast().tell(END);
-      }
-      return ends;
-    };
   }
 }

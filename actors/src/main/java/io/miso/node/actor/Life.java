@@ -4,9 +4,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.discovery.AkkaDetector;
-import io.miso.node.engine.Objects;
-import io.miso.node.engine.ObjectsCore;
-import io.miso.node.engine.table.SavedCopies;
+import io.miso.node.engine.Engine;
 import io.miso.node.function.FunctionScope;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.membership.NodesCore;
@@ -23,12 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A node under one id: its parts, and its actors for objects, for peers, and for the discovery of functions and nodes. */
 public record Life(
     NodeAssembly node,
-    Objects objects,
-    Mailbox<Consumer<ObjectsCore>> registry,
+    Engine objects,
+    List<Mailbox<Runnable>> engineActors,
     Mailbox<Consumer<PeersCore>> peers,
     Mailbox<Consumer<FunctionsCore>> functions,
     Mailbox<Consumer<NodesCore>> nodes) {
@@ -43,12 +42,12 @@ public record Life(
       ActorContext<?> context,
       NodeAssembly node,
       String suffix,
+      @Nullable EventLoops loops,
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
-    Mailbox<Consumer<ObjectsCore>> registry = CoreActor.startVital(
-        context, "objects" + suffix, ObjectsCore.of(node.objectScope(), node.uses()));
-    SavedCopies saved = node.kept().copies().take();
-    registry.tell(all -> all.load(saved));
-    Objects objects = new Objects(node.crdts(), registry);
+    EngineActors host =
+        new EngineActors(context, node.settings().engine().eventLoops(), loops, suffix);
+    Engine objects = new Engine(node.engineScope(), node.uses(), host);
+    objects.load(node.kept().copies().take());
     CompletableFuture<Mailbox<Consumer<NodesCore>>> discovery = new CompletableFuture<>();
     PeerCore.Scope ofPeers = peerScope(node, objects);
     Mailbox<Consumer<PeersCore>> peers = CoreActor.startVital(
@@ -69,7 +68,7 @@ public record Life(
             ofPeers,
             function -> functions.tell(all -> all.held(function)),
             function -> functions.tell(all -> all.released(function)));
-    return new Life(node, objects, registry, peers, functions, nodes);
+    return new Life(node, objects, host.started(), peers, functions, nodes);
   }
 
   /** The latest states of all CRDTs that are not empty, sorted. */
@@ -85,10 +84,11 @@ public record Life(
 
   /** Stops the actors. */
   void end(ActorContext<?> context) {
-    List.of(nodes, functions, peers, registry).forEach(actor -> CoreActor.stop(context, actor));
+    List.of(nodes, functions, peers).forEach(actor -> CoreActor.stop(context, actor));
+    engineActors.forEach(actor -> CoreActor.stop(context, actor));
   }
 
-  private static PeerCore.Scope peerScope(NodeAssembly node, Objects objects) {
+  private static PeerCore.Scope peerScope(NodeAssembly node, Engine objects) {
     return new PeerCore.Scope(
         node.settings(),
         node.clock(),
@@ -125,7 +125,7 @@ public record Life(
 
   private static FunctionsCore.Listeners listeners(
       NodeAssembly node,
-      Objects objects,
+      Engine objects,
       Mailbox<Consumer<PeersCore>> peers,
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
     return new FunctionsCore.Listeners(

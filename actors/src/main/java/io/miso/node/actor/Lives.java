@@ -2,9 +2,9 @@ package io.miso.node.actor;
 
 import akka.actor.typed.ActorRef;
 import io.miso.crdt.Crdt;
-import io.miso.node.engine.Objects;
-import io.miso.node.engine.debounce.Debounce.Delta;
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
@@ -72,7 +72,7 @@ public final class Lives implements Present {
     return current.objects().table();
   }
 
-  public Objects objects() {
+  public Engine objects() {
     return current.objects();
   }
 

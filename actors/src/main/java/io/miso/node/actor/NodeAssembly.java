@@ -2,7 +2,7 @@ package io.miso.node.actor;
 
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
-import io.miso.node.engine.ObjectScope;
+import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtTable;
@@ -133,9 +133,18 @@ public record NodeAssembly(
         events);
   }
 
-  ObjectScope objectScope() {
-    return ObjectScope.of(
-        settings, births(), clock, crdts, intervals, replication, durability(), limits, heap);
+  EngineScope engineScope() {
+    return EngineScope.of(
+        settings,
+        births(),
+        clock,
+        crdts,
+        intervals,
+        replication,
+        durability(),
+        limits,
+        heap,
+        EngineScope.Observer.NOBODY);
   }
 
   public NodeId id() {

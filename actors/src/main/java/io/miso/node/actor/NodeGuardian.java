@@ -65,24 +65,36 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private final TimerScheduler<Command> timers;
   private final Optional<Storage> storage;
+  private final @Nullable EventLoops loops;
   private final Lives lives;
   private final List<Life> ending = new ArrayList<>();
   private final Set<ActorRef<Consumer<ReturnCore>>> returning = new HashSet<>();
   private int begun;
   private @Nullable CompletableFuture<Void> leaving;
 
+  /** Returns the guardian of a simulated node, whose dispatcher has one thread and also runs the engine. */
   public static Behavior<Command> create(NodeAssembly node, CompletableFuture<Lives> started) {
+    return create(node, started, null);
+  }
+
+  /** Returns the guardian of a node whose engine runs on event loops. */
+  public static Behavior<Command> create(
+      NodeAssembly node, CompletableFuture<Lives> started, @Nullable EventLoops loops) {
     return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
-      NodeGuardian guardian = new NodeGuardian(context, timers, node);
+      NodeGuardian guardian = new NodeGuardian(context, timers, node, loops);
       started.complete(guardian.lives);
       return guardian;
     }));
   }
 
   private NodeGuardian(
-      ActorContext<Command> context, TimerScheduler<Command> timers, NodeAssembly node) {
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      NodeAssembly node,
+      @Nullable EventLoops loops) {
     super(context);
     this.timers = timers;
+    this.loops = loops;
     this.storage = node.storage();
     storage.ifPresent(disk -> context.watch(context.spawn(
         CoreActor.create(Committing.of(
@@ -159,7 +171,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Life begin(NodeAssembly node) {
     String suffix = begun++ == 0 ? "" : "-" + begun;
     ActorRef<Command> self = getContext().getSelf();
-    return Life.begin(getContext(), node, suffix, ran -> forgotten(self, ran));
+    return Life.begin(getContext(), node, suffix, loops, ran -> forgotten(self, ran));
   }
 
   /** Called from the thread of function discovery. */

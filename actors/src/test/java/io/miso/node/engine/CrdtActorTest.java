@@ -2,29 +2,23 @@ package io.miso.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import akka.actor.typed.ActorRef;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.GSet;
+import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.ExpectedLog;
 import io.miso.node.TestNodes;
-import io.miso.node.actor.CoreActor;
-import io.miso.node.engine.debounce.ReplicationIntervals;
-import io.miso.node.engine.heap.HeapRoom;
-import io.miso.node.engine.replica.CrdtCommand;
-import io.miso.node.engine.replica.CrdtCommand.JoinReceipt;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
-import io.miso.node.engine.replica.NameSlot;
+import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.tombstone.Holders;
-import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -36,47 +30,54 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Update;
 import io.miso.node.replication.digest.DigestEntry;
-import io.miso.node.replication.digest.DigestIndex;
 import io.miso.node.replication.digest.FunctionDigests;
-import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+/** One CRDT on real event loops, both active and passivated. */
+@ParameterizedClass
+@ValueSource(ints = {1, 64})
 final class CrdtActorTest {
   @RegisterExtension
   static final ActorTestKitExtension KIT = new ActorTestKitExtension();
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  /** Long enough for one sweep and one check for idle actors. */
+  private static final Duration SWEEP = Duration.ofSeconds(10);
+
+  private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
   private static final NodeId PEER = TestNodes.id(2);
   private static final ReplicaId ELSEWHERE = new ReplicaId(9, 9, 1);
 
   private final RecordedReplication replication = new RecordedReplication(false);
-  private final NameSlot slot = new NameSlot();
+  private final CrdtTable table = new CrdtTable();
   private final Births births = new Births(TestNodes.id(1));
   private final AtomicLong now = new AtomicLong();
-  private final AtomicInteger asks = new AtomicInteger();
-  private final AtomicBoolean dropped = new AtomicBoolean();
-  private final AtomicInteger rested = new AtomicInteger();
+  private final String activation;
+
+  CrdtActorTest(int activateAfter) {
+    this.activation = "engine.activate-after = " + activateAfter + "\n";
+  }
 
   @Test
   void changesThatKeepComing_areSentOncePerInterval() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     for (int i = 1; i <= 40; i++) {
       counter.add(1);
-      KIT.passes(Duration.ofMillis(50));
-      counter.settled();
+      counter.objects.passes(Duration.ofMillis(50));
       assertThat(replication.published).hasSize(i / 4);
     }
     assertThat(joined()).isEqualTo(counter.state());
@@ -86,13 +87,12 @@ final class CrdtActorTest {
   void firstChange_startsTheTimer_andLaterOnesDoNotDelayIt() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     counter.add(1);
-    KIT.passes(Duration.ofMillis(199));
+    counter.objects.passes(Duration.ofMillis(199));
     counter.add(1);
     counter.settled();
     assertThat(replication.published).isEmpty();
 
-    KIT.passes(Duration.ofMillis(1));
-    counter.settled();
+    counter.objects.passes(Duration.ofMillis(1));
 
     assertThat(replication.published).containsExactly(counter.state());
   }
@@ -103,8 +103,7 @@ final class CrdtActorTest {
     flag.done(new Update.FlagAssign(false));
     flag.done(new Update.Delete());
 
-    KIT.passes(INTERVAL.multipliedBy(3));
-    flag.settled();
+    flag.objects.passes(INTERVAL.multipliedBy(3));
 
     assertThat(replication.published).isEmpty();
     assertThat(replication.held).isEmpty();
@@ -115,7 +114,7 @@ final class CrdtActorTest {
     Running counter = start(CrdtType.PNCOUNTER, false, "replication.interval = 0");
     CompletableFuture<Outcome> first = counter.tell(new Update.CounterAdd(1));
     CompletableFuture<Outcome> second = counter.tell(new Update.CounterAdd(2));
-    counter.actor.tell(new CrdtCommand.Restored());
+    counter.fetched();
     outcome(first);
     outcome(second);
     counter.settled();
@@ -131,12 +130,11 @@ final class CrdtActorTest {
   void intervalThatIsChanged_sendsWhatWaitsForTheEndOfTheOldOne() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     counter.add(1);
-    counter.actor.tell(new CrdtCommand.IntervalChanged());
+    counter.engine.intervalChanged(counter.key);
     counter.settled();
 
     assertThat(replication.published).containsExactly(counter.state());
-    KIT.passes(INTERVAL);
-    counter.settled();
+    counter.objects.passes(INTERVAL);
     assertThat(replication.published).hasSize(1);
   }
 
@@ -147,12 +145,10 @@ final class CrdtActorTest {
     counter.flush();
     assertThat(replication.published).hasSize(1);
 
-    KIT.passes(INTERVAL);
-    counter.settled();
+    counter.objects.passes(INTERVAL);
     assertThat(replication.published).hasSize(1);
     counter.add(1);
-    KIT.passes(INTERVAL);
-    counter.settled();
+    counter.objects.passes(INTERVAL);
     assertThat(replication.published).hasSize(2);
   }
 
@@ -161,7 +157,7 @@ final class CrdtActorTest {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     counter.join(PNCounter.empty().add(ELSEWHERE, 5).state());
 
-    KIT.passes(INTERVAL);
+    counter.objects.passes(INTERVAL);
     counter.flush();
 
     assertThat(counter.value()).isEqualTo(5);
@@ -178,9 +174,9 @@ final class CrdtActorTest {
     }
     set.join(GSet.empty().add(ELSEWHERE, Value.of(99)).state());
     assertThat(replies).noneMatch(CompletableFuture::isDone);
-    assertThat(asks).hasValue(1);
+    assertThat(replication.asked).hasSize(1);
 
-    set.actor.tell(new CrdtCommand.Restored());
+    set.fetched();
 
     for (int i = 0; i < 5; i++) {
       GSet after = (GSet) ((Done) outcome(replies.get(i))).state();
@@ -199,7 +195,7 @@ final class CrdtActorTest {
     assertThat(beyond.message())
         .contains("2 operations are waiting", "(setting miso.limits.stashed-operations)");
 
-    counter.actor.tell(new CrdtCommand.Restored());
+    counter.fetched();
     assertThat(outcome(first)).isInstanceOf(Done.class);
     assertThat(((PNCounter) ((Done) outcome(second)).state()).value()).isEqualTo(2);
   }
@@ -212,8 +208,8 @@ final class CrdtActorTest {
     CompletableFuture<Outcome> add = new CompletableFuture<>();
     CompletableFuture<Outcome> read = new CompletableFuture<>();
 
-    counter.actor.tell(new Operation.Apply(new Update.CounterAdd(5), past, add));
-    counter.actor.tell(new Operation.Read(past, read));
+    counter.engine.submit(counter.key, new Operation.Apply(new Update.CounterAdd(5), past, add));
+    counter.engine.submit(counter.key, new Operation.Read(past, read));
 
     assertThat(refused(add).reason()).isEqualTo(Reason.LATE);
     assertThat(refused(read).reason()).isEqualTo(Reason.LATE);
@@ -224,7 +220,7 @@ final class CrdtActorTest {
   void stateThatComesAfterTheRestore_isJoined() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, false, "");
     CompletableFuture<Outcome> add = counter.tell(new Update.CounterAdd(1));
-    counter.actor.tell(new CrdtCommand.Restored());
+    counter.fetched();
     outcome(add);
 
     counter.join(PNCounter.empty().add(ELSEWHERE, 41).state());
@@ -236,60 +232,78 @@ final class CrdtActorTest {
   void copyWhoseFunctionEndedHere_asksAgain() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     counter.add(1);
-    counter.actor.tell(new CrdtCommand.Unrestore());
+    replication.isAlone = false;
+    counter.engine.unrestore("f");
     CompletableFuture<Outcome> read = counter.read();
     counter.flush();
 
     assertThat(read).isNotDone();
-    assertThat(asks).hasValue(1);
-    counter.actor.tell(new CrdtCommand.Restored());
+    assertThat(replication.asked).hasSize(1);
+    counter.fetched();
     assertThat(outcome(read)).isInstanceOf(Done.class);
   }
 
   @Test
-  void restartAfterAFailure_keepsAndSendsWhatWasAcknowledged() throws Exception {
+  void failedJoin_keepsAndSendsWhatWasAcknowledged() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     counter.add(7);
 
     counter.fail();
-    counter.settled(); // Time must not pass before the restart: its timer would start too late.
+    counter.settled();
 
     assertThat(counter.value()).isEqualTo(7);
-    KIT.passes(INTERVAL);
-    counter.settled();
+    counter.objects.passes(INTERVAL);
     assertThat(joined()).isEqualTo(counter.state());
     counter.add(1);
     assertThat(counter.value()).isEqualTo(8);
   }
 
   @Test
-  void restartAfterAFailure_countsAsAChange_soThatTheCopyIsToldAgainWhoHasIt() throws Exception {
+  void failedJoin_countsAsAChangeForAntiEntropy() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     counter.add(7);
-    CrdtKey key = counter.handle.key();
-    DigestIndex index = new DigestIndex(Map.of(key, counter.handle));
-    index.note(key);
-    FunctionDigests before = index.look();
+    FunctionDigests before = table.digests("f");
 
     counter.fail();
     counter.settled();
 
     List<DigestEntry> changed = new ArrayList<>();
-    index.look().live().forEachNew(before.live(), changed::add);
+    table.digests("f").live().forEachNew(before.live(), changed::add);
     assertThat(changed).hasSize(1);
   }
 
   @Test
-  void restartAfterAFailure_answersWhoeverWaited() throws Exception {
+  void failedJoin_leavesWaitingOperationsToTheirFetch() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, false, "");
     CompletableFuture<Outcome> waiting = counter.tell(new Update.CounterAdd(1));
 
     counter.fail();
 
-    assertThat(refused(waiting).reason()).isEqualTo(Reason.UNAVAILABLE);
     CompletableFuture<Outcome> next = counter.tell(new Update.CounterAdd(1));
-    counter.actor.tell(new CrdtCommand.Restored());
+    counter.fetched();
+    assertThat(outcome(waiting)).isInstanceOf(Done.class);
     assertThat(outcome(next)).isInstanceOf(Done.class);
+    assertThat(counter.value()).isEqualTo(2);
+  }
+
+  @Test
+  void operationWithABug_fails_andTheStateStaysAndIsResent() throws Exception {
+    Running counter = start(CrdtType.PNCOUNTER, true, "");
+    counter.add(7);
+    counter.flush();
+    replication.published.clear();
+    Buggy buggy = new Buggy(new CompletableFuture<>());
+
+    ExpectedLog.of(() -> counter.engine.submit(counter.key, buggy), "this is a bug");
+
+    assertThat(buggy.reply())
+        .failsWithin(Duration.ofSeconds(5))
+        .withThrowableThat()
+        .withCauseInstanceOf(IllegalStateException.class);
+    counter.objects.passes(INTERVAL);
+    assertThat(replication.published).containsExactly(counter.state());
+    counter.add(1);
+    assertThat(counter.value()).isEqualTo(8);
   }
 
   @Test
@@ -298,9 +312,11 @@ final class CrdtActorTest {
     CompletableFuture<Outcome> waiting = counter.tell(new Update.CounterAdd(1));
 
     counter.join(PNCounter.empty());
-    KIT.stop(counter.actor);
+    KIT.stop(counter.objects.guardian());
 
     assertThat(refused(waiting).reason()).isEqualTo(Reason.UNAVAILABLE);
+    assertThat(refused(counter.tell(new Update.CounterAdd(1))).reason())
+        .isEqualTo(Reason.UNAVAILABLE);
   }
 
   @Test
@@ -312,13 +328,13 @@ final class CrdtActorTest {
         .isEqualTo(Reason.INVALID);
     assertThat(refused(counter.tell(new Update.SetAdd(Value.of(1)))).reason())
         .isEqualTo(Reason.INVALID);
-    assertThat(slot.owner()).contains(CrdtType.GCOUNTER);
+    assertThat(counter.owner()).contains(CrdtType.GCOUNTER);
   }
 
   @Test
   void secondTypeUnderAName_isRefused_untilTheFirstIsDeleted() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
-    Running set = start(CrdtType.OR_SET, true, "");
+    Running set = counter.as(CrdtType.OR_SET);
     counter.add(1);
 
     Refused refused = refused(set.tell(new Update.SetAdd(Value.of(1))));
@@ -335,10 +351,10 @@ final class CrdtActorTest {
   @Test
   void twoTypesThatMeet_theLowerNumberAnswers_andDeletionTakesBoth() throws Exception {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
-    Running set = start(CrdtType.OR_SET, true, "");
+    Running set = counter.as(CrdtType.OR_SET);
     counter.add(1);
     ExpectedLog.of(
-        () -> set.join(GSetOf.elements(ELSEWHERE, 1)),
+        () -> set.join(ORSet.empty().add(ELSEWHERE, Value.of(1)).state()),
         "'name' of function 'f', its default object was created concurrently on different nodes as ORSet and PNCounter. Every node serves operations on the ORSet");
 
     assertThat(refused(counter.tell(new Update.CounterAdd(1))).reason())
@@ -347,7 +363,7 @@ final class CrdtActorTest {
     counter.done(new Update.Delete());
     set.done(new Update.Delete());
 
-    assertThat(slot.owner()).isEmpty();
+    assertThat(counter.owner()).isEmpty();
   }
 
   @Test
@@ -356,7 +372,7 @@ final class CrdtActorTest {
     CompletableFuture<Outcome> deletion = counter.tell(new Update.Delete());
     PNCounter theirs = PNCounter.empty().add(ELSEWHERE, 5).state();
     counter.join(theirs);
-    counter.actor.tell(new CrdtCommand.Restored());
+    counter.fetched();
     outcome(deletion);
     counter.flush();
 
@@ -426,7 +442,7 @@ final class CrdtActorTest {
 
     assertThat(refused(counter.tell(new Update.CounterAdd(0))).reason()).isEqualTo(Reason.INVALID);
 
-    assertThat(slot.owner()).isEmpty();
+    assertThat(counter.owner()).isEmpty();
   }
 
   @Test
@@ -434,7 +450,7 @@ final class CrdtActorTest {
     Running counter = start(CrdtType.PNCOUNTER, true, "");
     for (int i = 1; i <= 100; i++) {
       counter.add(1);
-      assertThat(counter.handle.readable(() -> 0))
+      assertThat(counter.handle().readable(() -> 0))
           .hasValueSatisfying(s -> assertThat(((PNCounter) s).value()).isPositive());
     }
     assertThat(counter.value()).isEqualTo(100);
@@ -445,98 +461,61 @@ final class CrdtActorTest {
   }
 
   @Test
-  void whatADeletionLeft_needsNoActor_andOneThatIsNotEndedGoesOn() throws Exception {
+  void tombstone_needsNoActor_andCanBeWrittenAgain() throws Exception {
+    replication.holders = new Holders(true, List.of(PEER), List.of(PEER));
     Running counter = start(CrdtType.PNCOUNTER, true, "");
-    counter.add(1);
-    counter.add(1);
+    for (int i = 0; i < 64; i++) {
+      counter.add(1);
+    }
     counter.flush();
-    counter.actor.tell(new CrdtCommand.Collect());
-    counter.settled();
-    assertThat(rested).as("it is live").hasValue(0);
+    table.share(List.of(counter.key));
+    counter.objects.passes(SWEEP);
+    assertThat(counter.lifeCycle()).isEqualTo(LifeCycle.ACTIVE);
 
     counter.done(new Update.Delete());
     counter.flush();
-    counter.actor.tell(new CrdtCommand.Collect());
-    KIT.probe().awaitAssert(() -> {
-      assertThat(rested).hasValue(1);
-      return null;
-    });
-    // Its object may be busy for long, and others find the actor until that has heard of it.
-    KIT.passes(Duration.ofMinutes(1));
-    counter.add(1);
+    now.addAndGet(60_000);
+    counter.objects.passes(SWEEP);
+    counter.objects.passes(SWEEP);
 
-    assertThat(dropped).isFalse();
+    assertThat(counter.lifeCycle()).isEqualTo(LifeCycle.TOMBSTONE);
+    counter.add(1);
     assertThat(counter.value()).isEqualTo(1);
   }
 
   @Test
   void copyThatIsNotWanted_asksAPeer_andGoesWithItsAnswer() throws Exception {
     replication.holders = new Holders(false, List.of(PEER), List.of(PEER));
-    Running counter = start(CrdtType.PNCOUNTER, true, "");
+    Running counter = start(CrdtType.PNCOUNTER, true, "functions.drop-after = 10 s");
     counter.add(1);
     counter.flush();
-    CrdtCommand.Acknowledged answer =
-        new CrdtCommand.Acknowledged(PEER, counter.handle.published().version(), 9_000);
+    long version = counter.handle().published().version();
     now.set(10_000);
-    counter.actor.tell(answer);
+    counter.objects.passes(SWEEP);
+    counter.engine.acknowledged(PEER, counter.key, version, 9_000);
     counter.settled();
-    assertThat(dropped).as("before it is to go").isFalse();
+    assertThat(counter.lifeCycle()).as("before it is to go").isEqualTo(LifeCycle.PASSIVATED);
     now.set(20_000);
 
-    counter.actor.tell(new CrdtCommand.Collect());
-    counter.settled();
-    assertThat(dropped).as("the peer may have ended since").isFalse();
+    counter.objects.passes(SWEEP);
+    assertThat(counter.lifeCycle())
+        .as("the peer may have ended since")
+        .isEqualTo(LifeCycle.PASSIVATED);
     assertThat(replication.confirming).containsExactly(PEER);
-    counter.actor.tell(new CrdtCommand.Acknowledged(PEER, answer.version(), 20_000));
-    counter.flush();
+    counter.engine.acknowledged(PEER, counter.key, version, 20_000);
+    counter.settled();
 
-    assertThat(dropped).isTrue();
+    assertThat(counter.lifeCycle()).isEqualTo(LifeCycle.ABSENT);
   }
 
-  private Running start(CrdtType type, boolean restored, String changedSettings) {
-    CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "name", type);
-    CrdtHandle handle = new CrdtHandle(
-        key, slot, new FunctionUses(() -> 0, 9).joined("f"), Durability.NONE, restored);
-    NodeSettings settings = TestNodes.settings(changedSettings);
-    ObjectScope scope = ObjectScope.of(
-        settings,
-        births,
-        now::get,
-        new CrdtTable(),
-        new ReplicationIntervals(settings, new LimitCounts()),
-        replication,
-        Durability.NONE,
-        new LimitCounts(),
-        new HeapRoom());
-    ActorRef<CrdtCommand> actor =
-        KIT.spawn(CoreActor.lasting(CrdtCore.of(handle, scope, new Owner())));
-    handle.startedAs(actor::tell);
-    return new Running(handle, actor);
+  /** @param alone false if the first operation has to wait for {@link Running#fetched} */
+  private Running start(CrdtType type, boolean alone, String changedSettings) {
+    replication.isAlone = alone;
+    NodeSettings settings = TestNodes.settings(activation + changedSettings);
+    return new Running(new TestObjects(KIT, settings, births, now::get, table, replication), type);
   }
 
-  private final class Owner implements CrdtCore.Owner {
-    @Override
-    public void rest(BooleanSupplier ending) {
-      rested.incrementAndGet();
-    }
-
-    @Override
-    public void askPeers() {
-      asks.incrementAndGet();
-    }
-
-    @Override
-    public void leaveTogether(Runnable left) {
-      throw new AssertionError("no batch changed this CRDT");
-    }
-
-    @Override
-    public void drop(BooleanSupplier ending) {
-      dropped.set(true);
-    }
-  }
-
-  static Outcome outcome(CompletableFuture<Outcome> reply) throws Exception {
+  private static Outcome outcome(CompletableFuture<Outcome> reply) throws Exception {
     return reply.get(5, TimeUnit.SECONDS);
   }
 
@@ -544,22 +523,48 @@ final class CrdtActorTest {
     return (Refused) outcome(reply);
   }
 
-  private static final class GSetOf {
-    static Crdt<?> elements(ReplicaId replica, int element) {
-      return io.miso.crdt.ORSet.empty().add(replica, Value.of(element)).state();
+  private record Buggy(CompletableFuture<Outcome> reply) implements Operation {
+    @Override
+    public List<Update> updates() {
+      return List.of();
+    }
+
+    @Override
+    public void refuse(Refused refused) {
+      reply.complete(refused);
+    }
+
+    @Override
+    public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
+      throw new IllegalStateException("broken");
     }
   }
 
-  private record Running(CrdtHandle handle, ActorRef<CrdtCommand> actor) {
+  private final class Running {
+    private final TestObjects objects;
+    private final Engine engine;
+    private final CrdtKey key;
+
+    private Running(TestObjects objects, CrdtType type) {
+      this.objects = objects;
+      this.engine = objects.engine();
+      this.key = new CrdtKey(OBJECT, "name", type);
+    }
+
+    /** Returns the CRDT of another type under the same name. */
+    Running as(CrdtType type) {
+      return new Running(objects, type);
+    }
+
     CompletableFuture<Outcome> tell(Update update) {
       CompletableFuture<Outcome> reply = new CompletableFuture<>();
-      actor.tell(new Operation.Apply(update, Deadline.NONE, reply));
+      engine.submit(key, new Operation.Apply(update, Deadline.NONE, reply));
       return reply;
     }
 
     CompletableFuture<Outcome> read() {
       CompletableFuture<Outcome> reply = new CompletableFuture<>();
-      actor.tell(new Operation.Read(Deadline.NONE, reply));
+      engine.submit(key, new Operation.Read(Deadline.NONE, reply));
       return reply;
     }
 
@@ -573,34 +578,55 @@ final class CrdtActorTest {
 
     void join(Crdt<?> state) throws Exception {
       CompletableFuture<Void> joined = new CompletableFuture<>();
-      actor.tell(new CrdtCommand.Join(state, new JoinReceipt(1, () -> joined.complete(null))));
+      engine.join(List.of(new Incoming(key, state)), () -> joined.complete(null));
       joined.get(5, TimeUnit.SECONDS);
     }
 
     void flush() throws Exception {
       CompletableFuture<Void> flushed = new CompletableFuture<>();
-      actor.tell(new CrdtCommand.Flush(() -> flushed.complete(null)));
+      engine.flush(OBJECT, key, () -> flushed.complete(null));
       flushed.get(5, TimeUnit.SECONDS);
     }
 
-    /** Everything told before is handled. */
-    void settled() throws Exception {
-      outcome(read());
+    /** Ends the initial fetch, which must be the only one. */
+    void fetched() {
+      settled();
+      assertThat(replication.asked).hasSize(1);
+      replication.asked.get(0).proceed().run();
     }
 
-    /** A join of another type is a bug, and fails the actor. */
+    void settled() {
+      objects.settle();
+    }
+
+    /** Joins a state of another type, which is a bug. */
     void fail() throws Exception {
-      CrdtCommand.Join foreign = new CrdtCommand.Join(
-          key().type() == CrdtType.GSET ? PNCounter.empty() : GSet.empty(), JoinReceipt.NONE);
-      ExpectedLog.of(() -> actor.tell(foreign), "cannot be joined with");
+      ExpectedLog.of(
+          () -> engine.join(List.of(new Incoming(key, GSet.empty())), () -> {}), "this is a bug");
     }
 
-    private CrdtKey key() {
-      return handle.key();
+    Optional<CrdtType> owner() throws Exception {
+      CompletableFuture<Optional<CrdtType>> reply = new CompletableFuture<>();
+      engine.transact(
+          OBJECT,
+          List.of(key.name()),
+          false,
+          transaction -> transaction.lookup(key.name()).map(Crdt::type),
+          reply);
+      return reply.get(5, TimeUnit.SECONDS);
+    }
+
+    LifeCycle lifeCycle() {
+      settled();
+      return engine.lifeCycle(key);
+    }
+
+    CrdtHandle handle() {
+      return Objects.requireNonNull(table.here(key));
     }
 
     Crdt<?> state() {
-      return handle.published().state();
+      return handle().published().state();
     }
 
     long value() {
@@ -608,7 +634,7 @@ final class CrdtActorTest {
     }
 
     ReplicaId replica() {
-      return Objects.requireNonNull(handle.published().replica());
+      return Objects.requireNonNull(handle().published().replica());
     }
   }
 }

@@ -8,7 +8,7 @@ import io.miso.crdt.GCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.ActorTestKitExtension;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -27,8 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The registry and the objects it starts. */
+/** Initial fetches and limits of objects on real event loops. */
+@ParameterizedClass
+@ValueSource(ints = {1, 64})
 final class ObjectActorTest {
   @RegisterExtension
   static final ActorTestKitExtension KIT = new ActorTestKitExtension();
@@ -37,10 +41,16 @@ final class ObjectActorTest {
 
   private final CrdtTable table = new CrdtTable();
 
+  private final String activation;
+
+  ObjectActorTest(int activateAfter) {
+    this.activation = "engine.activate-after = " + activateAfter + "\n";
+  }
+
   @Test
   void firstOperationOnAName_asksPeers_andAnotherNameAsksForItself() throws Exception {
     RecordedReplication replication = new RecordedReplication(false);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
     CompletableFuture<Outcome> a = add(objects, key(OBJECT, "a"));
     CompletableFuture<Outcome> b = add(objects, key(OBJECT, "b"));
     awaitAsked(replication, 2);
@@ -54,11 +64,11 @@ final class ObjectActorTest {
   @Test
   void nameThatWasRestored_isNotAskedForAgain_byAnotherType() throws Exception {
     RecordedReplication replication = new RecordedReplication(true);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
     outcome(add(objects, key(OBJECT, "a")));
 
     CompletableFuture<Outcome> read = new CompletableFuture<>();
-    objects.deliver(
+    objects.submit(
         new CrdtKey(OBJECT, "a", CrdtType.GSET), new Operation.Read(Deadline.NONE, read));
 
     assertThat(((Refused) outcome(read)).reason()).isEqualTo(Reason.WRONG_TYPE);
@@ -68,7 +78,7 @@ final class ObjectActorTest {
   @Test
   void wholeObjectThatWasRestored_restoresTheNamesItHas() throws Exception {
     RecordedReplication replication = new RecordedReplication(false);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
     join(objects, key(OBJECT, "a"));
     CompletableFuture<Void> whole = objects.ensureRestored(OBJECT, "");
     awaitAsked(replication, 1);
@@ -82,7 +92,7 @@ final class ObjectActorTest {
   @Test
   void endOfTheFunction_makesTheNextOperationAsk() throws Exception {
     RecordedReplication replication = new RecordedReplication(true);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
     outcome(add(objects, key(OBJECT, "a")));
 
     objects.unrestore("f");
@@ -93,19 +103,20 @@ final class ObjectActorTest {
   }
 
   @Test
-  void namesThatNobodyHolds_areNotKept() throws Exception {
+  void nameThatNobodyHolds_isFetchedOnce_andIsNoReplica() throws Exception {
     RecordedReplication replication = new RecordedReplication(true);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
 
     objects.ensureRestored(OBJECT, "nobody's").get(5, TimeUnit.SECONDS);
     objects.ensureRestored(OBJECT, "nobody's").get(5, TimeUnit.SECONDS);
 
-    assertThat(replication.asked).hasSize(2);
+    assertThat(replication.asked).hasSize(1);
+    assertThat(table.functions()).isEmpty();
   }
 
   @Test
   void readsOfNamesThatNobodyWrote_startNothing_andFillNothing() throws Exception {
-    Objects objects = start("limits.crdts-per-object = 2", new RecordedReplication(true));
+    Engine objects = start("limits.crdts-per-object = 2", new RecordedReplication(true));
     for (int i = 0; i < 50; i++) {
       assertThat(outcome(read(objects, key(OBJECT, "read-" + i))))
           .isEqualTo(new Done(CrdtType.GCOUNTER.empty()));
@@ -122,7 +133,7 @@ final class ObjectActorTest {
 
   @Test
   void changesThatLeaveAnEmptyCrdtEmpty_andRefusedOnes_startNothing() throws Exception {
-    Objects objects = start("", new RecordedReplication(true));
+    Engine objects = start("", new RecordedReplication(true));
     CrdtKey set = new CrdtKey(OBJECT, "set", CrdtType.OR_SET);
     CrdtKey flag = new CrdtKey(OBJECT, "flag", CrdtType.EW_FLAG);
 
@@ -144,14 +155,14 @@ final class ObjectActorTest {
   @Test
   void readOfANameThatNobodyWrote_asksPeersOnce_andIsThenAnsweredFromTheTable() throws Exception {
     RecordedReplication replication = new RecordedReplication(true);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
     outcome(read(objects, key(OBJECT, "a")));
     outcome(read(objects, key(OBJECT, "a")));
     outcome(read(objects, new CrdtKey(OBJECT, "a", CrdtType.GSET)));
 
     assertThat(replication.asked).hasSize(1);
     CrdtHandle handle = java.util.Objects.requireNonNull(table.get(key(OBJECT, "a")));
-    assertThat(handle.isStarted()).isFalse();
+    assertThat(objects.lifeCycle(key(OBJECT, "a"))).isEqualTo(LifeCycle.ABSENT);
     assertThat(handle.readable(() -> 0)).contains(CrdtType.GCOUNTER.empty());
 
     outcome(add(objects, key(OBJECT, "a")));
@@ -165,7 +176,7 @@ final class ObjectActorTest {
   @Test
   void firstRead_waitsForWhatPeersHold() throws Exception {
     RecordedReplication replication = new RecordedReplication(false);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
     CompletableFuture<Outcome> read = read(objects, key(OBJECT, "a"));
     awaitAsked(replication, 1);
     assertThat(read).isNotDone();
@@ -178,7 +189,7 @@ final class ObjectActorTest {
 
   @Test
   void whatAPeerSendsLater_reachesANameThatWasOnlyRead() throws Exception {
-    Objects objects = start("", new RecordedReplication(true));
+    Engine objects = start("", new RecordedReplication(true));
     outcome(read(objects, key(OBJECT, "a")));
 
     join(objects, key(OBJECT, "a"));
@@ -190,21 +201,26 @@ final class ObjectActorTest {
   @Test
   void ofNamesThatWereOnlyRead_theOldestIsForgotten() throws Exception {
     RecordedReplication replication = new RecordedReplication(true);
-    Objects objects = start("limits.crdts-per-object = 2", replication);
-    for (String name : List.of("a", "b", "c")) {
-      outcome(read(objects, key(OBJECT, name)));
+    TestObjects running = TestObjects.start(KIT, table, replication, activation);
+    Engine objects = running.engine();
+    for (int i = 0; i <= AbsentNames.MAX; i++) {
+      outcome(read(objects, key(OBJECT, "n" + i)));
+      replication.asked.clear();
     }
+    running.settle();
 
-    assertThat(table.get(key(OBJECT, "a"))).isNull();
-    assertThat(table.get(key(OBJECT, "b"))).isNotNull();
-    outcome(read(objects, key(OBJECT, "a")));
-    assertThat(replication.asked).hasSize(4);
+    assertThat(table.get(key(OBJECT, "n0"))).isNull();
+    assertThat(table.get(key(OBJECT, "n1"))).isNotNull();
+    outcome(read(objects, key(OBJECT, "n1")));
+    assertThat(replication.asked).isEmpty();
+    outcome(read(objects, key(OBJECT, "n0")));
+    assertThat(replication.asked).hasSize(1);
   }
 
   @Test
   void endOfTheFunction_forgetsNamesThatWereOnlyRead() throws Exception {
     RecordedReplication replication = new RecordedReplication(true);
-    Objects objects = start("", replication);
+    Engine objects = start("", replication);
     outcome(read(objects, key(OBJECT, "a")));
 
     objects.unrestore("f");
@@ -218,20 +234,30 @@ final class ObjectActorTest {
   @Test
   void readsThatWaitForPeers_areBounded() throws Exception {
     RecordedReplication replication = new RecordedReplication(false);
-    Objects objects = start("limits { crdts-per-object = 1, stashed-operations = 1 }", replication);
+    TestObjects running =
+        TestObjects.start(KIT, table, replication, activation + "limits.stashed-operations = 1");
+    Engine objects = running.engine();
     CompletableFuture<Outcome> waiting = read(objects, key(OBJECT, "a"));
+    running.settle();
+    Runnable fetched = askedFor(replication, "a").proceed();
+    for (int i = 1; i < Shard.MAX_FETCHES; i++) {
+      CompletableFuture<Outcome> other = read(objects, key(OBJECT, "n" + i));
+      running.settle();
+      assertThat(other.isDone()).isFalse();
+      replication.asked.clear();
+    }
 
     for (String name : List.of("a", "b")) {
       assertThat(((Refused) outcome(read(objects, key(OBJECT, name)))).reason())
           .isEqualTo(Reason.BUSY);
     }
-    replication.asked.get(0).proceed().run();
+    fetched.run();
     assertThat(outcome(waiting)).isInstanceOf(Done.class);
   }
 
   @Test
   void limitsBindLocalOperations_andNeverJoins() throws Exception {
-    Objects objects = start(
+    Engine objects = start(
         "limits { crdts-per-object = 1, objects-per-function = 1, functions = 1 }",
         new RecordedReplication(true));
     assertThat(outcome(add(objects, key(OBJECT, "a")))).isInstanceOf(Done.class);
@@ -256,7 +282,7 @@ final class ObjectActorTest {
 
   @Test
   void operationsOfManyThreadsOnANameThatWasOnlyRead_allCount() throws Exception {
-    Objects objects = start("", new RecordedReplication(true));
+    Engine objects = start("", new RecordedReplication(true));
     CrdtKey key = key(OBJECT, "a");
     outcome(read(objects, key));
     CompletableFuture<?>[] clients = new CompletableFuture<?>[4];
@@ -273,31 +299,32 @@ final class ObjectActorTest {
         .isEqualTo(2000);
   }
 
-  private Objects start(String changedSettings, RecordedReplication replication) {
-    return TestObjects.start(KIT, table, replication, changedSettings);
+  private Engine start(String changedSettings, RecordedReplication replication) {
+    return TestObjects.start(KIT, table, replication, activation + changedSettings)
+        .engine();
   }
 
   private static CrdtKey key(ObjectKey object, String name) {
     return new CrdtKey(object, name, CrdtType.GCOUNTER);
   }
 
-  private static CompletableFuture<Outcome> add(Objects objects, CrdtKey key) {
+  private static CompletableFuture<Outcome> add(Engine objects, CrdtKey key) {
     return apply(objects, key, new Update.CounterAdd(1));
   }
 
-  private static CompletableFuture<Outcome> apply(Objects objects, CrdtKey key, Update update) {
+  private static CompletableFuture<Outcome> apply(Engine objects, CrdtKey key, Update update) {
     CompletableFuture<Outcome> reply = new CompletableFuture<>();
     objects.submit(key, new Operation.Apply(update, Deadline.NONE, reply));
     return reply;
   }
 
-  private static CompletableFuture<Outcome> read(Objects objects, CrdtKey key) {
+  private static CompletableFuture<Outcome> read(Engine objects, CrdtKey key) {
     CompletableFuture<Outcome> reply = new CompletableFuture<>();
     objects.submit(key, new Operation.Read(Deadline.NONE, reply));
     return reply;
   }
 
-  private static void join(Objects objects, CrdtKey key) throws Exception {
+  private static void join(Engine objects, CrdtKey key) throws Exception {
     CompletableFuture<Void> joined = new CompletableFuture<>();
     objects.join(
         List.of(

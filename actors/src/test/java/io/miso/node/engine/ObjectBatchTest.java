@@ -27,8 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batches on an object with its actors. */
+@ParameterizedClass
+@ValueSource(ints = {1, 64})
 final class ObjectBatchTest {
   @RegisterExtension
   static final ActorTestKitExtension KIT = new ActorTestKitExtension();
@@ -41,9 +45,15 @@ final class ObjectBatchTest {
   private final CrdtTable table = new CrdtTable();
   private final RecordedReplication replication = new RecordedReplication(true);
 
+  private final String activation;
+
+  ObjectBatchTest(int activateAfter) {
+    this.activation = "engine.activate-after = " + activateAfter + "\n";
+  }
+
   @Test
   void allStepsAreApplied_andAnsweredInTheirPlaces() throws Exception {
-    Objects objects = start("");
+    Engine objects = start("");
 
     assertThat(batch(objects, add(A, 5), add(SET, "x"), add(A, 2), look(A)))
         .isEqualTo(new Applied(List.of(
@@ -56,7 +66,7 @@ final class ObjectBatchTest {
 
   @Test
   void oneStepThatIsRefused_leavesEverythingAsItWas() throws Exception {
-    Objects objects = start("");
+    Engine objects = start("");
     batch(objects, add(A, 1), add(B, 1));
 
     BatchOutcome outcome = batch(objects, add(A, 5), add(B, Long.MAX_VALUE), add(B, 5));
@@ -69,7 +79,7 @@ final class ObjectBatchTest {
 
   @Test
   void refusedBatch_startsNoCrdt_andTakesNoName() throws Exception {
-    Objects objects = start("");
+    Engine objects = start("");
     CrdtKey setOfThatName = new CrdtKey(OBJECT, "a", CrdtType.GSET);
 
     assertThat(batch(objects, add(A, 5), add(SET, "x"), add(setOfThatName, "x")))
@@ -80,7 +90,7 @@ final class ObjectBatchTest {
 
   @Test
   void batchThatWouldPassTheLimitOfCrdts_isRefusedAsAWhole() throws Exception {
-    Objects objects = start("limits.crdts-per-object = 2");
+    Engine objects = start("limits.crdts-per-object = 2");
 
     BatchOutcome outcome = batch(objects, add(A, 1), add(B, 1), add(SET, "x"));
 
@@ -91,7 +101,7 @@ final class ObjectBatchTest {
 
   @Test
   void readsOfWhatNobodyWrote_startNothing() throws Exception {
-    Objects objects = start("");
+    Engine objects = start("");
 
     assertThat(batch(objects, look(A), look(B)))
         .isEqualTo(new Applied(List.of(
@@ -102,7 +112,7 @@ final class ObjectBatchTest {
 
   @Test
   void nameIsNotFree_beforeItsDeletionIsDecided() throws Exception {
-    Objects objects = start("");
+    Engine objects = start("");
     CrdtKey setOfThatName = new CrdtKey(OBJECT, "a", CrdtType.GSET);
     batch(objects, add(A, 1), add(B, Long.MAX_VALUE));
     List<CompletableFuture<BatchOutcome>> refused = new ArrayList<>();
@@ -123,7 +133,7 @@ final class ObjectBatchTest {
   /** Amounts go from one counter to the other in both directions, beside single operations; whoever looks at both sees the same sum. */
   @Test
   void manyBatchesAtOnce_noneWaitsForEver_andNoneSeesPartOfAnother() throws Exception {
-    Objects objects = start("replication.interval = 0");
+    Engine objects = start("replication.interval = 0");
     List<CompletableFuture<BatchOutcome>> moved = new ArrayList<>();
     List<CompletableFuture<BatchOutcome>> seen = new ArrayList<>();
     for (int i = 1; i <= 2_000; i++) {
@@ -143,16 +153,15 @@ final class ObjectBatchTest {
 
   @Test
   void whatABatchChanged_leavesTogether_andWhatCameLaterWithIt() throws Exception {
-    Objects objects = start("replication.interval = 200 ms");
+    TestObjects running =
+        TestObjects.start(KIT, table, replication, activation + "replication.interval = 200 ms");
+    Engine objects = running.engine();
     batch(objects, add(A, 1), add(B, 1));
     batch(objects, add(A, 1));
 
-    KIT.passes(Duration.ofMillis(200));
+    running.passes(Duration.ofMillis(200));
 
-    KIT.probe().awaitAssert(() -> {
-      assertThat(replication.together).hasSize(1);
-      return null;
-    });
+    assertThat(replication.together).hasSize(1);
     assertThat(replication.together.get(0)).containsOnlyKeys(A, B);
     assertThat(replication.published)
         .containsExactlyInAnyOrder(state(objects, A), state(objects, B));
@@ -160,7 +169,7 @@ final class ObjectBatchTest {
 
   @Test
   void statesOfOneFrame_areSeenTogether() throws Exception {
-    Objects objects = start("");
+    Engine objects = start("");
     List<CompletableFuture<BatchOutcome>> seen = new ArrayList<>();
     for (int i = 1; i <= 500; i++) {
       objects.join(List.of(theirs(A, i), theirs(B, i)), () -> {});
@@ -173,15 +182,16 @@ final class ObjectBatchTest {
     }
   }
 
-  private Objects start(String changedSettings) {
-    return TestObjects.start(KIT, table, replication, changedSettings);
+  private Engine start(String changedSettings) {
+    return TestObjects.start(KIT, table, replication, activation + changedSettings)
+        .engine();
   }
 
-  private static BatchOutcome batch(Objects objects, BatchStep... steps) throws Exception {
+  private static BatchOutcome batch(Engine objects, BatchStep... steps) throws Exception {
     return begin(objects, steps).get(5, TimeUnit.SECONDS);
   }
 
-  private static CompletableFuture<BatchOutcome> begin(Objects objects, BatchStep... steps) {
+  private static CompletableFuture<BatchOutcome> begin(Engine objects, BatchStep... steps) {
     CompletableFuture<BatchOutcome> reply = new CompletableFuture<>();
     objects.batch(OBJECT, List.of(steps), reply);
     return reply;
@@ -214,12 +224,12 @@ final class ObjectBatchTest {
         .sum();
   }
 
-  private static Crdt<?> state(Objects objects, CrdtKey key) throws Exception {
+  private static Crdt<?> state(Engine objects, CrdtKey key) throws Exception {
     Applied look = (Applied) batch(objects, look(key));
     return ((StepResult.State) look.results().get(0)).state();
   }
 
-  private static long value(Objects objects, CrdtKey key) throws Exception {
+  private static long value(Engine objects, CrdtKey key) throws Exception {
     return ((PNCounter) state(objects, key)).value();
   }
 

@@ -39,7 +39,7 @@ public final class MemoryBenchmark {
   private static final int UNDER_WAY = 100;
 
   /** So few that the first still has its actor when the last was changed. */
-  private static final int BUSY = 5_000;
+  private static final int BUSY = 2_000;
 
   /** Until a change has left, and is on disk. */
   private static final long SENT_MS = 400;
@@ -60,12 +60,13 @@ public final class MemoryBenchmark {
       int counters = report.setting(
           "counters", args.length == 0 ? COUNTERS : Arguments.number("COUNTERS", 1, args[0]));
       Plot plot = report.plot("heap", new Plot("Heap per small counter, bytes", ""));
+      double passivated = passivatedBytes(counters);
+      plot.add("heap", "passivated, no storage", passivated);
+      report.atMost(
+          "heap per passivated counter without storage, bytes", Series.of(passivated), 400);
       double withActor;
-      try (MisoNode node = LocalNodes.start(Map.of(
-          "miso.limits.crdts-per-object",
-          counters,
-          "miso.storage.directory",
-          Daemon.directory().toString()))) {
+      try (MisoNode node =
+          LocalNodes.start(Map.of("miso.storage.directory", Daemon.directory().toString()))) {
         long before = LocalNodes.heapBytes();
         Function<String, Series> each = when -> {
           double bytes = (double) (LocalNodes.heapBytes() - before) / counters;
@@ -81,7 +82,10 @@ public final class MemoryBenchmark {
         report.atMost("heap per counter 15 s later, bytes", resting, 1_000);
         int busy = Math.min(counters, BUSY);
         long quiet = LocalNodes.heapBytes();
-        Report.require("refusals", add(node.operations(), busy, 2), 0);
+        Report.require(
+            "refusals",
+            add(node.operations(), busy, 2 * node.settings().engine().activateAfter()),
+            0);
         TimeUnit.MILLISECONDS.sleep(SENT_MS);
         withActor = resting.median() + (double) (LocalNodes.heapBytes() - quiet) / busy;
       }
@@ -97,6 +101,17 @@ public final class MemoryBenchmark {
               "heap per bare child actor with a timer, bytes")
           .row(withActor, bareActorBytes(counters));
     });
+  }
+
+  /** Measures before any counter is idle, so no state has been packed. */
+  private static double passivatedBytes(int counters) throws Exception {
+    try (MisoNode node = LocalNodes.start(Map.of())) {
+      Report.require("refusals", add(node.operations(), 1, 1), 0);
+      long before = LocalNodes.heapBytes();
+      Report.require("refusals", add(node.operations(), counters, 1), 0);
+      TimeUnit.MILLISECONDS.sleep(SENT_MS);
+      return (double) (LocalNodes.heapBytes() - before) / counters;
+    }
   }
 
   /** Of Akka alone: a child that has no state, and whose timer runs. */
@@ -152,8 +167,6 @@ public final class MemoryBenchmark {
 
   private static MisoNode idling(List<String> seeds) throws IOException {
     return LocalNodes.start(Map.of(
-        "miso.limits.crdts-per-object",
-        Integer.MAX_VALUE,
         "miso.functions.evict-after",
         "1 s",
         "miso.discovery.seeds",

@@ -1,6 +1,6 @@
 package io.miso.node.engine;
 
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.debounce.Versions;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Gives each new replica its first version, so that the versions of one name never repeat while the node runs. Thread-safe. */

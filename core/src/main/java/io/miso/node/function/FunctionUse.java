@@ -9,9 +9,6 @@ public final class FunctionUse {
   /** Times closer together than this are not told apart; a lease is minutes. */
   private static final long GRAIN_MS = 1_000;
 
-  /** Of what is only looked at. */
-  public static final FunctionUse NONE = new FunctionUse("", new FunctionUses(() -> 0, 0));
-
   private enum State {
     INACTIVE,
     ACTIVE,
@@ -35,9 +32,13 @@ public final class FunctionUse {
 
   /** Registers or renews the function on this node. */
   public void touch() {
-    long now = uses.now();
-    if (now - lastUsedMs >= GRAIN_MS) {
-      lastUsedMs = now;
+    touch(uses.now());
+  }
+
+  /** Like {@link #touch()}, for a caller that has just read the node's clock. */
+  public void touch(long nowMs) {
+    if (nowMs - lastUsedMs >= GRAIN_MS) {
+      lastUsedMs = nowMs;
     }
     if (!active()) {
       activate();

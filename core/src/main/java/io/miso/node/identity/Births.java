@@ -102,7 +102,7 @@ public class Births {
 
   /** For the first write of a copy: the id that it has {@link #again}, else a fresh one. A node on an old copy of its disk counts some births again. */
   public ReplicaId next(long copy, ToLongFunction<ReplicaId> events) {
-    ReplicaId id = again(copy, events);
+    ReplicaId id = knowsDropped ? again(copy, events) : null;
     return id == null ? fresh(events) : id;
   }
 

@@ -1,11 +1,15 @@
 package io.miso.node.operation;
 
+import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.StatusResponse;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +62,42 @@ public interface NodeOperations {
   CompletionStage<BatchOutcome> batch(ObjectKey object, List<BatchStep> steps);
 
   /**
-   * The way that steps on a CRDT go now. Those that go the same way are performed in the order in which they were given, those that go
-   * different ways may overtake each other.
+   * Runs a transaction on CRDTs of one object. The body can read, decide and change several CRDTs; its changes are committed together when it
+   * returns, and discarded if it throws. No other operation on this node runs between its steps, but other nodes still write concurrently.
+   * Durability and replication are those of a {@link #batch}.
    *
-   * @return null while there is none of its own
+   * <p>The body runs on an event loop, so it must be quick and must not block. It must have no other side effects, because it runs again if a
+   * BoundedCounter first has to fetch rights.
+   *
+   * @param names all names that the body may use
+   * @return the result of the body, or its exception
    */
+  default <T> CompletionStage<T> transact(
+      ObjectKey object, Collection<String> names, Function<Transaction, T> body) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no transactions"));
+  }
+
+  /** Returns the visible state under a name, whatever its type; empty if the name has no content. */
+  default CompletionStage<Optional<Crdt<?>>> lookup(ObjectKey object, String name) {
+    return transact(object, List.of(name), transaction -> transaction.lookup(name));
+  }
+
+  /**
+   * Returns one page of an object's CRDTs. A scan returns every CRDT that exists from its first page to its last exactly once. The node keeps no
+   * state that a caller has to release.
+   *
+   * @param prefix only names that start with it; empty for all
+   * @param cursor empty for the first page, then {@link NamePage#next}
+   * @param limit the page size, from 1 to {@link NamePage#MAX_SIZE}
+   */
+  default CompletionStage<NamePage> names(
+      ObjectKey object, String prefix, String cursor, int limit) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no cursor over names"));
+  }
+
+  /** Returns a value that stays the same while the CRDT has its own actor; null while it has none. The order of operations does not depend on it. */
   @Nullable
   Object way(CrdtKey key);
 

@@ -8,10 +8,4 @@ package io.miso.node.runtime;
 @FunctionalInterface
 public interface Mailbox<M> {
   void tell(M message);
-
-  /** Tells it, unless the core is known to have {@link Runner#ending ended}; false then. */
-  default boolean offer(M message) {
-    tell(message);
-    return true;
-  }
 }

@@ -1,7 +1,6 @@
 package io.miso.node.runtime;
 
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -37,18 +36,9 @@ public interface Runner<M> extends Mailbox<M> {
   /** Lets a core from {@link #startVital} stop without failing this one. */
   default void unwatch(Mailbox<?> vital) {}
 
-  /** Starts another core; where that fails, it is made anew, and goes on with what is in its mailbox. */
-  <N> Mailbox<N> startLasting(String name, Function<Runner<N>, Core<N>> other);
-
   /** Tells the core something once another one has ended, for whatever reason. */
   void whenOver(Mailbox<?> other, M message);
 
   /** The core has nothing more to do after this message. */
   void stop();
-
-  /**
-   * What ends the core, for any thread to ask. It says no, and ends nothing, where the core was told anything after the message that it handles now. So each
-   * message is either handled, or its {@link Mailbox#offer} is turned down.
-   */
-  BooleanSupplier ending();
 }

@@ -1,10 +1,12 @@
 package io.miso.node.security;
 
+import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
+import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
@@ -16,16 +18,19 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.Transaction;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.security.Guard.Right;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -119,8 +124,20 @@ final class GuardedOperations implements NodeOperations {
   }
 
   @Override
-  public @Nullable Object way(CrdtKey key) {
-    return node.way(key);
+  public <T> CompletionStage<T> transact(
+      ObjectKey object, Collection<String> names, Function<Transaction, T> body) {
+    return allowed(Right.WRITE, object.function(), () -> node.transact(object, names, body));
+  }
+
+  @Override
+  public CompletionStage<Optional<Crdt<?>>> lookup(ObjectKey object, String name) {
+    return allowed(Right.READ, object.function(), () -> node.lookup(object, name));
+  }
+
+  @Override
+  public CompletionStage<NamePage> names(
+      ObjectKey object, String prefix, String cursor, int limit) {
+    return allowed(Right.READ, object.function(), () -> node.names(object, prefix, cursor, limit));
   }
 
   @Override
@@ -230,5 +247,10 @@ final class GuardedOperations implements NodeOperations {
   @Override
   public CompletionStage<StatusResponse> status() {
     return allowed(Right.OPERATE, "", node::status);
+  }
+
+  @Override
+  public @Nullable Object way(CrdtKey key) {
+    return node.way(key);
   }
 }

@@ -150,31 +150,19 @@ final class References {
       // Nothing of the client is under way that it would have to see.
       answers.add(group, all(steps, looked(read.get())));
     } else {
-      bound.waiting.add(new BoundCrdt.Asked(group, asked));
-      sendWaiting(bound, key);
+      send(bound, key, new BoundCrdt.Asked(group, asked));
     }
   }
 
-  /** Sends what waits, as long as it goes the way of what is under way. */
-  private void sendWaiting(BoundCrdt bound, CrdtKey key) {
-    while (!bound.waiting.isEmpty()) {
-      Object way = node.way(key);
-      if (!bound.underWay.isEmpty() && (way == null || way != bound.way)) {
-        return;
-      }
-      bound.way = way;
-      BoundCrdt.Asked asked = bound.waiting.remove();
-      bound.underWay.add(asked);
-      session.act(
-          by,
-          () -> node.perform(key, asked.steps)
-              .whenComplete((results, failure) -> inStream.accept(() -> {
-                asked.results =
-                    failure == null ? results : all(asked.steps.steps(), failed(failure));
-                answerFirst(bound, key);
-                sendWaiting(bound, key);
-              })));
-    }
+  private void send(BoundCrdt bound, CrdtKey key, BoundCrdt.Asked asked) {
+    bound.underWay.add(asked);
+    session.act(
+        by,
+        () -> node.perform(key, asked.steps)
+            .whenComplete((results, failure) -> inStream.accept(() -> {
+              asked.results = failure == null ? results : all(asked.steps.steps(), failed(failure));
+              answerFirst(bound, key);
+            })));
   }
 
   private void answerFirst(BoundCrdt bound, CrdtKey key) {
@@ -230,14 +218,8 @@ final class References {
     /** Why the name is none. */
     final @Nullable Refused refused;
 
-    /** Waits for what is under way another way. */
-    final Deque<Asked> waiting = new ArrayDeque<>();
-
     /** In the order in which they are to be answered: one that is refused at once may stand behind one that takes its time. */
-    final Deque<Asked> underWay = new ArrayDeque<>();
-
-    @Nullable
-    Object way;
+    final Deque<Asked> underWay = new ArrayDeque<>(1);
 
     private long next;
     private long confirmed;

@@ -6,7 +6,6 @@ import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -40,11 +39,11 @@ public final class Inventory {
   /** The ids of a function's objects, each with the number of its CRDTs. */
   public SortedMap<String, Integer> objects(String function) {
     SortedMap<String, Integer> objects = new TreeMap<>();
-    for (CrdtHandle handle : table.get().here(function)) {
+    table.get().forEachHere(function, handle -> {
       if (handle.hasContent()) {
         objects.merge(handle.key().object().objectId(), 1, Integer::sum);
       }
-    }
+    });
     table
         .get()
         .aside(function)
@@ -54,11 +53,7 @@ public final class Inventory {
 
   /** The CRDTs of an object, by name. */
   public List<CrdtKey> crdts(ObjectKey object) {
-    return table.get().ofObject(object).stream()
-        .filter(this::hasContent)
-        .map(CrdtHandle::key)
-        .sorted(Comparator.comparing(CrdtKey::name).thenComparing(CrdtKey::type))
-        .toList();
+    return table.get().keys(object, this::hasContent);
   }
 
   private boolean hasContent(CrdtHandle handle) {

@@ -27,6 +27,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ final class KeptLife implements Durability {
   private final long lastStamp;
   private final AtomicLong stamp;
   private final Queue<CrdtHandle> changed = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unsaved = new AtomicInteger();
   private final Queue<CrdtHandle> dropped = new ConcurrentLinkedQueue<>();
   private final Map<CrdtHandle, CopyRecords> records = new HashMap<>();
 
@@ -237,8 +239,14 @@ final class KeptLife implements Durability {
 
   @Override
   public void changed(CrdtHandle handle) {
+    unsaved.incrementAndGet();
     changed.add(handle);
     storage.commitSoon();
+  }
+
+  @Override
+  public int unsaved() {
+    return unsaved.get();
   }
 
   @Override
@@ -288,7 +296,9 @@ final class KeptLife implements Durability {
     ending = over;
     Set<CrdtHandle> once = new LinkedHashSet<>();
     for (CrdtHandle handle = changed.poll(); handle != null; handle = changed.poll()) {
-      once.add(handle);
+      if (!once.add(handle)) {
+        unsaved.decrementAndGet();
+      }
     }
     taken = new ArrayList<>(once.size());
     once.forEach(handle -> taken.add(new Part(handle, handle.takeUnsaved())));
@@ -317,24 +327,25 @@ final class KeptLife implements Durability {
   /** Puts what was taken into a commit. */
   void into(Commit commit) throws IOException {
     next = new HashMap<>();
-    synchronized (records) {
-      commit.entries().putAll(takenEntries);
-      for (Part part : taken) {
-        Crdt<?> state = part.what().state();
-        if (state != null) {
-          CopyRecords.Step step = step(part, state, commit.nextNumber());
-          next.put(part.handle(), step.after());
-          commit.write(
-              step.number(),
-              Records.encode(new Records.OfCrdt(
-                  part.handle().key(),
-                  step.state(),
-                  part.what().replica(),
-                  number,
-                  sessionsOf(part))));
-          commit.remove(step.removed());
-        }
+    commit.entries().putAll(takenEntries);
+    // Encoding takes long, and an event loop that evicts a replica needs the lock.
+    for (Part part : taken) {
+      Crdt<?> state = part.what().state();
+      if (state != null) {
+        CopyRecords.Step step = step(part, state, commit.nextNumber());
+        next.put(part.handle(), step.after());
+        commit.write(
+            step.number(),
+            Records.encode(new Records.OfCrdt(
+                part.handle().key(),
+                step.state(),
+                part.what().replica(),
+                number,
+                sessionsOf(part))));
+        commit.remove(step.removed());
       }
+    }
+    synchronized (records) {
       for (CrdtHandle handle : takenDropped) {
         commit.remove(recordsOf(handle).numbers());
         next.put(handle, CopyRecords.NONE);
@@ -354,9 +365,8 @@ final class KeptLife implements Durability {
 
   /** Where functions are told of what is not on disk, no session goes on after a restart. */
   private List<SessionRecords.Saved> sessionsOf(Part part) {
-    return isStrict() && part.handle().hasSessions()
-        ? part.handle().sessions().upTo(part.what().recorded())
-        : List.of();
+    SessionRecords sessions = part.handle().sessions();
+    return isStrict() && sessions != null ? sessions.upTo(part.what().recorded()) : List.of();
   }
 
   private CopyRecords.Step step(Part part, Crdt<?> state, long nextNumber) {
@@ -368,7 +378,12 @@ final class KeptLife implements Durability {
 
   private CopyRecords recordsOf(CrdtHandle handle) {
     CopyRecords changing = next.get(handle);
-    return changing != null ? changing : records.getOrDefault(handle, CopyRecords.NONE);
+    if (changing != null) {
+      return changing;
+    }
+    synchronized (records) {
+      return records.getOrDefault(handle, CopyRecords.NONE);
+    }
   }
 
   /** The commit is on disk; answers whether this life is over, and nothing of it is left. */
@@ -383,6 +398,7 @@ final class KeptLife implements Durability {
       });
     }
     taken.forEach(part -> part.handle().saved(part.what().published()));
+    unsaved.addAndGet(-taken.size());
     forget();
     return ending;
   }

@@ -3,7 +3,7 @@ package io.miso.node.engine;
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.heap.HeapRoom;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Replication;
@@ -20,6 +20,10 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.EventLoop;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
 import io.miso.node.runtime.SimulatedRunner;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -30,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The objects of one node without actors, and operations on them that are answered once they are on disk. */
 public final class SimulatedObjects {
@@ -53,8 +58,8 @@ public final class SimulatedObjects {
 
   private final Durability durability;
   private final ReplicationIntervals intervals;
-  private final SimulatedRunner<Consumer<ObjectsCore>> runner;
-  private final Objects objects;
+  private final SimulatedRunner<Runnable> runner;
+  private final Engine objects;
 
   /** Of a node that has room for all that comes. */
   public SimulatedObjects(
@@ -65,7 +70,7 @@ public final class SimulatedObjects {
       Replication replication,
       Durability durability,
       SimulatedRunner.Later later,
-      ObjectScope.Observer observer) {
+      EngineScope.Observer observer) {
     this(
         settings,
         births,
@@ -93,19 +98,57 @@ public final class SimulatedObjects {
       Replication replication,
       Durability durability,
       SimulatedRunner.Later later,
-      ObjectScope.Observer observer,
+      EngineScope.Observer observer,
       HeapRoom room) {
     LimitCounts limits = new LimitCounts();
     this.durability = durability;
     this.intervals = new ReplicationIntervals(settings, limits);
-    ObjectScope scope = ObjectScope.of(
-        settings, births, clock, table, intervals, replication, durability, limits, room);
-    this.runner = SimulatedRunner.start(later, ObjectsCore.of(scope.observedBy(observer), uses));
-    this.objects = new Objects(table, runner);
+    EngineScope scope = EngineScope.of(
+        settings, births, clock, table, intervals, replication, durability, limits, room, observer);
+    this.runner = SimulatedRunner.start(later, own -> Runnable::run);
+    this.objects = new Engine(scope, uses, new Host());
+  }
+
+  /** Two shards on the node's one thread. Every other call borrows the loop, so that tests cover both paths. */
+  private final class Host implements Engine.Host, EventLoop {
+    private boolean borrows;
+
+    @Override
+    public int loops() {
+      return 2;
+    }
+
+    @Override
+    public EventLoop loop(int index) {
+      return this;
+    }
+
+    @Override
+    public Mailbox<Runnable> startOnLoop(
+        int index, Function<Runner<Runnable>, Core<Runnable>> core) {
+      return runner.beside(core);
+    }
+
+    @Override
+    public Mailbox<Runnable> startWorker(
+        String name, Function<Runner<Runnable>, Core<Runnable>> core) {
+      return runner.beside(core);
+    }
+
+    @Override
+    public boolean tryEnter() {
+      borrows = !borrows;
+      return borrows && runner.tryEnter();
+    }
+
+    @Override
+    public void exit() {
+      runner.exit();
+    }
   }
 
   /** The way that the rest of a node has to them. */
-  public Objects way() {
+  public Engine way() {
     return objects;
   }
 
@@ -126,7 +169,7 @@ public final class SimulatedObjects {
 
   /** What was on disk; peers may know more of it. */
   public void load(SavedCopies saved) {
-    runner.tell(all -> all.load(saved));
+    objects.load(saved);
   }
 
   public void update(CrdtKey key, Update update, Consumer<Outcome> reply) {
@@ -134,7 +177,7 @@ public final class SimulatedObjects {
   }
 
   public void add(CrdtKey key, long amount, Consumer<StepResult> reply) {
-    objects.submit(key, new Operation.Add(new Update.CounterAdd(amount), whenSaved(reply)));
+    objects.submit(key, new Operation.Change(new Update.CounterAdd(amount), whenSaved(reply)));
   }
 
   public void read(CrdtKey key, Consumer<Outcome> reply) {

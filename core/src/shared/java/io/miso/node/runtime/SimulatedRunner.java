@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +36,12 @@ public final class SimulatedRunner<M> implements Runner<M> {
 
     private void add(Runnable work) {
       waiting.add(work);
-      if (running) {
-        return;
+      if (!running) {
+        drain();
       }
+    }
+
+    private void drain() {
       running = true;
       try {
         for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
@@ -59,9 +61,6 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private final List<Runnable> over = new ArrayList<>();
   private final Map<Object, Long> timers = new HashMap<>();
   private long timersStarted;
-  private long told;
-  private long heard;
-  private boolean ended;
   private boolean stopped;
   private @Nullable Core<M> core;
 
@@ -88,6 +87,17 @@ public final class SimulatedRunner<M> implements Runner<M> {
     return new SimulatedRunner<>(loop, () -> 0, other);
   }
 
+  /** Like {@link EventLoop#tryEnter}: messages wait until {@link #exit}. */
+  public boolean tryEnter() {
+    boolean isIdle = !loop.running;
+    loop.running = true;
+    return isIdle;
+  }
+
+  public void exit() {
+    loop.drain();
+  }
+
   /** Returns how many cores of this node are running. */
   public int cores() {
     return loop.cores;
@@ -95,10 +105,6 @@ public final class SimulatedRunner<M> implements Runner<M> {
 
   @Override
   public void tell(M message) {
-    if (ended) {
-      return;
-    }
-    told++;
     long delayMs = wayMs.getAsLong();
     if (delayMs > 0) {
       loop.later.after(delayMs, () -> hear(message));
@@ -110,7 +116,6 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private void hear(M message) {
     loop.add(() -> {
       if (core != null && !stopped) {
-        heard++;
         core.handle(message);
       }
     });
@@ -160,11 +165,6 @@ public final class SimulatedRunner<M> implements Runner<M> {
   }
 
   @Override
-  public <N> Mailbox<N> startLasting(String name, Function<Runner<N>, Core<N>> other) {
-    return beside(other);
-  }
-
-  @Override
   public void whenOver(Mailbox<?> other, M message) {
     ((SimulatedRunner<?>) other).over.add(() -> tell(message));
   }
@@ -179,18 +179,5 @@ public final class SimulatedRunner<M> implements Runner<M> {
         over.forEach(Runnable::run);
       }
     });
-  }
-
-  @Override
-  public BooleanSupplier ending() {
-    long all = heard;
-    return () -> {
-      if (ended || told != all) {
-        return false;
-      }
-      ended = true;
-      stop();
-      return true;
-    };
   }
 }

@@ -7,54 +7,33 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.debounce.ReplicationIntervals;
-import io.miso.node.engine.heap.HeapRoom;
-import io.miso.node.engine.replica.CrdtCommand;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
-import io.miso.node.engine.replica.NameSlot;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.RecordedReplication;
-import io.miso.node.function.FunctionUse;
-import io.miso.node.identity.Births;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
-import io.miso.node.runtime.Core;
-import io.miso.node.runtime.Mailbox;
-import io.miso.node.runtime.Runner;
-import io.miso.node.runtime.SimulatedRunner;
-import io.miso.node.settings.LimitCounts;
-import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Disk;
 import io.miso.node.storage.ForwardingDisk;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Additions that wait for a counter are applied as their sum, and nobody can tell. */
+/** Additions that wait in a mailbox together have the results of single updates. */
 final class AdditionsCoreTest {
   private static final CrdtKey COUNTER =
       new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);
@@ -66,13 +45,11 @@ final class AdditionsCoreTest {
   private SimulatedObjects objects = time.start("", Durability.NONE);
 
   @Test
-  void additionsThatWait_makeFewVersions_andEachHasItsOwnValue() {
+  void additionsThatWait_makeOneDelta_andEachHasItsOwnValue() {
     add(1);
-    long before = published().version();
 
     add(1_000);
 
-    assertThat(published().version() - before).isEqualTo(4);
     assertThat(answers).isEqualTo(counts(1_001));
     time.passes(200);
     assertThat(replication.published).containsExactly(published().state());
@@ -115,81 +92,8 @@ final class AdditionsCoreTest {
     }
   }
 
-  @Test
-  void whereAdditionsFail_whatFollowsThemKeepsItsOrder() {
-    NodeSettings settings = TestNodes.settings("");
-    ObjectScope scope = ObjectScope.of(
-        settings,
-        new Births(TestNodes.id(1)),
-        () -> 0,
-        new CrdtTable(),
-        new ReplicationIntervals(settings, new LimitCounts()),
-        replication,
-        Durability.NONE,
-        new LimitCounts(),
-        new HeapRoom());
-    CrdtHandle handle =
-        new CrdtHandle(COUNTER, new NameSlot(), FunctionUse.NONE, Durability.NONE, true);
-    Function<Runner<CrdtCommand>, Core<CrdtCommand>> cores =
-        CrdtCore.of(handle, scope, new Nobody());
-    Deque<Runnable> told = new ArrayDeque<>();
-    Mailbox<CrdtCommand> counter = SimulatedRunner.start(
-        (delayMs, action) -> told.add(action),
-        () -> 1,
-        runner -> lasting(() -> cores.apply(runner)));
-    CompletableFuture<StepResult> failing = new CompletableFuture<>() {
-      @Override
-      public boolean complete(StepResult result) {
-        throw new IllegalStateException("a bug");
-      }
-    };
-    CompletableFuture<StepResult> last = new CompletableFuture<>();
-
-    counter.tell(new Operation.Add(new Update.CounterAdd(1), failing));
-    counter.tell(
-        new Operation.Apply(new Update.Delete(), Deadline.NONE, new CompletableFuture<>()));
-    counter.tell(new Operation.Add(new Update.CounterAdd(5), last));
-    while (!last.isDone()) {
-      told.remove().run();
-    }
-
-    assertThat(failing).isCompletedExceptionally();
-    assertThat(last).isCompletedWithValue(new StepResult.Count(5));
-  }
-
-  /** Is made anew where it fails, as by an actor. */
-  private static Core<CrdtCommand> lasting(Supplier<Core<CrdtCommand>> cores) {
-    return new Core<>() {
-      private Core<CrdtCommand> core = cores.get();
-
-      @Override
-      public void handle(CrdtCommand command) {
-        try {
-          core.handle(command);
-        } catch (IllegalStateException bug) {
-          core.failed();
-          core = cores.get();
-        }
-      }
-    };
-  }
-
-  private static final class Nobody implements CrdtCore.Owner {
-    @Override
-    public void askPeers() {}
-
-    @Override
-    public void leaveTogether(Runnable left) {}
-
-    @Override
-    public void drop(BooleanSupplier ending) {}
-
-    @Override
-    public void rest(BooleanSupplier ending) {}
-  }
-
   /** The answer to each operation, then the value of all that left for peers. */
-  private static List<Object> history(int seed, boolean isSummed) {
+  private static List<Object> history(int seed, boolean asChanges) {
     Random random = new Random(seed);
     RecordedReplication peers = new RecordedReplication(true);
     TimedObjects clock = new TimedObjects(peers);
@@ -203,7 +107,7 @@ final class AdditionsCoreTest {
       Consumer<Outcome> done =
           outcome -> note.accept(StepResult.of(update, PNCounter.empty(), outcome));
       together.add(
-          isSummed && update instanceof Update.CounterAdd add
+          asChanges && update instanceof Update.CounterAdd add
               ? () -> node.add(COUNTER, add.amount(), note)
               : () -> node.update(COUNTER, update, done));
       if (random.nextInt(10) == 0 || i == 199) {

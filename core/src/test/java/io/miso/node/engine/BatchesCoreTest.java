@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
@@ -14,12 +13,12 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +40,7 @@ final class BatchesCoreTest {
           action.run();
         }
       },
-      ObjectScope.Observer.NOBODY);
+      EngineScope.Observer.NOBODY);
 
   /** Else peers would be asked about one of them and the other in turns, for ever. */
   @Test
@@ -66,9 +65,9 @@ final class BatchesCoreTest {
   void nameThatARefusedBatchTook_isFreeByTheTimeOfItsAnswer() {
     CrdtKey set = new CrdtKey(OBJECT, "new", CrdtType.GSET);
     CompletableFuture<BatchOutcome> reply = new CompletableFuture<>();
-    CompletableFuture<Optional<CrdtType>> owner =
-        reply.thenApply(told -> requireNonNull(objects.table().get(NEW)).slot().owner());
-
+    List<Outcome> created = new ArrayList<>();
+    CompletableFuture<Void> next =
+        reply.thenRun(() -> objects.update(set, new Update.SetAdd(Value.of("x")), created::add));
     objects
         .way()
         .batch(
@@ -80,6 +79,7 @@ final class BatchesCoreTest {
     replication.asked.get(0).proceed().run();
 
     assertThat(reply).isCompletedWithValueMatching(BatchOutcome.Refused.class::isInstance);
-    assertThat(owner).isCompletedWithValue(Optional.empty());
+    assertThat(next).isCompleted();
+    assertThat(created).singleElement().isInstanceOf(Outcome.Done.class);
   }
 }

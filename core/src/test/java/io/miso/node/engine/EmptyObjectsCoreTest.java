@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.tombstone.Holders;
@@ -90,13 +90,22 @@ final class EmptyObjectsCoreTest {
   }
 
   @Test
-  void emptyObjectsBeyondTheLimit_leaveMemoryWithinASecond() {
+  void absentNames_startNoActor_andTheOldestAreForgottenBeyondTheLimit() {
     int idleCores = objects.runner().cores();
-    IntStream.range(0, 100).forEach(this::read);
+    int visitors = 3 * AbsentNames.MAX;
 
-    time.passes(1_000);
+    for (int visitor = 0; visitor < visitors; visitor++) {
+      read(visitor);
+      replication.asked.clear();
+    }
 
-    assertThat(objects.runner().cores()).isEqualTo(idleCores + 2);
+    assertThat(objects.runner().cores()).isEqualTo(idleCores);
+    assertThat(IntStream.range(0, visitors)
+            .filter(each -> objects.table().here(visitor(each)) != null)
+            .count())
+        .as("two shards")
+        .isEqualTo(2 * AbsentNames.MAX);
+    assertThat(objects.table().here(visitor(0))).isNull();
   }
 
   @Test
@@ -125,18 +134,17 @@ final class EmptyObjectsCoreTest {
 
   @Test
   void unconfirmedResults_keepTheirObject_untilTheClientConfirmsThem() {
-    int idleCores = objects.runner().cores();
     List<StepResult> first = addAndDeleteInASession();
     time.passes(IDLE_MS);
 
     assertThat(addAndDeleteInASession()).as("sent again").isEqualTo(first);
     time.passes(IDLE_MS);
     read(0);
-    assertThat(objects.runner().cores()).isGreaterThan(idleCores);
+    assertThat(objects.table().here(visitor(0))).isNotNull();
     objects.way().confirmed(visitor(0), SESSION, 2);
     time.passes(IDLE_MS);
 
-    assertThat(objects.runner().cores()).isEqualTo(idleCores);
+    assertThat(objects.table().here(visitor(0))).isNull();
   }
 
   private List<StepResult> addAndDeleteInASession() {

@@ -9,7 +9,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** CRDTs that nobody uses are on disk alone. */
@@ -94,42 +93,31 @@ final class EvictionCoreTest {
   }
 
   @Test
-  void whileActorsCrowdTheHeap_whatNeedsAnotherWaitsASecond_andWhatHasOneGoesOn()
+  void withTooManyUnsavedReplicas_writesToOthersWaitASecond_andUnsavedOnesContinue()
       throws IOException {
     CrdtKey busy = key("busy", CrdtType.PNCOUNTER);
     update(COUNTER, new Update.CounterAdd(5));
     passes(90);
-    update(busy, new Update.CounterAdd(1));
-    heap.emptying(true);
+    objects.add(busy, 1, result -> {});
     heap.allow(0);
-    answers.clear();
 
-    update(COUNTER, new Update.CounterAdd(2));
-    update(key("new", CrdtType.PNCOUNTER), new Update.CounterAdd(1));
-    update(busy, new Update.CounterAdd(1));
+    List<CompletableFuture<Outcome>> replies = new ArrayList<>();
+    for (CrdtKey key : List.of(COUNTER, key("new", CrdtType.PNCOUNTER), busy)) {
+      CompletableFuture<Outcome> reply = new CompletableFuture<>();
+      objects
+          .way()
+          .submit(key, new Operation.Apply(new Update.CounterAdd(2), Deadline.NONE, reply));
+      replies.add(reply);
+    }
 
-    assertThat(answers).hasSize(1);
+    assertThat(replies).extracting(CompletableFuture::isDone).containsExactly(false, false, true);
     passes(1);
-    assertThat(answers).hasSize(3).hasOnlyElementsOfType(Outcome.Done.class);
+    assertThat(replies).allMatch(reply -> reply.getNow(null) instanceof Outcome.Done);
     assertThat(value()).isEqualTo(7);
   }
 
   @Test
-  void operation_doesNotOvertakeOneThatFoundNoActor() throws IOException {
-    List<Consumer<ObjectsCore>> onDetour = new ArrayList<>();
-    Objects slow = new Objects(objects.table(), onDetour::add);
-    CompletableFuture<Outcome> later = new CompletableFuture<>();
-    slow.submit(COUNTER, new Operation.Read(Deadline.NONE, new CompletableFuture<>()));
-    update(COUNTER, new Update.CounterAdd(5));
-
-    slow.submit(COUNTER, new Operation.Read(Deadline.NONE, later));
-
-    assertThat(onDetour).hasSize(2);
-    assertThat(later).isNotDone();
-  }
-
-  @Test
-  void whatWaitsForAnActor_goesFirstAndOnce_whereAPeerHasOneStarted() throws IOException {
+  void throttledWrite_isAppliedOnce_andDoesNotDelayAPeersState() throws IOException {
     update(COUNTER, new Update.CounterAdd(5));
     passes(90);
     heap.emptying(true);
@@ -138,7 +126,7 @@ final class EvictionCoreTest {
 
     join(COUNTER, PNCounter.empty().add(new ReplicaId(9, 9, 1), 3).state());
 
-    assertThat(value()).isEqualTo(10);
+    assertThat(value()).isEqualTo(8);
     passes(2);
     assertThat(value()).isEqualTo(10);
   }
@@ -151,7 +139,7 @@ final class EvictionCoreTest {
     objects.read(COUNTER, answers::add);
 
     assertThat(answers).hasSize(2).last().isEqualTo(new Outcome.Done(counter()));
-    assertThat(objects.table().here("f")).hasSize(1).noneMatch(copy -> copy.isStarted());
+    assertThat(objects.way().lifeCycle(COUNTER)).isEqualTo(LifeCycle.PASSIVATED);
   }
 
   @Test
@@ -165,7 +153,7 @@ final class EvictionCoreTest {
 
     assertThat(answers).hasSize(2).last().isEqualTo(new Outcome.Done(counter()));
     assertThat(replication.asked).isEmpty();
-    assertThat(copy(COUNTER).isStarted()).isFalse();
+    assertThat(objects.way().lifeCycle(COUNTER)).isEqualTo(LifeCycle.PASSIVATED);
   }
 
   @Test
@@ -221,8 +209,8 @@ final class EvictionCoreTest {
     storage.commit();
     start("");
 
-    assertThat(copy(COUNTER).slot().answersFor(CrdtType.PNCOUNTER)).isTrue();
-    assertThat(copy(flag).slot().answersFor(CrdtType.EW_FLAG)).isFalse();
+    assertThat(copy(COUNTER).ownsName()).isTrue();
+    assertThat(copy(flag).ownsName()).isFalse();
     update(flag, new Update.FlagAssign(false));
 
     assertThat(answers.get(1)).isInstanceOf(Refused.class);
@@ -234,10 +222,7 @@ final class EvictionCoreTest {
     SessionId session = new SessionId(1, 1);
     CompletableFuture<List<StepResult>> reply = new CompletableFuture<>();
     Steps steps = new Steps(session, 1, 0, List.of(new Step.Change(new Update.CounterAdd(5))));
-    objects
-        .way()
-        .submit(
-            COUNTER, new io.miso.node.engine.replica.CrdtCommand.Operation.Perform(steps, reply));
+    objects.way().submit(COUNTER, new io.miso.node.engine.replica.Operation.Perform(steps, reply));
     passes(90);
     assertThat(objects.table().here(COUNTER)).isNotNull();
 
@@ -278,7 +263,7 @@ final class EvictionCoreTest {
         replication,
         storage.node().durability(),
         (delayMs, action) -> due.add(new Due(nowMs + delayMs, scheduled++, action)),
-        ObjectScope.Observer.NOBODY,
+        EngineScope.Observer.NOBODY,
         heap);
     objects.load(storage.node().copies().take());
   }

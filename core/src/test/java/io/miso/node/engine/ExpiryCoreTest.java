@@ -11,16 +11,17 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.replica.CrdtCommand;
-import io.miso.node.engine.replica.CrdtCommand.JoinReceipt;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.engine.watch.Watch;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.WatchedNames;
 import io.miso.node.state.Inventory;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
@@ -363,7 +364,7 @@ final class ExpiryCoreTest {
     update(new Update.Delete());
     time.passes(2 * MINUTE);
     assertThat(objects.table().get(COUNTER)).isNotNull();
-    assertThat(objects.table().expired(time.nowMs, 10)).isEmpty();
+    assertThat(copy().published().nextMs()).isGreaterThan(time.nowMs + MINUTE);
   }
 
   @Test
@@ -441,8 +442,10 @@ final class ExpiryCoreTest {
     time.nowMs += 60 * MINUTE; // no timer runs, as while a node is stopped
 
     assertThat(new Inventory(objects::table, () -> time.nowMs).crdts(OBJECT)).isEmpty();
-    var unused = objects.way().ensureWatchable(OBJECT, "");
-    assertThat(requireNonNull(objects.table().here(COUNTER)).listed()).isFalse();
+    Watch watch = objects.way().watch(OBJECT, new WatchedNames.Everything(), () -> {});
+    assertThat(watch.take()).isNull();
+    assertThat(watch.isComplete()).isTrue();
+    assertThat(objects.way().lifeCycle(COUNTER)).isEqualTo(LifeCycle.TOMBSTONE);
   }
 
   @Test
@@ -479,7 +482,7 @@ final class ExpiryCoreTest {
   }
 
   private void join(Crdt<?> state) {
-    objects.way().deliver(COUNTER, new CrdtCommand.Join(state, JoinReceipt.NONE));
+    objects.way().join(List.of(new Incoming(COUNTER, state)), () -> {});
   }
 
   private Outcome update(Update update) {

@@ -11,17 +11,17 @@ import io.miso.crdt.ORMap;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.replica.CrdtCommand;
-import io.miso.node.engine.replica.CrdtCommand.JoinReceipt;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
+import io.miso.node.operation.WatchedNames;
 import io.miso.node.state.Inventory;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
@@ -66,7 +66,9 @@ final class FieldExpiryCoreTest {
 
     Crdt<?> looked =
         new Inventory(() -> table, () -> here.time.nowMs).state(MAP).orElseThrow();
-    var unused = here.objects.way().ensureWatchable(MAP.object(), MAP.name());
+    var unused = here.objects
+        .way()
+        .watch(MAP.object(), new WatchedNames.One(MAP.name(), MAP.type()), () -> {});
     Crdt<?> watched = requireNonNull(table.here(MAP)).visible();
 
     assertThat(((ORMap) looked).keys()).containsExactly(Value.of("stays"));
@@ -321,7 +323,7 @@ final class FieldExpiryCoreTest {
     }
 
     private void join(Crdt<?> state) {
-      objects.way().deliver(MAP, new CrdtCommand.Join(state, JoinReceipt.NONE));
+      objects.way().join(List.of(new Incoming(MAP, state)), () -> {});
     }
   }
 }

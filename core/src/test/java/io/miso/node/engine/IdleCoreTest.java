@@ -10,7 +10,7 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
@@ -25,6 +25,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
 import io.miso.node.storage.Disk;
 import io.miso.node.storage.ForwardingDisk;
@@ -38,7 +39,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** CRDTs that nobody changes go on without a core. */
+/** Passivated CRDTs keep working without an actor. */
 final class IdleCoreTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
   private static final CrdtKey COUNTER = key("counter", CrdtType.PNCOUNTER);
@@ -48,42 +49,23 @@ final class IdleCoreTest {
   private final TimedObjects time = new TimedObjects(replication);
   private final List<Outcome> answers = new ArrayList<>();
 
-  private SimulatedObjects objects = time.start("", Durability.NONE);
+  private SimulatedObjects objects = time.start("engine.activate-after = 2", Durability.NONE);
 
   @Test
   void copyThatNobodyChanges_losesItsCore_andGoesOnFromItsState() {
     update(COUNTER, new Update.CounterAdd(4));
     update(COUNTER, new Update.CounterAdd(1));
-    time.passes(5_000);
-    assertThat(copy(COUNTER).isStarted()).as("it was changed just now").isTrue();
+    time.passes(1_000);
+    assertThat(isActive(COUNTER)).as("it was changed just now").isTrue();
 
     time.passes(60_000);
-    assertThat(copy(COUNTER).isStarted()).isFalse();
+    assertThat(isActive(COUNTER)).isFalse();
     assertThat(copy(COUNTER).readable(() -> 0)).isPresent();
-    update(COUNTER, new Update.CounterAdd(2));
+    update(COUNTER, new Update.CounterAdd(1));
+    update(COUNTER, new Update.CounterAdd(1));
 
     assertThat(((PNCounter) copy(COUNTER).published().state()).value()).isEqualTo(7);
-    assertThat(copy(COUNTER).isStarted()).isTrue();
-  }
-
-  @Test
-  void copyThatIsChangedOnce_losesItsCoreWhenTheChangeHasLeft_andKeepsOneThatItNeedsSoonAfter() {
-    update(COUNTER, new Update.CounterAdd(1));
-    time.passes(199);
-    assertThat(copy(COUNTER).isStarted()).isTrue();
-    time.passes(1);
-    assertThat(replication.published).hasSize(1);
-    assertThat(copy(COUNTER).isStarted()).isFalse();
-
-    time.passes(1_000);
-    update(COUNTER, new Update.CounterAdd(1));
-    time.passes(1_000);
-    assertThat(copy(COUNTER).isStarted()).as("more is expected").isTrue();
-
-    time.passes(60_000);
-    update(COUNTER, new Update.CounterAdd(1));
-    time.passes(200);
-    assertThat(copy(COUNTER).isStarted()).isFalse();
+    assertThat(isActive(COUNTER)).isTrue();
   }
 
   @Test
@@ -94,9 +76,7 @@ final class IdleCoreTest {
     Crdt<?> before = copy(set).published().state();
 
     time.passes(120_000);
-    copy(set).endsUse();
-    assertThat(copy(set).endsUse()).as("there is something to pack").isFalse();
-
+    assertThat(copy(set).published().isPacked()).isTrue();
     assertThat(copy(set).published().state()).isEqualTo(before).isNotSameAs(before);
     assertThat(copy(set).published().state().digest()).isEqualTo(before.digest());
   }
@@ -105,17 +85,16 @@ final class IdleCoreTest {
   void copyWhoseSessionsWereAwaited_leavesMemory_onceTheyAreOver() throws Exception {
     Storage storage = new Storage(new MemoryDisk().mount(), false, TestNodes.id(1), 0);
     objects = time.start("", storage.node().durability());
-    update(COUNTER, new Update.CounterAdd(5));
-    SessionRecords sessions = copy(COUNTER).sessions();
-    sessions.load(List.of(
-        new SessionRecords.Saved(new SessionId(1, 1), 1, List.of(StepResult.DONE), Map.of())));
+    Steps steps =
+        new Steps(new SessionId(1, 1), 1, 0, List.of(new Step.Change(new Update.CounterAdd(5))));
+    objects.way().submit(COUNTER, new Operation.Perform(steps, new CompletableFuture<>()));
     for (int minutes = 0; minutes < 60; minutes++) {
       time.passes(60_000);
       storage.commit();
     }
     assertThat(objects.table().here(COUNTER)).isNotNull();
 
-    sessions.retain(session -> false);
+    objects.way().retainSessions(session -> false);
     time.passes(3_600_000);
 
     assertThat(objects.table().here(COUNTER)).isNull();
@@ -144,16 +123,18 @@ final class IdleCoreTest {
 
   @Test
   void whatIsPending_isSentFirst() {
-    objects = time.start("replication.interval = 5 minutes", Durability.NONE);
+    objects =
+        time.start("replication.interval = 5 minutes, engine.activate-after = 1", Durability.NONE);
+    update(COUNTER, new Update.CounterAdd(1));
+    objects.way().flush(OBJECT, COUNTER, replication.published::clear);
     update(COUNTER, new Update.CounterAdd(5));
-
     time.passes(290_000);
-    assertThat(copy(COUNTER).isStarted()).isTrue();
+    assertThat(isActive(COUNTER)).isTrue();
     assertThat(replication.published).isEmpty();
     time.passes(400_000);
 
     assertThat(replication.published).hasSize(1);
-    assertThat(copy(COUNTER).isStarted()).isFalse();
+    assertThat(isActive(COUNTER)).isFalse();
   }
 
   /** Without a core a copy that is on disk counts as handed over, and `sync` would not wait for it. */
@@ -219,7 +200,7 @@ final class IdleCoreTest {
   void idleStock_givesRights() {
     update(STOCK, new Update.CounterAdd(10));
     time.passes(60_000);
-    assertThat(copy(STOCK).isStarted()).isFalse();
+    assertThat(isActive(STOCK)).isFalse();
     ReplicaId asker = new ReplicaId(9, 9, 1);
     BoundedCounter stock = (BoundedCounter) copy(STOCK).published().state();
     GiveRights gift = GiveRights.to(asker, stock.era(), 4);
@@ -259,5 +240,9 @@ final class IdleCoreTest {
 
   private static CrdtKey key(String name, CrdtType type) {
     return new CrdtKey(OBJECT, name, type);
+  }
+
+  private boolean isActive(CrdtKey key) {
+    return objects.way().lifeCycle(key) == LifeCycle.ACTIVE;
   }
 }

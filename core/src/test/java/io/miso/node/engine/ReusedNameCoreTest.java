@@ -9,9 +9,8 @@ import io.miso.crdt.Value;
 import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.codec.StateCodec;
-import io.miso.node.engine.replica.CrdtCommand;
-import io.miso.node.engine.replica.CrdtCommand.JoinReceipt;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
@@ -76,8 +75,8 @@ final class ReusedNameCoreTest {
       assertThat(replication.published).isNotEmpty();
       for (Node to : all) {
         if (!to.equals(this)) {
-          replication.published.forEach(delta ->
-              to.objects.way().deliver(key, new CrdtCommand.Join(delta, JoinReceipt.NONE)));
+          replication.published.forEach(
+              delta -> to.objects.way().join(List.of(new Incoming(key, delta)), () -> {}));
         }
       }
       replication.published.clear();

@@ -1,6 +1,8 @@
 package io.miso.node.engine;
 
 import io.miso.node.TestNodes;
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.function.FunctionUses;
@@ -18,6 +20,7 @@ final class TimedObjects {
       new PriorityQueue<>(Comparator.comparing(Due::atMs).thenComparing(Due::number));
   private final RecordedReplication replication;
   private long scheduled;
+  final HeapRoom heap = new HeapRoom();
   long nowMs = 1_000;
   NodeId node = TestNodes.id(1);
 
@@ -33,11 +36,13 @@ final class TimedObjects {
         TestNodes.settings(settings),
         new Births(node),
         () -> nowMs += ticks,
+        new CrdtTable(),
         new FunctionUses(() -> nowMs, 9),
         replication,
         durability,
         (delayMs, action) -> due.add(new Due(nowMs + delayMs, scheduled++, action)),
-        ObjectScope.Observer.NOBODY);
+        EngineScope.Observer.NOBODY,
+        heap);
   }
 
   void passes(long ms) {

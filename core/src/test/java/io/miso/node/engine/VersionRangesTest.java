@@ -2,7 +2,7 @@ package io.miso.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.debounce.Versions;
 import org.junit.jupiter.api.Test;
 
 final class VersionRangesTest {

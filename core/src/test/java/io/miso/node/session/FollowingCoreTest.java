@@ -17,13 +17,10 @@ import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Field;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.SeededCases;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.FilledTable;
 import io.miso.node.engine.watch.Watch;
-import io.miso.node.function.FunctionUses;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Question;
@@ -136,9 +133,8 @@ final class FollowingCoreTest {
   /** A map on a node, and a client that is told of it. */
   private static final class Followed {
     private final Random random;
-    private final CrdtTable table = new CrdtTable();
-    private final CrdtHandle handle = new CrdtHandle(
-        KEY, new NameSlot(), new FunctionUses(() -> 0, 9).joined("f"), Durability.NONE, true);
+    private final FilledTable table = new FilledTable();
+    private final CrdtHandle handle = FilledTable.replica(KEY);
     private final Watch watch;
     private final BlockingQueue<Runnable> stream = new LinkedBlockingQueue<>();
     private final Tellings tellings = new Tellings(stream::add);
@@ -155,7 +151,7 @@ final class FollowingCoreTest {
     Followed(Random random) {
       this.random = random;
       table.put(handle);
-      watch = table.watch(KEY.object(), new WatchedNames.Everything(), () -> {});
+      watch = table.table().watch(KEY.object(), new WatchedNames.Everything(), () -> {});
       watch.beginAfter(CompletableFuture.completedFuture(null));
     }
 

@@ -7,9 +7,10 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.ObjectScope;
+import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.LifeCycle;
 import io.miso.node.engine.SimulatedObjects;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.operation.CrdtKey;
@@ -108,14 +109,14 @@ final class IndexCoreTest {
     storage.index(() -> true);
 
     assertStarts(COUNTER, 1);
-    assertThat(requireNonNull(objects.table().here(COUNTER)).hasSessions()).isTrue();
+    assertThat(requireNonNull(objects.table().here(COUNTER)).hasUnconfirmedResults())
+        .isTrue();
   }
 
-  /** Until the counter is in memory without an actor. */
+  /** Waits until the counter's changes are on disk, and it is still in memory. */
   private void rest() throws IOException {
-    while (requireNonNull(objects.table().here(COUNTER)).isStarted()) {
-      step();
-    }
+    step();
+    assertThat(objects.way().lifeCycle(COUNTER)).isEqualTo(LifeCycle.PASSIVATED);
   }
 
   @Test
@@ -156,7 +157,8 @@ final class IndexCoreTest {
     objects.way().submit(COUNTER, new Operation.Perform(steps, new CompletableFuture<>()));
     idle();
     assertStarts(COUNTER, 1);
-    assertThat(requireNonNull(objects.table().here(COUNTER)).hasSessions()).isTrue();
+    assertThat(requireNonNull(objects.table().here(COUNTER)).hasUnconfirmedResults())
+        .isTrue();
 
     objects.way().confirmed(COUNTER, session, 1);
     idle();
@@ -203,7 +205,7 @@ final class IndexCoreTest {
         new RecordedReplication(true),
         storage.node().durability(),
         (delayMs, action) -> due.add(new Due(nowMs + delayMs, action)),
-        ObjectScope.Observer.NOBODY);
+        EngineScope.Observer.NOBODY);
     objects.load(storage.node().copies().take());
   }
 

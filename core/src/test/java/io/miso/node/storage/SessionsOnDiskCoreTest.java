@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.ObjectScope;
+import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.SimulatedObjects;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.function.FunctionUses;
@@ -75,7 +75,7 @@ final class SessionsOnDiskCoreTest {
               action.run();
             }
           },
-          ObjectScope.Observer.NOBODY);
+          EngineScope.Observer.NOBODY);
       objects.load(storage.node().copies().take());
       storage.committedBy(this);
     }

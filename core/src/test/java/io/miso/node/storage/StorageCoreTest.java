@@ -15,7 +15,7 @@ import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.node.Effort;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.ObjectScope;
+import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.SimulatedObjects;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.RecordedReplication;
@@ -75,7 +75,7 @@ final class StorageCoreTest {
               action.run();
             }
           },
-          ObjectScope.Observer.NOBODY);
+          EngineScope.Observer.NOBODY);
       objects.load(kept.copies().take());
     }
 

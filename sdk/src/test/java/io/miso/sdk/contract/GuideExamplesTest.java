@@ -73,7 +73,8 @@ final class GuideExamplesTest {
   })
   void everyExampleOfAPage_isOneOfThese(String page, int minExamples) throws IOException {
     String source = squeezed(Files.readString(SOURCES.resolve("GuideExamplesTest.java"))
-        + Files.readString(SOURCES.resolve("GuideTogetherExamplesTest.java")));
+        + Files.readString(SOURCES.resolve("GuideTogetherExamplesTest.java"))
+        + Files.readString(SOURCES.resolve("GuideTransactionExampleTest.java")));
     List<String> examples = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
         .matcher(Files.readString(MANUAL.resolve(page)))
         .results()
@@ -331,7 +332,7 @@ final class GuideExamplesTest {
     assertThat(lines.getValue()).containsExactly(Map.of("sku", "A-1", "count", 2L));
   }
 
-  private static NodeSettings settings() {
+  static NodeSettings settings() {
     return TwoNodes.settings("guide", List.of());
   }
 }

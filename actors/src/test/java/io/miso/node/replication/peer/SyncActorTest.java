@@ -7,7 +7,6 @@ import akka.actor.typed.ActorRef;
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.TestNodes;
 import io.miso.node.actor.CoreActor;
-import io.miso.node.engine.replica.CrdtCommand;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -18,7 +17,6 @@ import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -100,16 +98,16 @@ final class SyncActorTest {
   void timeoutBeforeChangesWereFlushed_namesEveryPeer() throws Exception {
     peer(2);
     peer(3);
-    CountDownLatch busy = new CountDownLatch(1);
     node.add(TestScope.COUNTER, 1);
-    java.util.Objects.requireNonNull(node.objects.table().get(TestScope.COUNTER))
-        .tell(new CrdtCommand.Flush(() -> awaitQuietly(busy)));
-    start();
 
-    KIT.passes(TIMEOUT);
+    node.running.whilePaused(() -> {
+      start();
+      KIT.passes(TIMEOUT);
+      assertThat(reply).succeedsWithin(Duration.ofSeconds(5));
+      assertThat(node.replication.published).isEmpty();
+    });
 
     SyncResult result = reply.get(5, TimeUnit.SECONDS);
-    busy.countDown();
     assertThat(result.complete()).isFalse();
     assertThat(result.missing()).containsExactly(info(2), info(3));
   }
@@ -198,13 +196,5 @@ final class SyncActorTest {
 
   private static NodeInfo info(long number) {
     return TestNodes.peer(number).info();
-  }
-
-  private static void awaitQuietly(CountDownLatch latch) {
-    try {
-      latch.await(5, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -1,27 +1,22 @@
 package io.miso.node.replication.peer;
 
-import akka.actor.typed.ActorRef;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.node.ActorTestKitExtension;
 import io.miso.node.TestNodes;
-import io.miso.node.actor.CoreActor;
 import io.miso.node.discovery.AkkaDetector;
-import io.miso.node.engine.ObjectScope;
-import io.miso.node.engine.Objects;
-import io.miso.node.engine.ObjectsCore;
-import io.miso.node.engine.debounce.ReplicationIntervals;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.TestObjects;
 import io.miso.node.engine.heap.HeapRoom;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionDiscoveryStrategy;
-import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -37,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /** The objects of one node without an overlay, and what the actors of peers share. */
 final class TestScope {
@@ -51,26 +45,17 @@ final class TestScope {
   final List<FunctionTable> heard = new CopyOnWriteArrayList<>();
   final List<NodeId> alive = new CopyOnWriteArrayList<>();
   final HeapRoom heap = new HeapRoom();
-  final Objects objects;
+  final TestObjects running;
+  final Engine objects;
   final PeerCore.Scope scope;
 
   /** Rows of peers are taken for merged as soon as they come. */
   TestScope(ActorTestKitExtension kit, FunctionDirectory directory) {
     CrdtTable table = new CrdtTable();
     LimitCounts limits = new LimitCounts();
-    ActorRef<Consumer<ObjectsCore>> registry = kit.spawn(CoreActor.create(ObjectsCore.of(
-        ObjectScope.of(
-            settings,
-            new Births(TestNodes.id(1)),
-            clock::get,
-            table,
-            new ReplicationIntervals(settings, limits),
-            replication,
-            Durability.NONE,
-            limits,
-            new HeapRoom()),
-        new FunctionUses(() -> 0, 100))));
-    objects = new Objects(table, registry::tell);
+    running =
+        new TestObjects(kit, settings, new Births(TestNodes.id(1)), clock::get, table, replication);
+    objects = running.engine();
     StreamedRows rows = new StreamedRows();
     rows.deliverTo(new Receiver());
     scope = new PeerCore.Scope(

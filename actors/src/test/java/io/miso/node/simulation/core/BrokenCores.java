@@ -9,7 +9,7 @@ import io.miso.grpc.replication.v1.Gift;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtHandle;

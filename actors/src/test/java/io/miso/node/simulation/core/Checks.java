@@ -11,7 +11,7 @@ import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
-import io.miso.node.engine.ObjectScope;
+import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -86,8 +86,8 @@ final class Checks {
     return update instanceof Update.Delete && !before.isLive();
   }
 
-  ObjectScope.Observer of(NodeLife life) {
-    return new ObjectScope.Observer() {
+  EngineScope.Observer of(NodeLife life) {
+    return new EngineScope.Observer() {
       @Override
       public void published(CrdtKey key, Published before, Published after) {
         if (before.state() != after.state()
@@ -101,6 +101,11 @@ final class Checks {
             wrote(life, key, before, after);
           }
         }
+      }
+
+      @Override
+      public void failed(RuntimeException bug) {
+        throw new AssertionError(life + " has a bug", bug);
       }
 
       @Override

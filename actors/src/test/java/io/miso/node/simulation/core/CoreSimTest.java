@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.runtime.AgreedClock;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Committing;
@@ -47,19 +48,21 @@ final class CoreSimTest {
   /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
   private static final Map<Class<?>, Integer> KNOWN_SEEDS = Map.of(
       BrokenCores.RawClocks.class,
-      3,
+      8,
       BrokenCores.GoneByAge.class,
-      24,
+      134,
       BrokenCores.EndlessCopies.class,
-      9,
+      15,
       BrokenCores.ForgetfulDisk.class,
-      34,
-      BrokenCores.HastyCore.class,
-      14,
+      68,
       BrokenCores.TrustedBackup.class,
-      11,
-      BrokenCores.StaleIndex.class,
-      11);
+      24,
+      BrokenCores.LostResend.class,
+      7,
+      BrokenCores.HastyReturn.class,
+      16,
+      BrokenCores.OtherSettings.class,
+      10);
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;
@@ -131,7 +134,7 @@ final class CoreSimTest {
 
   /** A copy warns where peers know more of its events than it does, which some runs bring about on purpose. */
   private static void whileCopiesWarn(Runnable test) {
-    Logger copies = (Logger) LoggerFactory.getLogger("io.miso.node.engine.CrdtCore");
+    Logger copies = (Logger) LoggerFactory.getLogger(ReplicaUpdater.class);
     copies.setLevel(Level.ERROR);
     try {
       test.run();

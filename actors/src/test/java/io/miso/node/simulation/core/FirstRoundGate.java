@@ -1,6 +1,6 @@
 package io.miso.node.simulation.core;
 
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.tombstone.Holders;

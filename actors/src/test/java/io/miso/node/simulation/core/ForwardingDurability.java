@@ -61,6 +61,11 @@ class ForwardingDurability implements Durability {
   }
 
   @Override
+  public int unsaved() {
+    return sound.unsaved();
+  }
+
+  @Override
   public void dropped(CrdtHandle handle) {
     sound.dropped(handle);
   }

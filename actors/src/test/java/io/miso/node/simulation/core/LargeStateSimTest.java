@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
+import io.miso.node.engine.LifeCycle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -145,8 +146,14 @@ final class LargeStateSimTest {
     for (int i = 0; i < 10 * seconds; i++) {
       world.time().runUntil(world.time().nowMs() + 100);
       mostWaiting = Math.max(mostWaiting, life(one).peers().unacknowledged());
-      hadTooManyActors |= other.heap().hasTooManyActors();
+      hadTooManyActors |= other.heap().isTight() && hasActiveCounter(other);
     }
+  }
+
+  private static boolean hasActiveCounter(Place place) {
+    return IntStream.range(0, COUNTERS)
+        .anyMatch(
+            number -> life(place).objects().way().lifeCycle(counter(number)) == LifeCycle.ACTIVE);
   }
 
   private static List<Long> sums(Place place) {

@@ -7,7 +7,6 @@ import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.SimulatedObjects;
-import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Replication;
@@ -346,16 +345,7 @@ final class NodeLife {
   /** Skips the interval, and tells of every peer whether it has what is held now. */
   void sync(ObjectKey object, BiConsumer<NodeId, Boolean> told) {
     called(object.function());
-    int[] open = {1};
-    Runnable flushed = () -> {
-      if (--open[0] == 0) {
-        later(0, () -> peers.sync(object, told));
-      }
-    };
-    for (CrdtHandle copy : table().ofObject(object)) {
-      open[0] += copy.flush(flushed) ? 1 : 0;
-    }
-    flushed.run();
+    objects.way().flush(object, null, () -> later(0, () -> peers.sync(object, told)));
   }
 
   boolean sends(PeerFrame frame) {

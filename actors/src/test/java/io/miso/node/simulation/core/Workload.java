@@ -3,7 +3,7 @@ package io.miso.node.simulation.core;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
+import io.miso.node.engine.replica.Operation;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;

@@ -3,6 +3,7 @@ package io.miso.node.simulation.core;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.node.TestNodes;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.NodeSettings;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Machines, the network between them, and whoever watches. */
 final class World implements Wire.Watcher {
+  /** Each run activates CRDTs at every first use, at times, or never. */
+  private static final List<Integer> ACTIVATION = List.of(1, 3, 1_000_000);
+
   private final NodeSettings settings;
   private final NodeSettings coreSettings;
   private final Random random;
@@ -40,7 +44,8 @@ final class World implements Wire.Watcher {
 
   World(int size, NodeSettings settings, CoreVariant variant, Random random, boolean traced) {
     this.settings = settings;
-    this.coreSettings = variant.settings(settings);
+    this.coreSettings = TestNodes.activatingAfter(
+        ACTIVATION.get(random.nextInt(ACTIVATION.size())), variant.settings(settings));
     this.random = random;
     this.variant = variant;
     this.trace = new Trace(traced, time);

@@ -21,6 +21,9 @@ public final class ReplicationIntervals {
   /** Longer ones are taken for a slip of whoever sets them. */
   public static final Duration LONGEST = NodeSettings.Replication.LONGEST_INTERVAL;
 
+  /** CRDTs of one function that may have their own interval. */
+  private static final int MAX_CRDTS_PER_FUNCTION = 100_000;
+
   private final LimitCounts limits;
   private final Duration ofNode;
   private final int mostFunctions;
@@ -39,7 +42,7 @@ public final class ReplicationIntervals {
     ofFunctions = new ConcurrentHashMap<>(settings.replication().intervals());
     configured = settings.replication().intervals().keySet();
     mostFunctions = settings.limits().functions();
-    mostCrdtsPerFunction = settings.limits().crdtsPerObject();
+    mostCrdtsPerFunction = Math.min(MAX_CRDTS_PER_FUNCTION, settings.limits().crdtsPerObject());
   }
 
   public Duration of(CrdtKey key) {

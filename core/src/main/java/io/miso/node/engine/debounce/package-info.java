@@ -1,4 +1,7 @@
-/** How long changes wait before they are sent, and what leaves together. In: deltas. Out: one delta for each interval. */
+/**
+ * Replication intervals, and the deltas and version ranges that the engine hands to replication
+ * when an interval ends. The timers are in the engine itself.
+ */
 @NullMarked
 package io.miso.node.engine.debounce;
 

@@ -1,16 +1,9 @@
 package io.miso.node.engine.heap;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Whether there is room for more on the heap, as of the last look. Thread-safe; asked by every operation that writes, so it is one volatile read. */
 public final class HeapRoom {
-
-  /** How long anybody waits while it {@link #isCrowded}. */
-  public static final long CROWDED_PATIENCE_MS = 1_000;
-
-  /** After how long who waits for room looks again. */
-  public static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
   /** What was seen last. */
   public record Seen(HeapUse use, boolean isFull) {}
@@ -19,9 +12,9 @@ public final class HeapRoom {
   private volatile boolean tight;
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
-  private final LongAdder came = new LongAdder();
+
   private volatile long reserved;
-  private volatile long mostActors = Long.MAX_VALUE;
+  private volatile long spareReplicas = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
 
   /** Whether what would make the heap grow is to be refused. */
@@ -51,31 +44,16 @@ public final class HeapRoom {
     return reserved;
   }
 
-  /** A CRDT got an actor. */
-  public void came() {
-    came.increment();
+  /** Returns how many small replicas that cannot be evicted, such as unsaved ones, fit into the heap. */
+  public long spareReplicas() {
+    return spareReplicas;
   }
 
-  /** Whether more actors of CRDTs would fill the heap, and some are ending: who needs another one does well to wait a moment. */
-  public boolean isCrowded() {
-    return emptying && hasTooManyActors();
+  public void allow(long replicas) {
+    spareReplicas = replicas;
   }
 
-  /** Whether there are more actors of CRDTs than the last collection left room for. */
-  public boolean hasTooManyActors() {
-    return actors() > mostActors;
-  }
-
-  long actors() {
-    return came.sum() - left.sum();
-  }
-
-  /** There is room for so many actors of CRDTs. */
-  public void allow(long actors) {
-    mostActors = actors;
-  }
-
-  /** The actor of a CRDT is gone, so that a collection finds more room. */
+  /** Reports that a replica was evicted, packed or made smaller, so that a collection would free memory. */
   public void left() {
     left.increment();
   }

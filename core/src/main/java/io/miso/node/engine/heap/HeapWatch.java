@@ -25,23 +25,17 @@ public final class HeapWatch implements Runnable {
   /** Copies leave one after the other while there are some that nobody uses. */
   private static final long LEAVING_MS = 2_000;
 
-  /** Of a small CRDT with its actor, and what is under way of it. */
-  private static final long ACTOR_BYTES = 4_096;
+  /** The heap that a small replica needs until it is written, including its share of the commit. */
+  private static final long UNSAVED_REPLICA_BYTES = 2_048;
 
-  /** For so many there is room in what the limit leaves free. */
-  private static final long FEWEST_ACTORS = 1_000;
+  /** This many fit into the part of the heap above the limit. */
+  private static final long MIN_SPARE_REPLICAS = 2_000;
 
   /** Of the serial collector, which waits until all of it is used, and stops the process then anyway. */
   private static final String FILLED_POOL = "Tenured Gen";
 
-  /** The part of what may be in use that actors leave free. The less a collection leaves, the less of the heap is ever resident, and the rarer collections are. */
-  private static final int MARGIN = 3;
-
-  /** Where states take all the rest, actors get such a part of the heap, or they would come too slowly. */
-  private static final int LEAST_PART = 12;
-
-  /** The part that they leave free even then, for what else comes until the next collection. */
-  private static final int LEAST_MARGIN = 10;
+  /** Unsaved replicas may use this fraction of the heap that is free below the limit. */
+  private static final int SHARE_OF_FREE_HEAP = 4;
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
 
@@ -89,11 +83,9 @@ public final class HeapWatch implements Runnable {
     }
     boolean wasFull = room.isFull();
     long allowed = use.most() / 100 * percent;
-    if (use.most() > 0 && use.collections() != room.seen().use().collections()) {
-      long modest = Math.max(
-          actorsWithin(allowed - allowed / MARGIN, use), use.most() / LEAST_PART / ACTOR_BYTES);
-      long safe = actorsWithin(allowed - allowed / LEAST_MARGIN, use);
-      room.allow(Math.max(FEWEST_ACTORS, Math.min(modest, safe)));
+    if (use.most() > 0) {
+      long spareBytes = (allowed - use.live()) / SHARE_OF_FREE_HEAP;
+      room.allow(Math.max(MIN_SPARE_REPLICAS, spareBytes / UNSAVED_REPLICA_BYTES));
     }
     room.see(use, gauge.isFull());
     room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
@@ -105,11 +97,6 @@ public final class HeapWatch implements Runnable {
     } else if (!gauge.isFull() && wasFull) {
       LOG.info("heap usage is below the limit again; accepting all writes");
     }
-  }
-
-  /** With how many actors so many bytes are in use. */
-  private long actorsWithin(long bytes, HeapUse use) {
-    return room.actors() + (bytes - use.live()) / ACTOR_BYTES;
   }
 
   private void lookForLeaving() {

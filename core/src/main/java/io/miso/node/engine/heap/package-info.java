@@ -1,4 +1,7 @@
-/** How full the heap is, so that a node refuses what would make it grow before it ends for want of memory. In: what the collector tells. Out: whether there is room. */
+/**
+ * Measures heap usage, so that a node evicts replicas and refuses writes before it runs out of
+ * memory. In: garbage collector statistics. Out: whether the heap is tight or full.
+ */
 @NullMarked
 package io.miso.node.engine.heap;
 

@@ -27,10 +27,20 @@ public final class Changes {
   /** Stands in for the replica id in updates that write no event. */
   private static final ReplicaId UNWRITTEN = new ReplicaId(0, 0, 1);
 
+  /** Decides whether the object accepts a CRDT of this type under this name. */
+  public interface Admission {
+    /** Returns a refusal if the name belongs to another type. */
+    @Nullable
+    Refused refuseType();
+
+    /** Returns a refusal if a limit does not allow a write to a CRDT without visible content. */
+    @Nullable
+    Refused refuseCreation(Update update);
+  }
+
   private final CrdtKey key;
-  private final NameSlot slot;
-  private final CrdtCopy.Scope scope;
-  private final boolean wasLive;
+  private final Admission admission;
+  private final ReplicaUpdater.Scope scope;
 
   /** All updates use one time, so that no deadline passes between them. */
   private final TimedChange.Context context;
@@ -41,17 +51,16 @@ public final class Changes {
 
   Changes(
       CrdtKey key,
-      NameSlot slot,
-      CrdtCopy.Scope scope,
+      Admission admission,
+      ReplicaUpdater.Scope scope,
       Published before,
       TimedChange.Context context) {
     this.key = key;
-    this.slot = slot;
+    this.admission = admission;
     this.scope = scope;
     this.context = context;
     Published now = before.asOf(context.nowMs());
     this.change = TimedChange.of(now.state(), now.shown(), context);
-    this.wasLive = before.isLive();
     this.replica = before.replica();
   }
 
@@ -61,7 +70,7 @@ public final class Changes {
   }
 
   /** Returns the state that functions see at {@link #nowMs}. */
-  Crdt<?> visible() {
+  public Crdt<?> visible() {
     return change.visible();
   }
 
@@ -77,7 +86,7 @@ public final class Changes {
 
   /** Returns the delta, or null if there is nothing to publish. */
   @Nullable
-  Crdt<?> delta() {
+  public Crdt<?> delta() {
     Crdt<?> delta = change.delta();
     return delta.isEmpty() && !marked ? null : delta;
   }
@@ -98,45 +107,48 @@ public final class Changes {
     if (!UpdateRules.accepts(state(), update)) {
       return UpdateRules.notOf(type, update);
     }
-    if (UpdateRules.isEnd(update) && !scope.allExpire().getAsBoolean()) {
+    if (UpdateRules.isEnd(update) && !scope.environment().peersSupportExpiry()) {
       return ExpiryRefusals.NO_EXPIRY;
     }
-    if (UpdateRules.isEndOfField(update) && !scope.allEndFields().getAsBoolean()) {
+    if (UpdateRules.isEndOfField(update) && !scope.environment().peersSupportFieldExpiry()) {
       return ExpiryRefusals.NO_FIELD_EXPIRY;
     }
-    Optional<Refused> refused = scope.refusal().get();
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Refused> unwritable = scope.environment().writeRefusal();
+    if (unwritable.isPresent()) {
+      return unwritable.get();
     }
     boolean writes = UpdateRules.writes(type, update);
-    boolean owned = writes ? slot.claim(type) : slot.answersFor(type);
-    if (!owned && !(update instanceof Update.Delete)) {
-      return slot.otherType(key);
+    Refused refused = update instanceof Update.Delete ? null : admission.refuseType();
+    if (refused == null && writes && !visible().isLive()) {
+      refused = admission.refuseCreation(update);
+    }
+    if (refused != null) {
+      return refused;
     }
     try {
-      change(update, writes);
+      mutate(update, writes);
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
-    } finally {
-      // The name is released when the change is published, not before.
-      slot.note(type, wasLive || visible().isLive());
     }
+  }
+
+  StepResult change(Update update) {
+    Crdt<?> before = visible();
+    Refused refused = make(update);
+    return refused == null ? StepResult.after(update, before, visible()) : StepResult.of(refused);
   }
 
   public StepResult perform(Step step) {
     if (step instanceof Step.Change update) {
-      Crdt<?> before = visible();
-      @Nullable Refused refused = make(update.update());
-      return refused == null
-          ? StepResult.after(update.update(), before, visible())
-          : StepResult.of(refused);
+      return change(update.update());
     }
     if (step instanceof Step.Impossible impossible) {
       return StepResult.of(impossible.refused());
     }
-    if (!slot.answersFor(key.type())) {
-      return StepResult.of(slot.otherType(key));
+    Refused wrongType = admission.refuseType();
+    if (wrongType != null) {
+      return StepResult.of(wrongType);
     }
     return step == Step.Look.RIGHTS
         ? CounterRules.rights(visible(), replica)
@@ -183,12 +195,7 @@ public final class Changes {
         : 0;
   }
 
-  /** Discards the updates, and releases a name that they had claimed. Called from any thread. */
-  public void withdraw() {
-    slot.note(key.type(), wasLive);
-  }
-
-  private void change(Update update, boolean writes) throws UpdateRules.RefusedException {
+  private void mutate(Update update, boolean writes) throws UpdateRules.RefusedException {
     if (update instanceof Update.Expire expire) {
       if (change.exists()) {
         replica = writer();

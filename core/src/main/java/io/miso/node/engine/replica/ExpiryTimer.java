@@ -1,6 +1,7 @@
 package io.miso.node.engine.replica;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import java.util.function.BooleanSupplier;
 
@@ -13,6 +14,9 @@ public final class ExpiryTimer {
 
   /** Returns when the next deadline passes or a purge is due, or {@link Deadlines#NEVER}. The state must be {@link Crdt#asOf} the given time. */
   public static long nextMs(Crdt<?> state, long timeMs) {
+    if (isPending(state, timeMs)) {
+      return state.nextMs(timeMs);
+    }
     long purgeMs = state.purgeDueMs(true);
     if (purgeMs <= timeMs) {
       purgeMs = Math.min(state.purgeDueMs(false), timeMs + RETRY_MS);
@@ -25,5 +29,11 @@ public final class ExpiryTimer {
     return state.expires() && state.purgeDueMs(true) <= nowMs
         ? state.purged(nowMs, peersInSync.getAsBoolean())
         : state;
+  }
+
+  /** Returns true if no deadline has passed, so that no purge is due before the next one. Map fields have their own deadlines. */
+  @SuppressWarnings("ReferenceEquality") // at() returns the same instance if nothing has expired
+  private static boolean isPending(Crdt<?> state, long timeMs) {
+    return state.type() != CrdtType.OR_MAP && state.at(timeMs) == state;
   }
 }

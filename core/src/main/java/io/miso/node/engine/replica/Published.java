@@ -89,15 +89,15 @@ public final class Published {
   }
 
   /** Returns the result of local changes, whose visible part is already known. */
-  static Published of(Changes changes, long version, long joinedVersion, long quietAtMs) {
-    Crdt<?> state = changes.state();
-    Expiring expiring = null;
-    if (state.expires()) {
-      expiring = new Expiring(changes.nowMs(), ExpiryTimer.nextMs(state, changes.nowMs()));
-      expiring.shown = changes.visible();
+  Published after(Changes changes, long nextVersion, long nextQuietAtMs) {
+    Crdt<?> changed = changes.state();
+    Expiring visible = null;
+    if (changed.expires()) {
+      visible = new Expiring(changes.nowMs(), ExpiryTimer.nextMs(changed, changes.nowMs()));
+      visible.shown = changes.visible();
     }
     return new Published(
-        state, true, version, joinedVersion, changes.replica(), quietAtMs, expiring);
+        changed, restored, nextVersion, joinedVersion, changes.replica(), nextQuietAtMs, visible);
   }
 
   /** Nothing heard of. */
@@ -105,9 +105,31 @@ public final class Published {
     return new Published(type.empty(), restored, 0, 0, null, 0);
   }
 
-  /** The same state, of which peers were asked, or have to be asked again. */
-  public Published restored(boolean asked) {
-    return new Published(state(), asked, version, joinedVersion, replica, quietAtMs, expiring);
+  /** Returns the same state, marked as fetched from peers or as in need of a fetch. */
+  public Published restored(boolean fetched) {
+    return new Published(this, fetched);
+  }
+
+  private Published(Published other, boolean restored) {
+    this.state = STATE.getAcquire(other);
+    this.expiring = other.expiring;
+    this.live = other.live;
+    this.restored = restored;
+    this.version = other.version;
+    this.joinedVersion = other.joinedVersion;
+    this.replica = other.replica;
+    this.quietAtMs = other.quietAtMs;
+  }
+
+  /** Returns true if {@link #shown} is correct at the given time. */
+  public boolean isCurrent(long timeMs) {
+    return expiring == null || expiring.isAt(timeMs);
+  }
+
+  /** Returns the approximate encoded size in bytes. Does not count as a use of the state. */
+  public long weight() {
+    Object now = STATE.getAcquire(this);
+    return now instanceof byte[] packed ? packed.length : ((Crdt<?>) now).weight();
   }
 
   /** Returns the same state with {@link #shown} computed for the given time, or this instance if that changes nothing. */

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +61,7 @@ public final class SessionRecords {
 
   private static final class Kept {
     private long last;
-    private final Deque<Noted<StepResult>> results = new ArrayDeque<>();
+    private final Deque<Noted<StepResult>> results = new ArrayDeque<>(1);
 
     /** By number; most sessions have none. */
     private Map<Long, Noted<List<StepResult>>> requests = Map.of();
@@ -220,7 +219,7 @@ public final class SessionRecords {
   }
 
   /** The client has the results up to a number. */
-  synchronized void confirmed(SessionId session, long number) {
+  public synchronized void confirmed(SessionId session, long number) {
     Kept record = records.get(session);
     if (record != null) {
       record.confirmed(number);
@@ -236,19 +235,20 @@ public final class SessionRecords {
   }
 
   /** The session is over. */
-  synchronized void remove(SessionId session) {
+  public synchronized void remove(SessionId session) {
     if (any) {
       records.remove(session);
       any = !records.isEmpty();
     }
   }
 
-  /** All other sessions are over. */
-  public synchronized void retain(Predicate<SessionId> isKnown) {
-    if (any) {
-      records.keySet().removeIf(session -> !isKnown.test(session));
-      any = !records.isEmpty();
-    }
+  /** Returns the sessions that have a record. */
+  public synchronized List<SessionId> sessions() {
+    return List.copyOf(records.keySet());
+  }
+
+  public synchronized boolean has(SessionId session) {
+    return records.containsKey(session);
   }
 
   private synchronized @Nullable Kept known(SessionId session) {
@@ -256,7 +256,7 @@ public final class SessionRecords {
   }
 
   private Kept kept(SessionId session) {
-    records = records.isEmpty() ? new HashMap<>() : records;
+    records = records.isEmpty() ? new HashMap<>(2) : records;
     any = true;
     return records.computeIfAbsent(session, each -> new Kept());
   }

@@ -1,4 +1,7 @@
-/** One copy of one CRDT: what an operation, a batch or a state of a peer does to it. In: what it is told. Out: the next state, and what changed. */
+/**
+ * Computes the next state of one replica, and records the results of sessions. In: operations,
+ * states from peers, time. Out: immutable published states, deltas, results.
+ */
 @NullMarked
 package io.miso.node.engine.replica;
 

@@ -1,10 +1,11 @@
 package io.miso.node.engine.rights;
 
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
-import io.miso.node.engine.replica.CrdtCopy;
+import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -22,14 +23,25 @@ public record GiveRights(Update.RightsGift gift, CompletableFuture<Void> reply)
     return new GiveRights(new Update.RightsGift(asker, era, total), new CompletableFuture<>());
   }
 
+  /** A gift needs no memory, and the peer would not wait for a throttled one. */
   @Override
-  public void answer(Outcome outcome) {
+  public boolean mayBeThrottled() {
+    return false;
+  }
+
+  @Override
+  public List<Update> updates() {
+    return List.of(gift);
+  }
+
+  @Override
+  public void refuse(Outcome.Refused refused) {
     reply.complete(null);
   }
 
   @Override
-  public Consumer<Boolean> performOn(CrdtCopy copy) {
-    copy.apply(gift);
+  public Consumer<Boolean> applyTo(ReplicaUpdater copy) {
+    copy.apply(gift, null);
     return isSafe -> reply.complete(null);
   }
 }

@@ -2,13 +2,11 @@ package io.miso.node.engine.rights;
 
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.replica.CrdtCommand;
-import io.miso.node.engine.replica.CrdtCommand.Operation;
-import io.miso.node.engine.replica.CrdtCopy;
+import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
-import io.miso.node.operation.Step;
 import io.miso.node.operation.Update;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Rights {
 
   /** Of the rights of one counter. */
-  public interface Message extends CrdtCommand {}
+  public sealed interface Message {}
 
   /** A question was answered, and what came with it is joined. */
   public record Answered(long number) implements Message {}
@@ -33,13 +31,13 @@ public final class Rights {
   /** This node leaves; completes once others have its rights, or where there is nobody to take them. */
   public record Leave(CompletableFuture<Void> handedOver) implements Message {}
 
-  private final CrdtCopy copy;
+  private final ReplicaUpdater copy;
   private final RightsFetch.Effects effects;
   private final RightsFetch fetch;
   private CompletableFuture<Void> over = CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
 
-  private Rights(CrdtCopy copy, RightsFetch.Effects effects, RightsFetch fetch) {
+  private Rights(ReplicaUpdater copy, RightsFetch.Effects effects, RightsFetch fetch) {
     this.copy = copy;
     this.effects = effects;
     this.fetch = fetch;
@@ -51,7 +49,7 @@ public final class Rights {
    * @param timeout how long operations wait at most
    */
   public static @Nullable Rights of(
-      CrdtCopy copy, NodeClock clock, Duration timeout, RightsFetch.Effects effects) {
+      ReplicaUpdater copy, NodeClock clock, Duration timeout, RightsFetch.Effects effects) {
     return copy.state() instanceof BoundedCounter
         ? new Rights(copy, effects, new RightsFetch(copy, clock, timeout.toMillis(), effects))
         : null;
@@ -60,7 +58,7 @@ public final class Rights {
   /** Whether an operation has to wait: for rights, or behind others that do. */
   public boolean holds(Operation operation) {
     return !(operation instanceof GiveRights)
-        && holds(updates(operation), operation.deadline().steadyMs());
+        && holds(operation.updates(), operation.deadline().steadyMs());
   }
 
   /**
@@ -76,8 +74,8 @@ public final class Rights {
   }
 
   /** Whether the part of a batch has to wait: it is not begun before {@link #over}. */
-  public boolean holds(List<Step> steps) {
-    return holds(updates(steps), Long.MAX_VALUE);
+  public boolean holds(List<Update> updates) {
+    return holds(updates, Long.MAX_VALUE);
   }
 
   private boolean holds(List<Update> updates, long untilMs) {
@@ -99,7 +97,7 @@ public final class Rights {
       handedOver.complete(null);
     }
     if (!fetch.isOpen()
-        && updates(operation).stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
+        && operation.updates().stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
       fetch.lookAhead();
     }
   }
@@ -151,22 +149,5 @@ public final class Rights {
     }
     holders.wanting().forEach(effects::offer);
     return !holders.wanting().isEmpty();
-  }
-
-  private static List<Update> updates(Operation operation) {
-    @Nullable Update update = operation.update();
-    if (update != null) {
-      return List.of(update);
-    }
-    return operation instanceof Operation.Perform perform
-        ? updates(perform.steps().steps())
-        : List.of();
-  }
-
-  private static List<Update> updates(List<Step> steps) {
-    return steps.stream()
-        .filter(Step.Change.class::isInstance)
-        .map(step -> ((Step.Change) step).update())
-        .toList();
   }
 }

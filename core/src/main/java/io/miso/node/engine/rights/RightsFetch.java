@@ -3,7 +3,7 @@ package io.miso.node.engine.rights;
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.EscrowRow;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.replica.CrdtCopy;
+import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
@@ -62,7 +62,7 @@ public final class RightsFetch {
   /** Where the others have fewer on average, nobody asks ahead: the last ones would go to and fro. */
   private static final long FEW = 32;
 
-  private final CrdtCopy copy;
+  private final ReplicaUpdater copy;
   private final NodeClock clock;
   private final long timeoutMs;
   private final Effects effects;
@@ -97,7 +97,7 @@ public final class RightsFetch {
   private @Nullable Place slow;
 
   /** @param timeoutMs how long operations wait at most */
-  public RightsFetch(CrdtCopy copy, NodeClock clock, long timeoutMs, Effects effects) {
+  public RightsFetch(ReplicaUpdater copy, NodeClock clock, long timeoutMs, Effects effects) {
     this.copy = copy;
     this.clock = clock;
     this.timeoutMs = timeoutMs;

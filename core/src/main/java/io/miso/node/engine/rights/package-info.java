@@ -1,4 +1,7 @@
-/** Operations on bounded counters that need rights which are elsewhere: which wait, for how long, and whom to ask. In: operations, answers, time. Out: questions. */
+/**
+ * Decides which operations on a bounded counter wait for rights, for how long, and which peer to
+ * ask. In: operations, responses from peers, time. Out: requests for rights, and offers.
+ */
 @NullMarked
 package io.miso.node.engine.rights;
 

@@ -1,370 +1,327 @@
 package io.miso.node.engine.table;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
-import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.replica.CrdtCommand;
-import io.miso.node.engine.replica.ExpiryTimer;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.Unsaved.ToSave;
+import io.miso.node.engine.tombstone.PeersWithCopy;
 import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.engine.watch.Marks;
 import io.miso.node.engine.watch.Watchable;
-import io.miso.node.function.FunctionUse;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
-import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.replication.digest.CopyDigest;
 import io.miso.node.replication.digest.DigestIndex;
-import io.miso.node.runtime.Mailbox;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One CRDT of this node as other threads see it: whom to ask, and the latest acknowledged state. States are immutable, so whoever reads
- * one has a consistent snapshot for free. Only the CRDT's actor publishes.
+ * A replica as other threads see it: its latest state, and the latest state on disk. States are
+ * immutable, so every reader has a consistent snapshot. Only the replica's event loop publishes.
+ *
+ * <p>A node may hold millions of these, so the fields that few replicas need are in {@link Extras}.
  */
-public final class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.Copy {
+public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.Copy {
 
-  private record Having(long version, Set<NodeId> peers) {
-    private static final Having NOBODY = new Having(0, Set.of());
+  /** The peers that have acknowledged one version of a tombstone. */
+  private record Acknowledged(long version, Set<NodeId> peers) {
+    private static final Acknowledged NONE = new Acknowledged(0, Set.of());
   }
 
-  @SuppressWarnings("rawtypes") // as the class of the field is
-  private static final AtomicReferenceFieldUpdater<CrdtHandle, Consumer> WATCHER =
-      AtomicReferenceFieldUpdater.newUpdater(CrdtHandle.class, Consumer.class, "watcher");
+  private static final class Extras {
+    /** The replicas of all types under the name, by type number; empty if there is only one. */
+    private volatile List<CrdtHandle> namesakes = List.of();
+
+    private volatile @Nullable SessionRecords sessions;
+    private volatile @Nullable Marks marks;
+    private volatile Acknowledged acknowledged = Acknowledged.NONE;
+    private volatile boolean withheld;
+
+    /** Set while the node asks peers whether it may drop this replica. */
+    private volatile @Nullable PeersWithCopy confirmations;
+  }
+
+  /** Shared by the replicas without extras, and never changed. */
+  private static final Extras NO_EXTRAS = new Extras();
+
+  @SuppressWarnings("rawtypes") // a class literal has no type arguments
+  private static final AtomicReferenceFieldUpdater<CrdtHandle, Consumer> ON_CHANGE =
+      AtomicReferenceFieldUpdater.newUpdater(CrdtHandle.class, Consumer.class, "onChange");
 
   private final CrdtKey key;
-  private final NameSlot slot;
-  private final FunctionUse use;
-  private final long keyHash;
-  private volatile SessionRecords sessions = new SessionRecords();
-  private final Durability durability;
-  private final Unsaved unsaved = new Unsaved();
-  private volatile Published published;
-  private volatile Published durable;
-  private volatile @Nullable Mailbox<CrdtCommand> actor;
-  private volatile boolean hadActor;
-  private volatile boolean ending;
+  private final int hash;
 
-  /** Whether another node may have something of it that was written here. */
+  /** Null if the node has no storage. */
+  private final @Nullable Unsaved unsaved;
+
+  private volatile Published published;
+
+  /** Null if the node has no storage. */
+  private volatile @Nullable Published durable;
+
   private volatile boolean shared;
 
-  /** Whether nobody was told of what a deletion left. */
-  private volatile boolean withheld;
+  /** Notified once, at the next change of the durable state. */
+  private volatile @Nullable Consumer<CrdtKey> onChange;
 
-  /** Of which version of what a deletion left peers are known to have it, however long ago they said so. */
-  private volatile Having having = Having.NOBODY;
+  private volatile Extras extras = NO_EXTRAS;
 
-  /** Told of the next change; null where none is to be told, or is told already. */
-  private volatile @Nullable Consumer<CrdtKey> watcher;
-
-  /** Null where nobody has watched it. */
-  private volatile @Nullable Marks marks;
-
-  /** A copy that nobody has written. */
-  public CrdtHandle(
-      CrdtKey key, NameSlot slot, FunctionUse use, Durability durability, boolean restored) {
-    this(key, slot, use, durability, Published.empty(key.type(), restored));
-  }
-
-  /** A copy that is on disk in a state. */
-  public CrdtHandle(
-      CrdtKey key, NameSlot slot, FunctionUse use, Durability durability, Published saved) {
+  /** @param saved the state on disk, or {@link Published#empty} */
+  public CrdtHandle(CrdtKey key, Durability durability, Published saved) {
     this.key = key;
-    this.slot = slot;
-    this.use = use;
-    this.keyHash = KeyHash.of(key);
-    this.durability = durability;
+    this.hash = NameTable.hash(key.object(), key.name());
+    this.unsaved = durability.keeps() ? new Unsaved(durability) : null;
     this.published = saved;
-    this.durable = saved;
-  }
-
-  /** From now on operations and joins go straight to the actor. */
-  public void startedAs(Mailbox<CrdtCommand> ref) {
-    actor = ref;
-  }
-
-  /** From now on it needs no actor; {@link #startedAs} may follow. */
-  public void rests() {
-    actor = null;
-    hadActor = true;
-  }
-
-  /** Its actor has asked its object to end it, or the object has decided. */
-  public void ending(boolean isAsked) {
-    ending = isAsked;
-  }
-
-  /** Whether a message would keep its actor from {@link #ending}. */
-  public boolean isEnding() {
-    return ending;
-  }
-
-  /** Whether it {@link #rests} since it came into memory. */
-  public boolean hadActor() {
-    return hadActor;
+    this.durable = durability.keeps() ? saved : null;
   }
 
   @Override
-  public CrdtKey key() {
+  public final CrdtKey key() {
     return key;
   }
 
-  /** See {@link KeyHash}. */
-  public long keyHash() {
-    return keyHash;
+  /** Depends only on the object and the name, so that a simulation visits a set of replicas in the same order in every run. */
+  @Override
+  public final int hashCode() {
+    return hash;
   }
 
-  /** Outlive a restart of the actor, as the state does. */
-  public SessionRecords sessions() {
-    return sessions;
+  @Override
+  public final boolean equals(@Nullable Object other) {
+    return this == other;
   }
 
-  /** Goes on from what sessions did to a copy before this one. */
-  public void goOnFrom(SessionRecords before) {
-    sessions = before;
+  /** Returns the latest state, which a crash may undo. */
+  public final Published published() {
+    return published;
   }
 
-  /** Whether a session did something here that may have to be told again. */
-  public boolean hasSessions() {
-    return !sessions.isEmpty();
+  /** Returns the latest state on disk, the only one that peers may see. */
+  public final Published durable() {
+    Published saved = durable;
+    return saved == null ? published : saved;
   }
 
-  public NameSlot slot() {
-    return slot;
+  /** Returns the latest state that lists and watches may show. */
+  @Override
+  public final Crdt<?> visible() {
+    return (durability().isStrict() && durability().refusal().isEmpty() ? durable() : published)
+        .shown();
   }
 
-  public FunctionUse use() {
-    return use;
+  public final boolean hasContent() {
+    return published.isLive();
   }
 
-  /** Whether there is an actor; none is needed for a copy that nobody has written, that nobody changes, or of which a deletion left all there is. */
-  public boolean isStarted() {
-    return actor != null;
+  public final boolean isTombstone() {
+    return published.isTombstone();
   }
 
-  /** The actor as it is now; null where there is none. */
-  public @Nullable Mailbox<CrdtCommand> actorOrNull() {
-    return actor;
-  }
-
-  /** Tells the actor something; false where there is none. */
-  public boolean tell(CrdtCommand command) {
-    Mailbox<CrdtCommand> now = actor;
-    return now != null && now.offer(command);
+  /** Returns the state if a read needs neither the event loop, nor peers, nor a commit. */
+  public final Optional<Crdt<?>> readable(NodeClock clock) {
+    Published latest = published;
+    boolean safe = !durability().isStrict() || latest.version() == durable().version();
+    return latest.restored() && safe && ownsName()
+        ? Optional.of(latest.expires() ? latest.at(clock.millis()) : latest.state())
+        : Optional.empty();
   }
 
   /**
-   * Runs an action, which must only send a message, once other nodes can be told of all that this copy has now.
+   * Sets the latest state, and notifies storage and watches.
    *
-   * @return false where that is so already: the action does not run then
+   * @param delta the change; null if the content is unchanged or was only purged
    */
-  public boolean flush(Runnable flushed) {
-    if (tell(new CrdtCommand.Flush(flushed))) {
-      return true;
+  public void publish(Published latest, @Nullable Crdt<?> delta) {
+    long before = published.version();
+    published = latest;
+    if (unsaved == null) {
+      notifyDigests();
+      notifyWatches();
+      return;
     }
-    // Its object may have joined something to it.
-    if (isSaved()) {
-      return false;
+    if (delta == null && latest.version() != before) {
+      // A purge has no delta, so the collected deltas no longer lead to this state.
+      unsaved.lost();
     }
-    durability.whenSaved(flushed);
+    if (unsaved.add(delta, before, latest)) {
+      durability().changed(this);
+    }
+    if (!durability().isStrict()) {
+      notifyWatches();
+    }
+  }
+
+  /** Returns what storage has to write. Storage then calls {@link #saved} or {@link #notSaved}. */
+  public final ToSave takeUnsaved() {
+    return requireNonNull(unsaved).take(durable().version(), this::published);
+  }
+
+  public final void saved(Published latest) {
+    durable = latest;
+    notifyDigests();
+    if (durability().isStrict()) {
+      notifyWatches();
+    }
+  }
+
+  public final void notSaved() {
+    requireNonNull(unsaved).lost();
+  }
+
+  /** Returns true if peers can see the latest state and its fetch status. */
+  public final boolean isSaved() {
+    Published latest = published;
+    Published saved = durable();
+    return latest.version() == saved.version() && latest.restored() == saved.restored();
+  }
+
+  /** Returns true if the disk has everything, and neither a session nor a watch needs the replica in memory. */
+  public final boolean mayLeave() {
+    Published latest = published;
+    return latest == durable
+        && !isWatched()
+        && !hasUnconfirmedResults()
+        && EvictedReplicas.mayHave(key.type(), latest);
+  }
+
+  /** Returns true if the state may be replaced by its encoding. Watches compare states by identity, so theirs may not. */
+  public final boolean mayPack() {
+    Published latest = published;
+    return !latest.isPacked()
+        && latest == durable()
+        && !isWatched()
+        && latest.weight() <= EvictedReplicas.MOST_BYTES;
+  }
+
+  /** Returns the replicas of all types under this name by type number, or nothing if this is the only one. */
+  public final List<CrdtHandle> namesakes() {
+    return extras.namesakes;
+  }
+
+  final void setNamesakes(List<CrdtHandle> all) {
+    extras().namesakes = all.size() > 1 ? all : List.of();
+  }
+
+  /**
+   * Returns false if the name belongs to another type. Two types have content only if they were
+   * created concurrently; the lower type number then owns the name on every node.
+   */
+  public final boolean ownsName() {
+    for (CrdtHandle each : extras.namesakes) {
+      if (each.hasContent()) {
+        return each.key.type() == key.type();
+      }
+    }
     return true;
   }
 
+  /** Returns null if no session has records here. */
+  public final @Nullable SessionRecords sessions() {
+    return extras.sessions;
+  }
+
+  public final void setSessions(@Nullable SessionRecords records) {
+    extras().sessions = records;
+  }
+
+  public final boolean hasUnconfirmedResults() {
+    SessionRecords records = extras.sessions;
+    return records != null && records.areAwaited();
+  }
+
   /**
-   * Another node may get something of this copy. To be called before its state is read for that: so whoever drops a copy because nobody else has any of it
-   * either sees this, or has deleted what is read.
+   * Marks the replica as known to peers. Call this before reading a state to send: the loop then
+   * either sees the mark and keeps the tombstone, or the state that is read is already deleted.
    */
-  public void share() {
+  public final void share() {
     if (!shared) {
       shared = true;
     }
   }
 
-  /** Whether another node may have something of it. */
-  public boolean isShared() {
+  /** Returns true if a peer may have part of this replica. */
+  public final boolean isShared() {
     return shared || published.joinedVersion() > 0;
   }
 
   @Override
-  public boolean isOnlyHere() {
-    // In this order: whoever shares it from now on sees no more than what is left.
+  public final boolean isOnlyHere() {
+    // The order matters; see share().
     return isLeft() && !isShared();
   }
 
-  /** Nobody is told of what a deletion left here, as nobody else has anything of the CRDT. */
-  public void withhold() {
-    withheld = true;
+  /** Notes that the tombstone was not sent, because no peer has the CRDT. */
+  public final void withhold() {
+    extras().withheld = true;
   }
 
-  /** Whether nobody was told of what a deletion left; from now on somebody is. */
-  public boolean endsWithholding() {
-    boolean before = withheld;
-    withheld = false;
-    return before;
+  /** Returns true, once, after {@link #withhold}. */
+  public final boolean endsWithholding() {
+    if (!extras.withheld) {
+      return false;
+    }
+    extras.withheld = false;
+    return true;
   }
 
-  /** Whether there is more than what a deletion left. */
-  public boolean hasContent() {
-    return published.isLive();
+  /** Notes that a peer has a version. Only the latest version of a tombstone is remembered. */
+  public final void isWith(NodeId peer, long version) {
+    Published latest = published;
+    if (version == latest.version() && latest.isTombstone()) {
+      addAcknowledgement(peer, version);
+    }
   }
 
-  /** Whether a deletion left all there is. */
-  public boolean isTombstone() {
-    return published.isTombstone();
-  }
-
-  /** By its key, so that whoever goes through a set of copies meets them in the same order in each process. */
-  @Override
-  public int hashCode() {
-    return Long.hashCode(keyHash);
-  }
-
-  /** A peer has a version of the copy, which counts where a deletion left all there is. */
-  public synchronized void isWith(NodeId peer, long version) {
-    Set<NodeId> before = having.version() == version ? having.peers() : Set.of();
-    if (version == published.version() && isTombstone() && !before.contains(peer)) {
-      Set<NodeId> peers = new HashSet<>(before);
-      peers.add(peer);
-      having = new Having(version, Set.copyOf(peers));
+  private synchronized void addAcknowledgement(NodeId peer, long version) {
+    Acknowledged before = extras.acknowledged;
+    Set<NodeId> peers = new HashSet<>(before.version() == version ? before.peers() : Set.of());
+    if (version >= before.version() && peers.add(peer)) {
+      extras().acknowledged = new Acknowledged(version, Set.copyOf(peers));
     }
   }
 
   @Override
-  public boolean isLeft() {
-    Published latest = published;
-    return latest.isTombstone()
-        && !latest.isEmptyWithDeadline()
-        && durable.version() == latest.version();
-  }
-
-  @Override
-  public long quietAtMs() {
-    return published.quietAtMs();
-  }
-
-  @Override
-  public boolean isWithAll(Collection<NodeId> holders) {
-    Having now = having;
+  public final boolean isWithAll(Collection<NodeId> holders) {
+    Acknowledged now = extras.acknowledged;
     return holders.isEmpty()
         || (now.version() == published.version() && now.peers().containsAll(holders));
   }
 
-  /**
-   * Whether this copy without an actor may go on on disk alone: it is all there, nobody waits for what sessions did to it, and nobody watches it.
-   */
-  public boolean mayLeave() {
-    Published latest = published;
-    return durability.keeps()
-        && actor == null
-        && latest == durable
-        && !isWatched()
-        && !sessions.areAwaited()
-        && EvictedReplicas.mayHave(key.type(), latest);
+  /** Returns null unless the node is asking peers whether it may drop this replica. */
+  public final @Nullable PeersWithCopy confirmations() {
+    return extras.confirmations;
   }
 
-  private boolean isWatched() {
-    @Nullable Marks now = marks;
-    return now != null && !now.isEmpty();
-  }
-
-  /** Whether the state is in little memory already. */
-  public boolean isPacked() {
-    return published.isPacked();
-  }
-
-  /** Whether nobody asked for the state since this was called last, so that it may leave memory, or be packed. */
-  public boolean endsUse() {
-    return published.endsUse();
-  }
-
-  /**
-   * Keeps a state that nobody uses in less memory; called by the object of a copy without an actor. Watches tell by the very state whether it changed, so theirs
-   * stays.
-   */
-  public void pack() {
-    Published latest = published;
-    if (!latest.isPacked()
-        && latest == durable
-        && !isWatched()
-        && latest.state().weight() <= EvictedReplicas.MOST_BYTES) {
-      latest.pack();
-    }
-  }
-
-  /** The latest, which a crash may take back. */
-  public Published published() {
-    return published;
-  }
-
-  /** The latest that a crash cannot take back more than anything else here: all that other nodes are told of. */
-  public Published durable() {
-    return durable;
-  }
-
-  /**
-   * The copy has another state, or more is known of it.
-   *
-   * @param delta what changed; null where the state is the same, or less as some of it is over
-   */
-  public void publish(Published latest, @Nullable Crdt<?> delta) {
-    long before = published.version();
-    published = latest;
-    if (!durability.keeps()) {
-      durable = latest;
-      tellOthers();
-      tellWatches();
-      return;
-    }
-    if (delta == null && latest.version() != before) {
-      // Nobody is told what was cleared: what was gathered does not lead there.
-      unsaved.lost();
-    }
-    if (unsaved.add(delta, before, latest)) {
-      durability.changed(this);
-    }
-    if (!durability.isStrict()) {
-      tellWatches();
-    }
-  }
-
-  /** Peers were asked about a copy that has no actor, or have to be asked again; called by its object. */
-  public void restored(boolean asked) {
-    Published latest = published;
-    if (latest.restored() != asked) {
-      publish(latest.restored(asked), null);
-    }
-  }
-
-  /** Hides the expired data of a replica that has no actor; called by its object. */
-  public void expired(long nowMs) {
-    Published latest = published;
-    Published now = latest.asOf(nowMs);
-    if (!latest.equals(now)) {
-      publish(now, null);
-    }
-  }
-
-  /** Returns true if a purge would remove expired data now. */
-  public boolean isPurgeDue(long nowMs, BooleanSupplier peersInSync) {
-    Published latest = published;
-    return latest.expires()
-        && !ExpiryTimer.purged(latest.state(), nowMs, peersInSync).equals(latest.state());
+  public final void setConfirmations(@Nullable PeersWithCopy confirmations) {
+    extras().confirmations = confirmations;
   }
 
   @Override
-  public boolean isOver(long nowMs) {
+  public final boolean isLeft() {
+    Published latest = published;
+    return latest.isTombstone()
+        && !latest.isEmptyWithDeadline()
+        && durable().version() == latest.version();
+  }
+
+  @Override
+  public final long quietAtMs() {
+    return published.quietAtMs();
+  }
+
+  @Override
+  public final boolean isOver(long nowMs) {
     Published latest = published;
     return latest.isTombstone()
         // Without an id or deadlines, an empty state is the result of a purge.
@@ -372,96 +329,50 @@ public final class CrdtHandle implements DigestIndex.Source, Watchable, Tombston
         && latest.state().cleared(nowMs - Deadlines.RETENTION_MS).isEmpty();
   }
 
-  /** A batch is decided, and will have this state published: what is written from now on has it. */
-  public void decided(Crdt<?> state, @Nullable ReplicaId replica) {
-    if (durability.keeps() && unsaved.decide(state, replica)) {
-      durability.changed(this);
-    }
-  }
-
-  /** For the storage, which writes it and then tells {@link #saved} or {@link #notSaved}. */
-  public ToSave takeUnsaved() {
-    return unsaved.take(durable.version(), this::published);
-  }
-
-  /** What was taken is on disk. */
-  public void saved(Published latest) {
-    durable = latest;
-    tellOthers();
-    if (durability.isStrict()) {
-      tellWatches();
-    }
-  }
-
-  /** What was taken could not be written. */
-  public void notSaved() {
-    unsaved.lost();
-  }
-
-  /** Looks for those to be told only after the state can be seen: see {@link io.miso.node.replication.digest.DigestIndex}. */
-  private void tellOthers() {
-    Consumer<CrdtKey> told = watcher;
-    if (told != null && WATCHER.compareAndSet(this, told, null)) {
-      told.accept(key);
-    }
-  }
-
-  /** What other nodes are told of. */
   @Override
-  public @Nullable CopyDigest digest(Consumer<CrdtKey> whenChanged) {
-    watcher = whenChanged;
-    return CopyDigest.of(key, keyHash, durable);
+  public final @Nullable CopyDigest digest(Consumer<CrdtKey> whenChanged) {
+    onChange = whenChanged;
+    return CopyDigest.of(key, KeyHash.of(key), durable());
+  }
+
+  /** Runs after the state is visible; see {@link DigestIndex}. */
+  private void notifyDigests() {
+    Consumer<CrdtKey> listener = onChange;
+    if (listener != null && ON_CHANGE.compareAndSet(this, listener, null)) {
+      listener.accept(key);
+    }
   }
 
   @Override
-  public synchronized Marks marks() {
+  public final synchronized Marks marks() {
+    Marks marks = extras.marks;
     if (marks == null) {
       marks = new Marks();
+      extras().marks = marks;
     }
     return marks;
   }
 
-  private void tellWatches() {
-    @Nullable Marks watched = marks;
-    if (watched != null) {
-      watched.set();
+  private Durability durability() {
+    return unsaved == null ? Durability.NONE : unsaved.durability;
+  }
+
+  private boolean isWatched() {
+    Marks marks = extras.marks;
+    return marks != null && !marks.isEmpty();
+  }
+
+  private void notifyWatches() {
+    Marks marks = extras.marks;
+    if (marks != null) {
+      marks.set();
     }
   }
 
-  /** The latest that lists and watches tell functions of. */
-  @Override
-  public Crdt<?> visible() {
-    return (durability.isStrict() && durability.refusal().isEmpty() ? durable : published).shown();
-  }
-
-  /** For operations on a name that answers for another type. */
-  public Refused otherType() {
-    return slot.otherType(key);
-  }
-
-  /** Whether the name answers for this type and the state carries content. */
-  public boolean listed() {
-    return visible().isLive() && slot.answersFor(key.type());
-  }
-
-  /**
-   * The state for a read that need not wait: restored, and of the type the name answers for. Where functions are told only of what is on disk,
-   * all of it has to be.
-   *
-   * @param clock for what may be over
-   */
-  public Optional<Crdt<?>> readable(NodeClock clock) {
-    Published latest = published;
-    boolean tellable = !durability.isStrict() || latest.version() == durable.version();
-    return latest.restored() && tellable && slot.answersFor(key.type())
-        ? Optional.of(latest.expires() ? latest.at(clock.millis()) : latest.state())
-        : Optional.empty();
-  }
-
-  /** Whether other nodes may be told of the latest state, and all that is known of it. */
-  public boolean isSaved() {
-    Published latest = published;
-    Published saved = durable;
-    return latest.version() == saved.version() && latest.restored() == saved.restored();
+  private synchronized Extras extras() {
+    if (extras == NO_EXTRAS) {
+      extras = new Extras();
+    }
+    return extras;
   }
 }

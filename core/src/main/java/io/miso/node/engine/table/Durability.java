@@ -47,6 +47,11 @@ public interface Durability extends HybridClock.HighWater {
   /** There is something of a copy that {@link CrdtHandle#takeUnsaved} has not taken. */
   void changed(CrdtHandle handle);
 
+  /** Returns the number of replicas that wait for a commit. */
+  default int unsaved() {
+    return 0;
+  }
+
   /** A copy is no more. */
   void dropped(CrdtHandle handle);
 

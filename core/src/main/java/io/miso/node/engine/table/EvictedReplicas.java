@@ -3,9 +3,7 @@ package io.miso.node.engine.table;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.function.FunctionUse;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
@@ -127,29 +125,49 @@ public final class EvictedReplicas implements DigestIndex.Aside {
               copy.key(), hash, version(), digest, true, 0, nextMs() != Deadlines.NEVER));
     }
 
-    /** The copy as it is on disk, for a look; null where it came back. */
+    /** Reads the replica without loading it. Returns null if it was loaded meanwhile. */
     @Nullable
     CrdtHandle look() {
-      SavedCrdt saved = object.read(place());
-      // What was read of a copy that came back meanwhile may be half of it, or not be committed.
-      return saved == null || !object.has(this)
-          ? null
-          : handle(saved, object.slot(saved.key().name()), FunctionUse.NONE, 0);
+      Stored own = read(0);
+      if (own == null) {
+        return null;
+      }
+      CrdtHandle replica = detached(own);
+      if (Integer.bitCount(object.types) > 1) {
+        List<CrdtHandle> namesakes = new ArrayList<>(List.of(replica));
+        for (Aside other : object.ofName(own.key().name())) {
+          Stored namesake = other.hash == hash ? null : other.read(0);
+          if (namesake != null) {
+            namesakes.add(detached(namesake));
+          }
+        }
+        ObjectReplicas.link(namesakes);
+      }
+      return replica;
     }
 
-    private CrdtHandle handle(SavedCrdt saved, NameSlot slot, FunctionUse use, long nowMs) {
-      Published latest = new Published(
+    private CrdtHandle detached(Stored stored) {
+      CrdtHandle replica = new CrdtHandle(stored.key(), object.durability(), stored.state());
+      // Peers may have received it before it was evicted.
+      replica.share();
+      return replica;
+    }
+
+    private @Nullable Stored read(long steadyMs) {
+      SavedCrdt saved = object.read(place());
+      // If the replica was loaded meanwhile, the records may be incomplete or uncommitted.
+      if (saved == null || !object.has(this)) {
+        return null;
+      }
+      Published state = new Published(
           saved.state(),
           object.isNow((short) (rest >>> ERA_AT)),
           version(),
           (rest & JOINED) == 0 ? 0 : version(),
           saved.replica(),
-          nowMs);
-      CrdtKey key = new CrdtKey(object.key, saved.key().name(), saved.key().type());
-      CrdtHandle copy = new CrdtHandle(key, slot, use, object.durability(), latest);
-      // Others may have got something of it before.
-      copy.share();
-      return copy;
+          steadyMs);
+      return new Stored(
+          new CrdtKey(object.key, saved.key().name(), saved.key().type()), state, saved.loaded());
     }
   }
 
@@ -296,15 +314,17 @@ public final class EvictedReplicas implements DigestIndex.Aside {
       }
     }
 
-    /** What is under a name here has live content, whatever its type. */
-    private NameSlot slot(String name) {
-      NameSlot slot = new NameSlot();
-      for (CrdtType type : CrdtType.values()) {
-        if (get(new CrdtKey(key, name, type)) != null) {
-          slot.note(type, true);
+    /** Returns the entries of all types under a name. */
+    private List<Aside> ofName(String name) {
+      List<Aside> found = new ArrayList<>(1);
+      for (int bits = types; bits != 0; bits &= bits - 1) {
+        Aside entry =
+            get(new CrdtKey(key, name, CrdtType.ofNumber(Integer.numberOfTrailingZeros(bits))));
+        if (entry != null) {
+          found.add(entry);
         }
       }
-      return slot;
+      return found;
     }
   }
 
@@ -386,7 +406,7 @@ public final class EvictedReplicas implements DigestIndex.Aside {
     return latest.isLive()
         && type != CrdtType.BOUNDED_COUNTER
         // What is packed is no larger, and is not to be unpacked for this.
-        && (latest.isPacked() || latest.state().weight() <= MOST_BYTES);
+        && (latest.isPacked() || latest.weight() <= MOST_BYTES);
   }
 
   @Override
@@ -402,7 +422,7 @@ public final class EvictedReplicas implements DigestIndex.Aside {
    */
   boolean put(CrdtHandle copy, Durability disk, int then) {
     durability = disk;
-    CopyDigest digest = CopyDigest.of(copy.key(), copy.keyHash(), copy.published());
+    CopyDigest digest = CopyDigest.of(copy.key(), KeyHash.of(copy.key()), copy.published());
     if (digest == null || place(copy.key().object().objectId(), digest.hash()) != 0) {
       return false;
     }
@@ -424,23 +444,33 @@ public final class EvictedReplicas implements DigestIndex.Aside {
     return true;
   }
 
-  /** A copy to be in memory again; who keeps it is told once it is no longer here, as others read it until then. */
-  record Back(CrdtHandle copy, Consumer<CrdtHandle> loaded) {}
-
   /**
-   * The copy of a key, to be in memory again; null where there is none.
+   * An evicted replica as it was read from disk.
    *
-   * @param slot of its name
+   * @param loaded must be called with the replica that takes over the state
    */
-  @Nullable
-  Back back(CrdtKey key, NameSlot slot, FunctionUse use, long nowMs) {
-    Aside aside = get(key);
-    SavedCrdt saved = aside == null ? null : durability.read(aside.place());
-    if (aside == null || saved == null || !saved.key().equals(key)) {
-      return null;
+  public record Stored(CrdtKey key, Published state, Consumer<CrdtHandle> loaded) {}
+
+  /** Reads the replicas of all types under a name. */
+  List<Stored> read(ObjectKey key, String name, long steadyMs) {
+    OfObject object = objects.get(key.objectId());
+    List<Stored> all = new ArrayList<>(1);
+    for (Aside entry : object == null ? List.<Aside>of() : object.ofName(name)) {
+      Stored stored = entry.read(steadyMs);
+      if (stored != null && stored.key().name().equals(name)) {
+        all.add(stored);
+      }
     }
-    slot.note(key.type(), true);
-    return new Back(aside.handle(saved, slot, use, nowMs), saved.loaded());
+    return all;
+  }
+
+  boolean hasName(ObjectKey key, String name) {
+    OfObject object = objects.get(key.objectId());
+    return object != null && !object.ofName(name).isEmpty();
+  }
+
+  int objectCount() {
+    return objects.size();
   }
 
   public boolean isEmpty() {
@@ -472,7 +502,7 @@ public final class EvictedReplicas implements DigestIndex.Aside {
     return next;
   }
 
-  /** Adds the keys of those of which some is over, until there are so many. They are read for that, and are to come {@link #back}. */
+  /** Adds the keys of those of which some is over, until there are so many. They are read for that, and are to come loaded. */
   void addExpired(long nowMs, int most, List<CrdtKey> expired) {
     for (OfObject object : objects.values()) {
       for (Aside each : object.expired(nowMs, most - expired.size())) {

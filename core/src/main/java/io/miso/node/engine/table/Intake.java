@@ -57,7 +57,7 @@ public final class Intake {
       // What a deletion left has to be everywhere before it can go.
       boolean isTombstone = batch.getUpdates(i).getFull() && !theirs.state().isLive();
       if (always.test(theirs.key())
-          || (mine == null ? isTombstone : hasRoomToJoin(here, mine, theirs.state()))) {
+          || (mine == null ? isTombstone : !Growth.isOf(mine.state(), theirs.state()))) {
         taken.add(theirs);
       } else if (mine == null) {
         untaken.addLacking(KeyHash.of(theirs.key()));
@@ -66,12 +66,6 @@ public final class Intake {
       }
     }
     return new Taken(taken, untaken.build());
-  }
-
-  /** What makes no state grow may still need an actor, and a peer that has much to tell could fill the rest of the heap with them. */
-  private boolean hasRoomToJoin(@Nullable CrdtHandle here, Published mine, Crdt<?> theirs) {
-    boolean hasActor = here != null && here.isStarted();
-    return (hasActor || !room.hasTooManyActors()) && !Growth.isOf(mine.state(), theirs);
   }
 
   public static int count(BatchRefusal untaken) {

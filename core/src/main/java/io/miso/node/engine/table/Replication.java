@@ -1,7 +1,6 @@
 package io.miso.node.engine.table;
 
-import io.miso.node.engine.debounce.Debounce.Delta;
-import io.miso.node.engine.replica.CrdtCommand;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
@@ -19,7 +18,12 @@ public interface Replication {
    */
   void publish(Map<CrdtKey, Delta> deltas);
 
-  /** Has a peer asked whether it has all of a CRDT; answered by {@link CrdtCommand.Acknowledged} where it does. */
+  /** Returns false if {@link #publish} would send a delta of the function to no peer. */
+  default boolean hasTargets(String function) {
+    return true;
+  }
+
+  /** Has a peer asked whether it has all of a CRDT; answered by an acknowledgement where it does. */
   void confirm(NodeId peer, CrdtKey key);
 
   /**

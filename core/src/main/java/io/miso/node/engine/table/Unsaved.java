@@ -2,7 +2,7 @@ package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
@@ -23,8 +23,6 @@ public final class Unsaved {
   /** @param latest the state that the delta leads to */
   private record Gathered(Crdt<?> delta, Versions versions, Published latest) {}
 
-  private record Decided(Crdt<?> state, @Nullable ReplicaId replica) {}
-
   // There is one of these for each copy, so the atomic fields are no objects of their own.
   private static final AtomicIntegerFieldUpdater<Unsaved> NOTED =
       AtomicIntegerFieldUpdater.newUpdater(Unsaved.class, "noted");
@@ -37,7 +35,12 @@ public final class Unsaved {
   private volatile @Nullable Gathered gathered;
 
   private volatile boolean gathers;
-  private volatile @Nullable Decided decided;
+
+  final Durability durability;
+
+  Unsaved(Durability durability) {
+    this.durability = durability;
+  }
 
   /** A state was published that differs by a delta, or by none; answers whether the storage is to be told. */
   boolean add(@Nullable Crdt<?> delta, long from, Published latest) {
@@ -45,16 +48,6 @@ public final class Unsaved {
       Versions versions = new Versions(from, latest.version());
       GATHERED.accumulateAndGet(this, new Gathered(delta, versions, latest), Unsaved::and);
     }
-    // Last: whoever finds nothing decided finds all of it published and gathered.
-    if (decided != null) {
-      decided = null;
-    }
-    return note();
-  }
-
-  /** A batch is decided, and what it changes here will be published; answers whether the storage is to be told. */
-  boolean decide(Crdt<?> state, @Nullable ReplicaId replica) {
-    decided = new Decided(state, replica);
     return note();
   }
 
@@ -71,12 +64,6 @@ public final class Unsaved {
    */
   ToSave take(long saved, Supplier<Published> copy) {
     noted = 0;
-    // Before what is decided, which has all of it.
-    Published before = copy.get();
-    Decided ahead = decided;
-    if (ahead != null) {
-      return new ToSave(ahead.state(), true, ahead.replica(), before, before.version() + 1);
-    }
     Gathered changes = GATHERED.getAndSet(this, null);
     Published latest = copy.get();
     boolean wasGathering = gathers;

@@ -1,4 +1,8 @@
-/** The copies on this node, as all threads find them, what of them is on disk, and what objects ask of other nodes. In: published states. Out: copies by key, their digests, and what is to be written. */
+/**
+ * The index of a node's replicas, in memory and evicted, which any thread may read. Also has the
+ * engine's interfaces to storage and replication. In: published states. Out: replicas by key, pages
+ * of names, digests, unsaved changes.
+ */
 @NullMarked
 package io.miso.node.engine.table;
 

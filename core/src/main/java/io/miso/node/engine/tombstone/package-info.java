@@ -1,4 +1,7 @@
-/** When a copy may be dropped, and what is remembered of those that were. In: who holds a function, what they acknowledged, time. Out: whether a copy goes. */
+/**
+ * Decides when a tombstone or an unwanted replica may be dropped, and remembers the dropped ones.
+ * In: a function's holders, their acknowledgements, time. Out: whether to drop a replica.
+ */
 @NullMarked
 package io.miso.node.engine.tombstone;
 

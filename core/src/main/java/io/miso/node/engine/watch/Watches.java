@@ -89,6 +89,9 @@ public final class Watches {
 
   /** A copy is in the table. */
   public void came(Watchable copy) {
+    if (open.isEmpty()) {
+      return;
+    }
     came(ofOne, copy.key(), copy);
     came(ofMany, copy.key().object(), copy);
   }

@@ -1,4 +1,7 @@
-/** Who watches which CRDTs, and is told that they changed. In: states that can be seen. Out: a mark for each CRDT, taken by its reader. */
+/**
+ * Tracks the watches of CRDTs. In: changes of visible states. Out: one mark per watch and changed
+ * CRDT, which the reader takes when it is ready.
+ */
 @NullMarked
 package io.miso.node.engine.watch;
 

@@ -4,7 +4,7 @@ import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.Digests;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.digest.CopyDigest;
 import io.miso.node.replication.digest.DigestEntry;

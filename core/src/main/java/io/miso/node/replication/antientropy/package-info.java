@@ -1,4 +1,7 @@
-/** What is compared with a peer, and what is sent where it differs. In: digests. Out: digests, and copies for the outbox. */
+/**
+ * Compares replicas with a peer, and repairs the differences. In: local and remote digests. Out:
+ * digests to send, and replicas for the outbox.
+ */
 @NullMarked
 package io.miso.node.replication.antientropy;
 

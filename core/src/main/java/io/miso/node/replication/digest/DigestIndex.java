@@ -4,7 +4,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +50,17 @@ public final class DigestIndex {
     List<DigestEntry> all();
   }
 
-  private final Map<CrdtKey, ? extends Source> copies;
+  /** The replicas of the function that are in memory. */
+  public interface Sources {
+    @Nullable
+    Source get(CrdtKey key);
+
+    int size();
+
+    void forEach(Consumer<Source> action);
+  }
+
+  private final Sources copies;
   private final Aside aside;
   private final Queue<CrdtKey> changed = new ConcurrentLinkedQueue<>();
 
@@ -64,11 +73,11 @@ public final class DigestIndex {
   private volatile boolean looked;
 
   /** @param copies those of the function; others change it, at any time, and note each key after that */
-  public DigestIndex(Map<CrdtKey, ? extends Source> copies) {
+  public DigestIndex(Sources copies) {
     this(copies, Aside.NONE);
   }
 
-  public DigestIndex(Map<CrdtKey, ? extends Source> copies, Aside aside) {
+  public DigestIndex(Sources copies, Aside aside) {
     this.copies = copies;
     this.aside = aside;
   }
@@ -127,7 +136,7 @@ public final class DigestIndex {
   private void rebuild(int many) {
     skip(many);
     List<CopyDigest> digests = new ArrayList<>(copies.size());
-    copies.forEach((key, copy) -> {
+    copies.forEach(copy -> {
       CopyDigest digest = copy.digest(this::note);
       if (digest != null) {
         digests.add(digest);

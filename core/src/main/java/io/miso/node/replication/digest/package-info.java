@@ -1,4 +1,7 @@
-/** By what copies are compared with those of peers: hashes of keys and digests of states, kept up to date at the cost of what changed. In: keys of copies that changed. Out: the digests of a function at one moment. */
+/**
+ * Key hashes and state digests for anti-entropy, updated incrementally. In: keys of changed
+ * replicas. Out: a snapshot of a function's digests.
+ */
 @NullMarked
 package io.miso.node.replication.digest;
 

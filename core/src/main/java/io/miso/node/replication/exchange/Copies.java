@@ -116,7 +116,7 @@ public interface Copies {
 
       @Override
       public int here(String function) {
-        return table.here(function).size();
+        return table.countHere(function);
       }
 
       @Override

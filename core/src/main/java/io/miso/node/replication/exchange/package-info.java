@@ -1,4 +1,7 @@
-/** What nodes ask each other, and what they answer: states for a restore, rights, summaries of large states. In: questions, and the copies here. Out: frames. */
+/**
+ * Requests and responses between two nodes: initial fetches, rights, and summaries of large states.
+ * In: requests, local replicas. Out: frames.
+ */
 @NullMarked
 package io.miso.node.replication.exchange;
 

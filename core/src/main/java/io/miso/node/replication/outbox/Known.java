@@ -1,6 +1,6 @@
 package io.miso.node.replication.outbox;
 
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.miso.node.replication.outbox;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Summary;
-import io.miso.node.engine.debounce.Debounce.Delta;
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.outbox.Packing.InFlight;
 import io.miso.node.replication.outbox.Packing.Outgoing;

@@ -1,7 +1,7 @@
 package io.miso.node.replication.outbox;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
 import io.miso.node.replication.outbox.Packing.Outgoing.Kind;

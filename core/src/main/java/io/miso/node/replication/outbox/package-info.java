@@ -1,4 +1,7 @@
-/** What waits for a peer, in which batches it goes, and what was acknowledged. In: changes and acknowledgements. Out: the next batch. */
+/**
+ * The replication queue for one peer: joins deltas, packs batches and tracks acknowledgements. In:
+ * deltas, acknowledgements. Out: the next batch.
+ */
 @NullMarked
 package io.miso.node.replication.outbox;
 

@@ -9,7 +9,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.RightsRequest;
 import io.miso.node.codec.MalformedStateException;
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Intake;

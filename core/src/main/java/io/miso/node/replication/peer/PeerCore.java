@@ -11,8 +11,8 @@ import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.StateCodec;
-import io.miso.node.engine.Objects;
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.RightsQuestion;
@@ -172,6 +172,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
   /** A batch with fewer holds up nothing. */
   private static final int MANY_STATES = 100;
 
+  /** While too many replicas wait for a commit, the next frame is read at most this much later. */
+  private static final long MAX_READ_PAUSE_MS = 1_000;
+
+  private static final Duration READ_POLL = Duration.ofMillis(50);
+
   private final Scope scope;
   private final PeersCore.Listeners listeners;
   private final Runner<Command> runner;
@@ -327,10 +332,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** A peer that has much to tell is heard no faster than the actors end that its states need. */
+  /** Reads from a peer no faster than storage writes its states. */
   private void readOn(Runnable next, long sinceMs) {
-    if (scope.heap().isCrowded() && now() - sinceMs < HeapRoom.CROWDED_PATIENCE_MS) {
-      runner.tellAfter(next, HeapRoom.LOOK_AGAIN, core -> core.readOn(next, sinceMs));
+    if (scope.durability().unsaved() > scope.heap().spareReplicas()
+        && now() - sinceMs < MAX_READ_PAUSE_MS) {
+      runner.tellAfter(next, READ_POLL, core -> core.readOn(next, sinceMs));
     } else {
       next.run();
     }
@@ -476,7 +482,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       NodeClock clock,
       FunctionDirectory directory,
       FunctionDiscoveryStrategy.Receiver rows,
-      Objects objects,
+      Engine objects,
       Supplier<Liveness> liveness,
       Function<String, CompletionStage<Void>> firstRound,
       Durability durability,

@@ -1,7 +1,7 @@
 package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.KnownNodes;
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Replication;
@@ -73,6 +73,11 @@ public final class PeerReplication implements Replication {
         peer.tell(new PeerCore.Enqueue(deltas));
       }
     }
+  }
+
+  @Override
+  public boolean hasTargets(String function) {
+    return !directory.view().interestedPeers(function).isEmpty();
   }
 
   @Override
@@ -180,6 +185,9 @@ public final class PeerReplication implements Replication {
     /** Cached, because every write reads it. */
     private volatile boolean hasLegacyExpiry;
 
+    private volatile boolean allExpire = true;
+    private volatile boolean allEndFields = true;
+
     @Nullable
     Mailbox<PeerCore.Command> get(NodeId node) {
       return peers.get(node);
@@ -197,12 +205,12 @@ public final class PeerReplication implements Replication {
 
     /** Returns true if all peers support expiry. */
     boolean allExpire() {
-      return identities.values().stream().allMatch(PeerIdentity::knowsExpiry);
+      return allExpire;
     }
 
     /** Returns true if all peers support the expiry of map fields. */
     boolean allEndFields() {
-      return identities.values().stream().allMatch(PeerIdentity::knowsFieldEnds);
+      return allEndFields;
     }
 
     /** Where to find some of them again: few, as they are written again and again; what was known before where there are none yet. */
@@ -221,6 +229,8 @@ public final class PeerReplication implements Replication {
     }
 
     private synchronized void identitiesChanged() {
+      allExpire = identities.values().stream().allMatch(PeerIdentity::knowsExpiry);
+      allEndFields = identities.values().stream().allMatch(PeerIdentity::knowsFieldEnds);
       hasLegacyExpiry = !identities.values().stream().allMatch(PeerIdentity::knowsWriteTimes);
     }
 

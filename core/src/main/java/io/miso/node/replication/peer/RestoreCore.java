@@ -55,9 +55,10 @@ final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
 
   /** Who can be asked about a function. */
   static List<NodeId> holders(PeerCore.Scope scope, PeerTable table, String function) {
-    return scope.directory().view().holdingPeers(function).stream()
-        .filter(node -> table.get(node) != null)
-        .toList();
+    List<NodeId> holding = scope.directory().view().holdingPeers(function);
+    return holding.isEmpty()
+        ? holding
+        : holding.stream().filter(node -> table.get(node) != null).toList();
   }
 
   @Override

@@ -1,9 +1,6 @@
 package io.miso.node.replication.peer;
 
-import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.identity.NodeId;
-import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.exchange.Covered;
@@ -41,7 +38,7 @@ final class SyncCore implements Core<Runnable> {
   /** They have no room for it. */
   private final List<NodeInfo> full = new ArrayList<>();
 
-  private int unflushed;
+  private boolean isFlushed;
 
   /**
    * Begins.
@@ -70,11 +67,7 @@ final class SyncCore implements Core<Runnable> {
         runner.tell(() -> finish(List.of()));
       }
     });
-    unflushed = 1;
-    for (CrdtHandle handle : handles()) {
-      unflushed += handle.flush(() -> runner.tell(this::flushed)) ? 1 : 0;
-    }
-    runner.tell(this::flushed);
+    scope.objects().flush(covered.object(), covered.crdt(), () -> runner.tell(this::flushed));
   }
 
   @Override
@@ -85,9 +78,7 @@ final class SyncCore implements Core<Runnable> {
   }
 
   private void flushed() {
-    if (--unflushed > 0) {
-      return;
-    }
+    isFlushed = true;
     for (NodeId node : targets()) {
       @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
       if (peer == null) {
@@ -121,20 +112,10 @@ final class SyncCore implements Core<Runnable> {
 
   /** Who was not even asked, because changes here were not flushed in time, is missing as well. */
   private void timedOut() {
-    if (unflushed > 0) {
+    if (!isFlushed) {
       targets().forEach(node -> waiting.put(node, described(node)));
     }
     finish(List.copyOf(waiting.values()));
-  }
-
-  private List<CrdtHandle> handles() {
-    CrdtTable copies = scope.objects().table();
-    @Nullable CrdtKey crdt = covered.crdt();
-    if (crdt == null) {
-      return copies.here(covered.object());
-    }
-    @Nullable CrdtHandle handle = copies.here(crdt);
-    return handle == null ? List.of() : List.of(handle);
   }
 
   private List<NodeId> targets() {

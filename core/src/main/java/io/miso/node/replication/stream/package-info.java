@@ -1,4 +1,7 @@
-/** The one stream between two nodes, and who is at its other end. In: frames. Out: frames, and its end. */
+/**
+ * The bidirectional stream between two nodes, and the identity of the peer. In: frames. Out:
+ * frames, and the end of the stream.
+ */
 @NullMarked
 package io.miso.node.replication.stream;
 

@@ -1,7 +1,8 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -15,6 +16,10 @@ public final class RecordedReplication implements Replication {
   /** A restore that was asked for. */
   public record Asked(ObjectKey object, String name, Runnable proceed) {}
 
+  /** A request for rights. */
+  public record AskedForRights(RightsQuestion question, Runnable answered) {}
+
+  public final List<AskedForRights> askedForRights = new CopyOnWriteArrayList<>();
   public final List<Crdt<?>> published = new CopyOnWriteArrayList<>();
   public final List<Map<CrdtKey, Delta>> together = new CopyOnWriteArrayList<>();
   public final List<NodeId> confirming = new CopyOnWriteArrayList<>();
@@ -34,6 +39,9 @@ public final class RecordedReplication implements Replication {
 
   /** Whether it is known that there is nobody to ask. */
   public volatile boolean isAlone;
+
+  /** True if the test answers {@link #askedForRights}; otherwise peers refuse at once. */
+  public volatile boolean holdsRightsAnswers;
 
   private final boolean answering;
 
@@ -58,6 +66,14 @@ public final class RecordedReplication implements Replication {
     asked.add(new Asked(object, name, proceed));
     if (answering) {
       proceed.run();
+    }
+  }
+
+  @Override
+  public void askForRights(RightsQuestion question, Runnable answered) {
+    askedForRights.add(new AskedForRights(question, answered));
+    if (!holdsRightsAnswers) {
+      answered.run();
     }
   }
 

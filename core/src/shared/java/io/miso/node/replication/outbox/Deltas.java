@@ -1,8 +1,8 @@
 package io.miso.node.replication.outbox;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.engine.debounce.Debounce.Delta;
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
+import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.Versions;
 
 /** Deltas that a test makes up, and that say nothing of versions. */
 public final class Deltas {

@@ -2,7 +2,6 @@ package io.miso.node.engine.debounce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.node.engine.debounce.Debounce.Delta.Versions;
 import org.junit.jupiter.api.Test;
 
 final class VersionsCoreTest {

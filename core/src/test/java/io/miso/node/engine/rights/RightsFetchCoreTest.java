@@ -3,33 +3,22 @@ package io.miso.node.engine.rights;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.BoundedCounter;
-import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.debounce.Debounce.Delta;
-import io.miso.node.engine.debounce.ReplicationIntervals;
-import io.miso.node.engine.replica.CrdtCopy;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.replica.SessionRecords;
-import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.replica.RecordedTarget;
+import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.WrittenDisk;
 import io.miso.node.engine.tombstone.Holders;
-import io.miso.node.engine.types.UpdateRules;
-import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
-import io.miso.node.settings.LimitCounts;
-import io.miso.node.settings.NodeSettings;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -44,9 +33,21 @@ final class RightsFetchCoreTest {
 
   private final Births births = new Births(TestNodes.id(1));
   private final Asked asked = new Asked();
-  private final Unheard unheard = new Unheard();
-  private final CrdtCopy copy = copy(
-      BoundedCounter.empty().increment(RICH, 1_000).state().increment(POOR, 10).state());
+  private final RecordedTarget handle = new RecordedTarget(
+      KEY,
+      new WrittenDisk(),
+      new Published(
+          BoundedCounter.empty()
+              .increment(RICH, 1_000)
+              .state()
+              .increment(POOR, 10)
+              .state(),
+          true,
+          1,
+          1,
+          null,
+          0));
+  private final ReplicaUpdater copy = handle.updater(births, () -> 0);
   private final RightsFetch fetch = new RightsFetch(copy, () -> 0, 1_000, asked);
 
   @Test
@@ -119,7 +120,7 @@ final class RightsFetchCoreTest {
   /** Another node lives under the id of this one, and has its rights. */
   @Test
   void rightsOfAnIdThatIsNotWrittenUnderAnyMore_areNoneOfTheCopy() {
-    copy.apply(new Update.CounterAdd(10));
+    copy.apply(new Update.CounterAdd(10), null);
     assertThat(fetch.holds(FIVE, Long.MAX_VALUE)).isFalse();
     births.renew(TestNodes.id(9));
 
@@ -130,9 +131,6 @@ final class RightsFetchCoreTest {
   /** Else a crash would take the id back, and the rights with it. */
   @Test
   void idThatIsToHaveRights_isInWhatIsWrittenNext_ofALargeStateAsWell() {
-    CrdtHandle handle = new CrdtHandle(
-        KEY, new NameSlot(), new FunctionUses(() -> 0, 1).joined("shop"), new WrittenDisk(), true);
-    unheard.handle = handle;
     BoundedCounter large = BoundedCounter.empty();
     for (int birth = 1; birth <= 1_000; birth++) {
       large = large.increment(new ReplicaId(6, 6, birth), 1).state();
@@ -159,25 +157,6 @@ final class RightsFetchCoreTest {
         ((BoundedCounter) copy.state()).decrement(replica, amount).orElseThrow().state());
   }
 
-  private CrdtCopy copy(BoundedCounter state) {
-    NodeSettings settings = TestNodes.settings("");
-    CrdtCopy.Scope scope = new CrdtCopy.Scope(
-        births,
-        () -> 1,
-        new UpdateRules(settings.limits(), TestNodes.stamps(() -> 0), new LimitCounts()),
-        new ReplicationIntervals(settings, new LimitCounts()),
-        Duration.ofSeconds(2),
-        () -> 0,
-        Optional::empty);
-    return new CrdtCopy(
-        KEY,
-        new NameSlot(),
-        new SessionRecords(),
-        scope,
-        new Published(state, true, 1, 1, null, 0),
-        unheard);
-  }
-
   private static final class Asked implements RightsFetch.Effects {
     private final List<NodeId> nodes = new ArrayList<>();
     private @Nullable RightsQuestion last;
@@ -198,47 +177,5 @@ final class RightsFetchCoreTest {
 
     @Override
     public void offer(NodeId peer) {}
-  }
-
-  /** Nobody is told of the copy but a handle, where there is one. */
-  private static final class Unheard implements CrdtCopy.Effects {
-    private @Nullable CrdtHandle handle;
-
-    @Override
-    public void publish(Published latest, @Nullable Crdt<?> delta) {
-      if (handle != null) {
-        handle.publish(latest, delta);
-      }
-    }
-
-    @Override
-    public void decided(Crdt<?> state, @Nullable ReplicaId replica) {}
-
-    @Override
-    public void held() {}
-
-    @Override
-    public void send(Delta delta) {}
-
-    @Override
-    public void startDebounce(Duration interval) {}
-
-    @Override
-    public void stopDebounce() {}
-
-    @Override
-    public void leaveTogether(Runnable left) {}
-
-    @Override
-    public void askPeers() {}
-
-    @Override
-    public void confirm(NodeId peer) {}
-
-    @Override
-    public void conflict(List<CrdtType> types) {}
-
-    @Override
-    public void impersonated() {}
   }
 }

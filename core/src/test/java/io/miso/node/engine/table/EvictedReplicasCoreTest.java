@@ -7,9 +7,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.function.FunctionUse;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
@@ -23,7 +21,7 @@ final class EvictedReplicasCoreTest {
   private static final CrdtKey ONE = new CrdtKey(OBJECT, "one", CrdtType.PNCOUNTER);
   private static final CrdtKey OTHER = new CrdtKey(OBJECT, "other", CrdtType.PNCOUNTER);
 
-  private final CrdtTable table = new CrdtTable();
+  private final FilledTable table = new FilledTable();
   private final List<SavedCrdt> saved = new ArrayList<>();
   private final List<CrdtKey> loaded = new ArrayList<>();
 
@@ -34,7 +32,7 @@ final class EvictedReplicasCoreTest {
     @Override
     public long leave(CrdtHandle handle) {
       saved.add(new SavedCrdt(handle.key(), handle.published().state(), null, List.of(), copy -> {
-        assertThat(table.isEvicted(copy.key()))
+        assertThat(table.table().isEvicted(copy.key()))
             .as("who looks there reads half of it")
             .isFalse();
         loaded.add(copy.key());
@@ -73,9 +71,9 @@ final class EvictedReplicasCoreTest {
     putAside(ONE);
     meanwhile = () -> back(ONE);
 
-    CrdtHandle found = table.get(ONE);
+    CrdtHandle found = table.table().get(ONE);
 
-    assertThat(found).isNotNull().isSameAs(table.here(ONE));
+    assertThat(found).isNotNull().isSameAs(table.table().here(ONE));
     assertThat(loaded).containsExactly(ONE);
   }
 
@@ -88,22 +86,27 @@ final class EvictedReplicasCoreTest {
       back(OTHER);
     };
 
-    assertThat(table.ofObject(OBJECT))
+    assertThat(table.table().ofObject(OBJECT))
         .containsExactlyInAnyOrder(
-            requireNonNull(table.here(ONE)), requireNonNull(table.here(OTHER)));
+            requireNonNull(table.table().here(ONE)),
+            requireNonNull(table.table().here(OTHER)));
   }
 
   private void putAside(CrdtKey key) {
     PNCounter five = PNCounter.empty().add(new ReplicaId(1, 1, 1), 5).state();
-    CrdtHandle copy = new CrdtHandle(
-        key, new NameSlot(), FunctionUse.NONE, disk, new Published(five, true, 1, 0, null, 0));
+    CrdtHandle copy = FilledTable.replica(key, disk, new Published(five, true, 1, 0, null, 0));
     copy.marks(); // as of a watch that is over
     table.put(copy);
-    assertThat(table.putAside(copy, disk, 0)).isTrue();
-    assertThat(table.here(key)).isNull();
+    assertThat(table.table().evict(table.object(OBJECT), copy, disk, 0)).isTrue();
+    assertThat(table.table().here(key)).isNull();
   }
 
   private void back(CrdtKey key) {
-    assertThat(table.back(OBJECT, key.name(), FunctionUse.NONE, 0)).hasSize(1);
+    List<EvictedReplicas.Stored> stored =
+        table.table().readEvicted(table.object(OBJECT), key.name(), 0);
+    assertThat(stored).hasSize(1);
+    CrdtHandle replica = new CrdtHandle(key, disk, stored.get(0).state());
+    table.table().loaded(table.object(OBJECT), List.of(replica));
+    stored.get(0).loaded().accept(replica);
   }
 }

@@ -13,11 +13,9 @@ import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.heap.HeapUse;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.Growth;
 import io.miso.node.engine.types.UpdateRules;
-import io.miso.node.function.FunctionUse;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -73,16 +71,15 @@ final class FullHeapCoreTest {
   }
 
   @Test
-  void withTooManyActors_itTakesFromPeersWhatNeedsNoOtherOne() throws Exception {
+  void peersChangeThatNeedsNoMemory_isTaken_evenWithoutSpareReplicas() throws Exception {
     CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);
     Crdt<?> counter = after(CrdtType.PNCOUNTER, new Update.CounterAdd(1));
     Published saved = new Published(counter, true, 1, 0, HERE, 0);
-    CrdtHandle idle = new CrdtHandle(key, new NameSlot(), FunctionUse.NONE, Durability.NONE, saved);
-    CrdtTable table = new CrdtTable();
-    table.put(idle);
+    FilledTable table = new FilledTable();
+    table.put(FilledTable.replica(key, Durability.NONE, saved));
     Crdt<?> theirs = rules.apply(counter, new Update.CounterAdd(1), THERE).delta();
     Batch batch = Batch.newBuilder().addUpdates(CrdtUpdate.getDefaultInstance()).build();
-    IntSupplier taken = () -> new Intake(table, room)
+    IntSupplier taken = () -> new Intake(table.table(), room)
         .take(batch, List.of(new Intake.Incoming(key, theirs)), any -> false)
         .states()
         .size();
@@ -90,9 +87,7 @@ final class FullHeapCoreTest {
     assertThat(taken.getAsInt()).isOne();
 
     room.allow(-1);
-    assertThat(taken.getAsInt()).isZero();
 
-    idle.startedAs(command -> {});
     assertThat(taken.getAsInt()).isOne();
   }
 

@@ -8,11 +8,9 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
-import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -110,10 +108,8 @@ final class TombstoneRuleCoreTest {
   private static CrdtHandle copy(CrdtType type) {
     return new CrdtHandle(
         new CrdtKey(ObjectKey.defaultOf("f"), "name", type),
-        new NameSlot(),
-        new FunctionUses(() -> 0, 9).joined("f"),
         Durability.NONE,
-        true);
+        Published.empty(type, true));
   }
 
   private static void publish(CrdtHandle copy, Crdt<?> state, long version) {

@@ -45,14 +45,18 @@ final class DataTypesTest {
 
   @Test
   void everyUpdate_isAcceptedBySomeType() {
-    assertThat(UPDATES).hasExactlyElementsOfTypes(members(Update.class));
+    assertThat(UPDATES)
+        .<Class<?>>map(Object::getClass)
+        .containsExactlyInAnyOrder(members(Update.class));
     assertThat(UPDATES)
         .allMatch(update -> types().anyMatch(type -> UpdateRules.accepts(type.empty(), update)));
   }
 
   @Test
   void everyQuestion_isAnsweredBySomeType() {
-    assertThat(QUESTIONS).hasExactlyElementsOfTypes(members(Question.What.class));
+    assertThat(QUESTIONS)
+        .<Class<?>>map(Object::getClass)
+        .containsExactlyInAnyOrder(members(Question.What.class));
     assertThat(QUESTIONS)
         .allMatch(what -> types()
             .map(type -> Reading.of(type.empty(), new Question(List.of(), what)))

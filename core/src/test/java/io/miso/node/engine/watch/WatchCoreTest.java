@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.engine.table.Durability;
-import io.miso.node.function.FunctionUses;
+import io.miso.node.engine.table.FilledTable;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
@@ -39,7 +36,7 @@ final class WatchCoreTest {
   private static final ObjectKey OBJECT = new ObjectKey("f", "o");
   private static final CompletableFuture<Void> RESTORED = CompletableFuture.completedFuture(null);
 
-  private final CrdtTable table = new CrdtTable();
+  private final FilledTable table = new FilledTable();
   private final AtomicInteger told = new AtomicInteger();
 
   @Test
@@ -150,10 +147,9 @@ final class WatchCoreTest {
   @Test
   void copyThatWasRead_andIsWrittenLater_isTold() {
     CrdtHandle handle = handle(key("a"));
-    table.putUnwritten(handle);
+    table.put(handle);
     Watch one = watch(new One("a", CrdtType.PNCOUNTER));
     Watch all = watch(new Everything());
-    table.put(handle);
     handle.publish(counter(1), null);
 
     assertThat(taken(one)).containsExactly("a=1");
@@ -164,7 +160,7 @@ final class WatchCoreTest {
   void closedWatch_isMarkedByNothing_alsoWhereItWasClosedBeforeItBegan() {
     CrdtHandle handle = put("a", 1);
     CompletableFuture<Void> restored = new CompletableFuture<>();
-    Watch late = table.watch(OBJECT, new Everything(), told::incrementAndGet);
+    Watch late = table.table().watch(OBJECT, new Everything(), told::incrementAndGet);
     late.beginAfter(restored);
     late.close();
     restored.complete(null);
@@ -184,11 +180,12 @@ final class WatchCoreTest {
   void whereTheNodeStartsOver_everyWatchIsOver_andSaysWhy() {
     put("a", 1);
     Watch begun = watch(new Everything());
-    Watch waits = table.watch(OBJECT, new One("a", CrdtType.PNCOUNTER), told::incrementAndGet);
+    Watch waits =
+        table.table().watch(OBJECT, new One("a", CrdtType.PNCOUNTER), told::incrementAndGet);
     waits.beginAfter(new CompletableFuture<>());
     taken(begun);
     told.set(0);
-    table.endWatches();
+    table.table().endWatches();
     Watch late = watch(new Everything());
 
     assertThat(told).hasValue(3);
@@ -199,7 +196,7 @@ final class WatchCoreTest {
 
   @Test
   void whatCannotBeRestored_endsTheWatch() {
-    Watch watch = table.watch(OBJECT, new Everything(), told::incrementAndGet);
+    Watch watch = table.table().watch(OBJECT, new Everything(), told::incrementAndGet);
     watch.beginAfter(CompletableFuture.failedFuture(new NodeLeftException()));
 
     assertThat(told).hasValue(1);
@@ -210,7 +207,7 @@ final class WatchCoreTest {
   @Test
   void lastStateOfEachCopy_isSeen_howeverReadersAndWritersMeet() throws Exception {
     for (int round = 0; round < 200; round++) {
-      CrdtTable shared = new CrdtTable();
+      FilledTable shared = new FilledTable();
       ExecutorService threads = Executors.newCachedThreadPool();
       try {
         List<Reader> readers = new ArrayList<>();
@@ -239,7 +236,7 @@ final class WatchCoreTest {
 
   private static final int LAST = 500;
 
-  private static void write(CrdtTable shared, String name) {
+  private static void write(FilledTable shared, String name) {
     CrdtHandle handle = handle(key(name));
     shared.put(handle);
     for (int i = 1; i <= LAST; i++) {
@@ -259,9 +256,9 @@ final class WatchCoreTest {
     private final Semaphore ready = new Semaphore(0);
     private final Watch watch;
 
-    Reader(CrdtTable shared, WatchedNames names) {
+    Reader(FilledTable shared, WatchedNames names) {
       this.names = names;
-      this.watch = shared.watch(OBJECT, names, ready::release);
+      this.watch = shared.table().watch(OBJECT, names, ready::release);
     }
 
     @Override
@@ -290,7 +287,7 @@ final class WatchCoreTest {
   }
 
   private Watch watch(WatchedNames names) {
-    Watch watch = table.watch(OBJECT, names, told::incrementAndGet);
+    Watch watch = table.table().watch(OBJECT, names, told::incrementAndGet);
     watch.beginAfter(RESTORED);
     return watch;
   }
@@ -319,8 +316,7 @@ final class WatchCoreTest {
   }
 
   private static CrdtHandle handle(CrdtKey key) {
-    return new CrdtHandle(
-        key, new NameSlot(), new FunctionUses(() -> 0, 9).joined("f"), Durability.NONE, true);
+    return FilledTable.replica(key);
   }
 
   private static Published counter(int amount) {

@@ -8,13 +8,11 @@ import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.Effort;
 import io.miso.node.SeededCases;
-import io.miso.node.engine.replica.NameSlot;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
-import io.miso.node.engine.table.Durability;
-import io.miso.node.function.FunctionUses;
+import io.miso.node.engine.table.FilledTable;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -28,42 +26,40 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class DigestIndexCoreTest {
   private static final ReplicaId REPLICA = new ReplicaId(9, 9, 1);
 
-  private final FunctionUses uses = new FunctionUses(() -> 0, 9);
-
   @Test
   void lookAfterAnyChanges_isWhatTheCopiesAreNow() {
     SeededCases.forAll(getClass(), "lookAfterAnyChanges_isWhatTheCopiesAreNow", random -> {
-      CrdtTable table = new CrdtTable();
+      FilledTable table = new FilledTable();
       Map<Integer, CrdtHandle> held = new HashMap<>();
       for (int step = 1; step <= 100; step++) {
         change(table, held, random.nextInt(1 + random.nextInt(40)), step, random);
         if (random.nextInt(5) == 0) {
-          assertThat(entries(table.digests("f"))).isEqualTo(entries(naive(table)));
+          assertThat(entries(table.table().digests("f"))).isEqualTo(entries(naive(table)));
         }
       }
-      assertThat(entries(table.digests("f"))).isEqualTo(entries(naive(table)));
+      assertThat(entries(table.table().digests("f"))).isEqualTo(entries(naive(table)));
     });
   }
 
   private void change(
-      CrdtTable table, Map<Integer, CrdtHandle> held, int number, int step, Random random) {
+      FilledTable table, Map<Integer, CrdtHandle> held, int number, int step, Random random) {
     CrdtHandle handle = held.get(number);
     if (handle == null) {
       CrdtHandle fresh = handle(number);
       if (random.nextBoolean()) {
         fresh.publish(counter(step), null);
       }
-      if (random.nextInt(4) == 0) {
-        table.putUnwritten(fresh);
-        table.digests("f");
-      }
       table.put(fresh);
+      if (random.nextInt(4) == 0) {
+        table.table().digests("f");
+      }
       held.put(number, fresh);
     } else if (random.nextInt(5) == 0) {
       table.remove(handle);
@@ -84,7 +80,7 @@ final class DigestIndexCoreTest {
     for (int i = 0; i < 10_000; i++) {
       CrdtHandle handle = handle(i);
       handle.publish(counter(1), null);
-      copies.put(handle.key(), handle);
+      copies.replicas.put(handle.key(), handle);
       index.note(handle.key());
       handles.add(handle);
     }
@@ -104,7 +100,8 @@ final class DigestIndexCoreTest {
     assertThat(copies.looks).isEqualTo(2);
     assertThat(fresh)
         .extracting(DigestEntry::hash)
-        .containsExactlyInAnyOrder(handles.get(77).keyHash(), handles.get(78).keyHash());
+        .containsExactlyInAnyOrder(
+            KeyHash.of(handles.get(77).key()), KeyHash.of(handles.get(78).key()));
   }
 
   @Test
@@ -127,22 +124,6 @@ final class DigestIndexCoreTest {
     return new WeakReference<>(key);
   }
 
-  /** As that of a counter does which is changed every few seconds, on a node whose peers have left. */
-  @Test
-  void copyThatGetsAnActorAgainAndAgain_isNotNotedEachTime() {
-    CrdtTable table = new CrdtTable();
-    CrdtHandle handle = handle(1);
-    handle.publish(counter(1), null);
-    table.put(handle);
-    FunctionDigests before = table.digests("f");
-
-    for (int i = 0; i < 10; i++) {
-      table.put(handle);
-    }
-
-    assertThat(table.digests("f")).isSameAs(before);
-  }
-
   @Test
   void keysOfCopiesThatAreGone_doNotAddUp_whereNobodyLooksAnyMore() {
     CountedCopies copies = new CountedCopies();
@@ -160,14 +141,14 @@ final class DigestIndexCoreTest {
   @Test
   void copiesThatComeAndGoWhileOthersLook_areInALaterLook() throws Exception {
     for (int round = 0; round < 50; round++) {
-      CrdtTable table = new CrdtTable();
+      FilledTable table = new FilledTable();
       whileOthersLook(
           table,
           List.of(() -> comeAndGo(table, 0), () -> comeAndGo(table, 1), () -> comeAndGo(table, 2)));
     }
   }
 
-  private void comeAndGo(CrdtTable table, int number) {
+  private void comeAndGo(FilledTable table, int number) {
     CrdtHandle stays = handle(number);
     CrdtHandle changes = handle(100 + number);
     table.put(stays);
@@ -189,13 +170,13 @@ final class DigestIndexCoreTest {
   void whatIsPublishedWhileTheCopyIsLookedAt_isInALaterLook() throws Exception {
     Random random = new Random(1);
     for (int round = 0; round < Effort.of(10, 100); round++) {
-      CrdtTable table = new CrdtTable();
+      FilledTable table = new FilledTable();
       List<CrdtHandle> handles = new ArrayList<>();
       for (int i = 0; i < 1_000; i++) {
         handles.add(handle(i));
         table.put(handles.get(i));
       }
-      table.digests("f");
+      table.table().digests("f");
       Published first = counter(1);
       Published second = counter(2);
       whileOthersLook(table, List.of(() -> {
@@ -211,7 +192,7 @@ final class DigestIndexCoreTest {
   }
 
   /** In the end, when all is quiet, a look is what the copies are. */
-  private static void whileOthersLook(CrdtTable table, List<Runnable> writers) throws Exception {
+  private static void whileOthersLook(FilledTable table, List<Runnable> writers) throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       CountDownLatch written = new CountDownLatch(writers.size());
@@ -219,7 +200,7 @@ final class DigestIndexCoreTest {
       for (int looker = 0; looker < writers.size(); looker++) {
         running.add(threads.submit(() -> {
           while (written.getCount() > 0) {
-            table.digests("f");
+            table.table().digests("f");
           }
         }));
       }
@@ -238,7 +219,7 @@ final class DigestIndexCoreTest {
     } finally {
       threads.shutdownNow();
     }
-    assertThat(entries(table.digests("f"))).isEqualTo(entries(naive(table)));
+    assertThat(entries(table.table().digests("f"))).isEqualTo(entries(naive(table)));
   }
 
   private static void done(Future<?> future) throws InterruptedException {
@@ -249,10 +230,10 @@ final class DigestIndexCoreTest {
     }
   }
 
-  private static FunctionDigests naive(CrdtTable table) {
+  private static FunctionDigests naive(FilledTable table) {
     List<CopyDigest> digests = new ArrayList<>();
-    for (CrdtHandle handle : table.ofFunction("f")) {
-      CopyDigest digest = CopyDigest.of(handle.key(), handle.keyHash(), handle.published());
+    for (CrdtHandle handle : table.table().ofFunction("f")) {
+      CopyDigest digest = CopyDigest.of(handle.key(), KeyHash.of(handle.key()), handle.published());
       if (digest != null) {
         digests.add(digest);
       }
@@ -268,9 +249,9 @@ final class DigestIndexCoreTest {
     return List.of(live, leftovers);
   }
 
-  private CrdtHandle handle(int number) {
+  private static CrdtHandle handle(int number) {
     CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "c" + number, CrdtType.PNCOUNTER);
-    return new CrdtHandle(key, new NameSlot(), uses.joined("f"), Durability.NONE, true);
+    return FilledTable.replica(key);
   }
 
   private static Published counter(int amount) {
@@ -286,21 +267,26 @@ final class DigestIndexCoreTest {
     return new Published(state, true, version, 0, REPLICA, 0);
   }
 
-  /** Counts how often somebody looks at a copy. */
-  private static final class CountedCopies extends ConcurrentHashMap<CrdtKey, CrdtHandle> {
-    private static final long serialVersionUID = 1;
+  /** Counts the lookups of replicas. */
+  private static final class CountedCopies implements DigestIndex.Sources {
+    private final Map<CrdtKey, CrdtHandle> replicas = new ConcurrentHashMap<>();
     private int looks;
 
     @Override
-    public @Nullable CrdtHandle get(Object key) {
+    public @Nullable CrdtHandle get(CrdtKey key) {
       looks++;
-      return super.get(key);
+      return replicas.get(key);
     }
 
     @Override
-    public void forEach(java.util.function.BiConsumer<? super CrdtKey, ? super CrdtHandle> action) {
+    public int size() {
+      return replicas.size();
+    }
+
+    @Override
+    public void forEach(Consumer<DigestIndex.Source> action) {
       looks += size() + 1;
-      super.forEach(action);
+      replicas.values().forEach(action);
     }
   }
 }

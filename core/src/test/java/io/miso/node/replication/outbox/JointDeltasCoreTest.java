@@ -6,7 +6,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.ReplicaId;
-import io.miso.node.engine.debounce.Debounce.Delta;
+import io.miso.node.engine.debounce.Delta;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;

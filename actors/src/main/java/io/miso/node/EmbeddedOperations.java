@@ -1,0 +1,200 @@
+package io.miso.node;
+
+import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.operation.BatchOutcome;
+import io.miso.node.operation.BatchStep;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Deadline;
+import io.miso.node.operation.NamePage;
+import io.miso.node.operation.NodeOperations;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Steps;
+import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.Transaction;
+import io.miso.node.operation.Update;
+import io.miso.node.operation.Watched;
+import io.miso.node.operation.WatchedNames;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's operations for code in the same process. An operation that runs on the calling thread
+ * returns a completed stage. Stages that an event loop completes later are passed to {@link Callbacks}.
+ */
+final class EmbeddedOperations implements NodeOperations {
+  private final NodeOperations node;
+  private final Callbacks callbacks;
+
+  EmbeddedOperations(NodeOperations node, Callbacks callbacks) {
+    this.node = node;
+    this.callbacks = callbacks;
+  }
+
+  @Override
+  public CompletionStage<Outcome> update(CrdtKey key, Update update, Deadline deadline) {
+    return callbacks.relay(node.update(key, update, deadline));
+  }
+
+  @Override
+  public CompletionStage<StepResult> add(CrdtKey key, long amount) {
+    return callbacks.relay(node.add(key, amount));
+  }
+
+  @Override
+  public CompletionStage<Outcome> read(CrdtKey key, Deadline deadline) {
+    return callbacks.relay(node.read(key, deadline));
+  }
+
+  @Override
+  public Optional<Outcome> readNow(CrdtKey key) {
+    return node.readNow(key);
+  }
+
+  @Override
+  public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
+    return callbacks.relay(node.perform(key, steps));
+  }
+
+  @Override
+  public CompletionStage<BatchOutcome> batch(ObjectKey object, List<BatchStep> steps) {
+    return callbacks.relay(node.batch(object, steps));
+  }
+
+  @Override
+  public <T> CompletionStage<T> transact(
+      ObjectKey object, Collection<String> names, Function<Transaction, T> body) {
+    return callbacks.relay(node.transact(object, names, body));
+  }
+
+  @Override
+  public CompletionStage<Optional<Crdt<?>>> lookup(ObjectKey object, String name) {
+    return callbacks.relay(node.lookup(object, name));
+  }
+
+  @Override
+  public CompletionStage<NamePage> names(
+      ObjectKey object, String prefix, String cursor, int limit) {
+    return callbacks.relay(node.names(object, prefix, cursor, limit));
+  }
+
+  @Override
+  public void confirmed(CrdtKey key, SessionId session, long number) {
+    node.confirmed(key, session, number);
+  }
+
+  @Override
+  public void confirmed(ObjectKey object, String name, SessionRequest request) {
+    node.confirmed(object, name, request);
+  }
+
+  @Override
+  public void sessionOver(String function, SessionId session) {
+    node.sessionOver(function, session);
+  }
+
+  @Override
+  public void retainSessions(Predicate<SessionId> known) {
+    node.retainSessions(known);
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete(ObjectKey object, String name, Deadline deadline) {
+    return callbacks.relay(node.delete(object, name, deadline));
+  }
+
+  @Override
+  public CompletionStage<Integer> deleteObject(ObjectKey object, Deadline deadline) {
+    return callbacks.relay(node.deleteObject(object, deadline));
+  }
+
+  @Override
+  public CompletionStage<Integer> delete(
+      ObjectKey object, String name, @Nullable SessionRequest request) {
+    return callbacks.relay(node.delete(object, name, request));
+  }
+
+  @Override
+  public CompletionStage<Integer> expireObject(
+      ObjectKey object, Update.Expire end, Deadline deadline) {
+    return callbacks.relay(node.expireObject(object, end, deadline));
+  }
+
+  @Override
+  public CompletionStage<List<CrdtKey>> list(ObjectKey object) {
+    return callbacks.relay(node.list(object));
+  }
+
+  @Override
+  public SortedMap<String, Integer> objects(String function) {
+    return node.objects(function);
+  }
+
+  @Override
+  public Watched watch(ObjectKey object, WatchedNames names, Runnable ready) {
+    return node.watch(object, names, ready);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> sync(ObjectKey object, Duration timeout) {
+    return node.sync(object, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout) {
+    return node.deliver(key, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<Void> setReplicationInterval(
+      String function, @Nullable Duration interval) {
+    return node.setReplicationInterval(function, interval);
+  }
+
+  @Override
+  public CompletionStage<Void> setReplicationInterval(CrdtKey key, @Nullable Duration interval) {
+    return node.setReplicationInterval(key, interval);
+  }
+
+  @Override
+  public void renew(String function) {
+    node.renew(function);
+  }
+
+  @Override
+  public CompletionStage<Boolean> register(
+      String function, String pod, String nodeName, String nodeIp) {
+    return node.register(function, pod, nodeName, nodeIp);
+  }
+
+  @Override
+  public CompletionStage<Boolean> unregister(String function, String pod) {
+    return node.unregister(function, pod);
+  }
+
+  @Override
+  public void instanceGone(String function, String pod) {
+    node.instanceGone(function, pod);
+  }
+
+  @Override
+  public CompletionStage<StatusResponse> status() {
+    return node.status();
+  }
+
+  @Override
+  public @Nullable Object way(CrdtKey key) {
+    return node.way(key);
+  }
+}

@@ -1,0 +1,72 @@
+package io.miso.node.actor;
+
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import io.miso.node.engine.Engine;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.EventLoop;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the engine's actors as children of a node's guardian. */
+public final class EngineActors implements Engine.Host {
+  private final ActorContext<?> context;
+  private final int loops;
+  private final @Nullable EventLoops threads;
+  private final String suffix;
+  private final List<Mailbox<Runnable>> started = new ArrayList<>();
+
+  /**
+   * Creates the host for one node identity.
+   *
+   * @param threads null if the parent's dispatcher has a single thread, as in a simulation, and runs all shards
+   * @param suffix makes the actors' names unique
+   */
+  public EngineActors(
+      ActorContext<?> context, int loops, @Nullable EventLoops threads, String suffix) {
+    this.context = context;
+    this.loops = loops;
+    this.threads = threads;
+    this.suffix = suffix;
+  }
+
+  @Override
+  public int loops() {
+    return loops;
+  }
+
+  @Override
+  public EventLoop loop(int index) {
+    return threads == null ? EventLoop.EXCLUSIVE : threads.get(index);
+  }
+
+  @Override
+  public Mailbox<Runnable> startOnLoop(int index, Function<Runner<Runnable>, Core<Runnable>> core) {
+    return start(
+        index == 0 ? "objects" : "objects." + index,
+        core,
+        threads == null ? DispatcherSelector.sameAsParent() : threads.get(index).dispatcher());
+  }
+
+  @Override
+  public Mailbox<Runnable> startWorker(
+      String name, Function<Runner<Runnable>, Core<Runnable>> core) {
+    return start(name, core, DispatcherSelector.blocking());
+  }
+
+  private Mailbox<Runnable> start(
+      String name, Function<Runner<Runnable>, Core<Runnable>> core, DispatcherSelector dispatcher) {
+    Mailbox<Runnable> actor = CoreActor.startVital(context, name + suffix, core, dispatcher);
+    started.add(actor);
+    return actor;
+  }
+
+  /** Returns the actors, for the guardian to stop them. */
+  List<Mailbox<Runnable>> started() {
+    return List.copyOf(started);
+  }
+}

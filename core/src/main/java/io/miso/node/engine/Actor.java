@@ -1,0 +1,102 @@
+package io.miso.node.engine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The actor of a shard, an object or a CRDT. Its messages are tasks, which may use all state of the
+ * shard because they run on the shard's event loop. Any code on that loop may call these methods,
+ * also before the actor has started. If a task throws, the failure escalates and the node stops.
+ */
+final class Actor implements Core<Runnable> {
+  private final LoopClock clock;
+  private final @Nullable Actor parent;
+  private final Runnable onStop;
+  private List<Consumer<Runner<Runnable>>> beforeStart = new ArrayList<>(0);
+  private @Nullable Runner<Runnable> runner;
+  private @Nullable Mailbox<Runnable> address;
+
+  Actor(LoopClock clock, @Nullable Actor parent, Runnable onStop) {
+    this.clock = clock;
+    this.parent = parent;
+    this.onStop = onStop;
+  }
+
+  Core<Runnable> started(Runner<Runnable> own) {
+    runner = own;
+    beforeStart.forEach(action -> action.accept(own));
+    beforeStart = List.of();
+    return this;
+  }
+
+  @Override
+  public void handle(Runnable task) {
+    clock.tick();
+    task.run();
+  }
+
+  @Override
+  public void stopped() {
+    onStop.run();
+  }
+
+  void tell(Runnable task) {
+    if (runner == null) {
+      beforeStart.add(own -> own.tell(task));
+    } else {
+      runner.tell(task);
+    }
+  }
+
+  /** Runs a task after a delay, or after the queued messages if the delay is zero. Replaces an earlier timer of that name. */
+  void tellAfter(Object timer, Duration delay, Runnable task) {
+    if (delay.isZero()) {
+      tell(task);
+      return;
+    }
+    withRunner(own -> {
+      int lagMs = own.lagMs();
+      own.tellAfter(timer, delay.toMillis() < 2L * lagMs ? delay : delay.minusMillis(lagMs), task);
+    });
+  }
+
+  void tellEvery(Object timer, Duration interval, Runnable task) {
+    withRunner(own -> own.tellEvery(timer, interval, task));
+  }
+
+  void cancel(Object timer) {
+    withRunner(own -> own.cancel(timer));
+  }
+
+  /** Starts a child. Akka lets an actor start and unwatch children only while it handles a message. */
+  Actor startChild(String name) {
+    Actor child = new Actor(clock, this, () -> {});
+    tell(() -> child.address = requireNonNull(runner).startVital(name, child::started));
+    return child;
+  }
+
+  /** Stops a child after the messages that it has. */
+  void stop() {
+    Actor supervisor = requireNonNull(parent);
+    supervisor.tell(() -> {
+      requireNonNull(supervisor.runner).unwatch(requireNonNull(address));
+      tell(() -> requireNonNull(runner).stop());
+    });
+  }
+
+  private void withRunner(Consumer<Runner<Runnable>> action) {
+    if (runner == null) {
+      beforeStart.add(action);
+    } else {
+      action.accept(runner);
+    }
+  }
+}

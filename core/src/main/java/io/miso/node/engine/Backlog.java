@@ -1,0 +1,322 @@
+package io.miso.node.engine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.EvictedReplicas.Stored;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.runtime.Mailbox;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of one object that wait: for a replica to be loaded from disk, for its initial fetch
+ * from peers, or for memory. The requests for one name run in the order of their arrival.
+ */
+final class Backlog {
+  /** The name that stands for the whole object in a fetch. */
+  static final String WHOLE_OBJECT = "";
+
+  /** A packed state of at most this many bytes is decoded on the event loop. */
+  private static final long MAX_DECODED_ON_LOOP = 16 * 1024;
+
+  private static final class Name {
+    private Deque<Request> requests = new ArrayDeque<>(1);
+
+    /** Peers' states need only the load. They must not wait for a fetch, because they are its response. */
+    private final List<Runnable> afterLoad = new ArrayList<>(0);
+
+    private boolean loading;
+    private boolean loaded;
+    private boolean fetching;
+    private boolean throttled;
+
+    /** Remembers a completed fetch while the name has no replica. */
+    private boolean fetched;
+
+    /** The requests have waited long enough for memory. */
+    private boolean overdue;
+
+    /** While above 0, the name's replicas stay in memory. */
+    private int pins;
+
+    private boolean isBlocked() {
+      return loading || fetching || throttled;
+    }
+  }
+
+  private final ObjectCore object;
+  private final Shard shard;
+  private final Map<String, Name> names = new HashMap<>(2);
+
+  Backlog(ObjectCore object) {
+    this.object = object;
+    this.shard = object.shard();
+  }
+
+  boolean has(String name) {
+    return names.containsKey(name);
+  }
+
+  boolean isEmpty() {
+    return names.isEmpty();
+  }
+
+  /** Returns true if a fetch of the name has just completed. */
+  boolean wasFetched(String name) {
+    Name entry = names.get(name);
+    return entry != null && entry.fetched;
+  }
+
+  /** Keeps the fetch status of a name whose last replica leaves memory. */
+  void removed(Replica replica) {
+    Name entry = names.get(replica.key().name());
+    if (entry != null) {
+      entry.fetched = replica.published().restored();
+    }
+  }
+
+  void forgetFetches() {
+    names.values().forEach(entry -> entry.fetched = false);
+  }
+
+  /**
+   * Returns true if a request for the name can run now. Otherwise the request is queued or refused.
+   *
+   * @param writes true if the request has to wait while memory is short
+   */
+  boolean admit(String name, Request request, boolean writes) {
+    Name entry = names.get(name);
+    if (entry == null || !entry.isBlocked()) {
+      if (needsLoad(name)) {
+        entry = load(name, shard.workers.loader());
+      } else if (!object.isFetched(name) && !object.fetchesAtOnce(name)) {
+        if (shard.fetches >= Shard.MAX_FETCHES) {
+          request.refuse(new Refused(
+              Reason.BUSY,
+              "",
+              "too many operations are waiting for an initial fetch from peers; try again"));
+          return false;
+        }
+        entry = fetch(name);
+      } else if (writes
+          && (entry == null || !entry.overdue)
+          && shard.throttle.holds(object, name)) {
+        entry = entry(name);
+        entry.throttled = true;
+        shard.throttle.add(object, name);
+      } else {
+        return true;
+      }
+    }
+    if (entry.requests.size() < shard.scope.settings().limits().stashedOperations()) {
+      entry.requests.add(request);
+      shard.scope.observer().waits(entry.requests.size());
+    } else {
+      request.refuse(shard.scope.queueFull(
+          entry.requests.size(),
+          entry.fetching ? "the initial fetch of this CRDT" : "this node's disk or memory"));
+    }
+    return false;
+  }
+
+  /** Queues a request behind those that wait for a name. Returns false if none does. */
+  boolean append(String name, Request request) {
+    Name entry = names.get(name);
+    return entry != null && entry.isBlocked() && entry.requests.add(request);
+  }
+
+  /** Runs a request once it has been admitted for each of the names. They stay in memory until then. */
+  void whenAdmitted(Collection<String> all, Request request, boolean writes) {
+    all.forEach(name -> entry(name).pins++);
+    Countdown countdown = new Countdown(all, request);
+    for (String name : all) {
+      new Request() {
+        @Override
+        public void run(ObjectCore same) {
+          if (admit(name, this, writes)) {
+            countdown.next();
+          }
+        }
+
+        @Override
+        public void refuse(Refused refused) {
+          countdown.refused = refused;
+          countdown.next();
+        }
+      }.run(object);
+    }
+    countdown.next();
+  }
+
+  private final class Countdown {
+    private final Collection<String> all;
+    private final Request request;
+    private int left;
+    private @Nullable Refused refused;
+
+    private Countdown(Collection<String> all, Request request) {
+      this.all = all;
+      this.request = request;
+      this.left = all.size() + 1;
+    }
+
+    private void next() {
+      if (--left == 0) {
+        if (refused == null) {
+          request.run(object);
+        } else {
+          request.refuse(refused);
+        }
+        all.forEach(Backlog.this::unpin);
+      }
+    }
+  }
+
+  /** Runs an action once the replicas of all the names are in memory. */
+  void whenLoaded(Collection<String> all, Runnable action) {
+    all.forEach(name -> entry(name).pins++);
+    int[] left = {all.size() + 1};
+    Runnable next = () -> {
+      if (--left[0] == 0) {
+        action.run();
+        all.forEach(this::unpin);
+      }
+    };
+    for (String name : all) {
+      Name entry = entry(name);
+      if (entry.loading || needsLoad(name)) {
+        load(name, shard.workers.bulkLoader()).afterLoad.add(next);
+      } else {
+        next.run();
+      }
+    }
+    next.run();
+  }
+
+  /** Keeps a name in memory until the returned action runs. */
+  Runnable pin(String name) {
+    entry(name).pins++;
+    return () -> unpin(name);
+  }
+
+  private boolean needsLoad(String name) {
+    Name entry = names.get(name);
+    return (entry == null || !entry.loaded) && isOffHeap(object, name);
+  }
+
+  /** Returns true if using the name takes a disk read or a long decoding. */
+  static boolean isOffHeap(ObjectCore object, String name) {
+    CrdtHandle replica = object.replicas.any(name);
+    return replica == null
+        ? !name.equals(WHOLE_OBJECT) && object.scope().table().hasEvicted(object.replicas, name)
+        : isSlowToUnpack(replica.published());
+  }
+
+  static boolean isSlowToUnpack(Published state) {
+    return state.isPacked() && state.weight() > MAX_DECODED_ON_LOOP;
+  }
+
+  private Name load(String name, Mailbox<Runnable> worker) {
+    Name entry = entry(name);
+    if (!entry.loading) {
+      entry.loading = true;
+      CrdtHandle packed = object.replicas.any(name);
+      int era = object.function.era;
+      long steadyMs = shard.clock.steadyMillis();
+      shard.offload(
+          worker,
+          () -> {
+            if (packed == null) {
+              return shard.scope.table().readEvicted(object.replicas, name, steadyMs);
+            }
+            var unused = packed.published().state();
+            return List.<Stored>of();
+          },
+          stored -> {
+            object.install(stored, era == object.function.era);
+            entry.loading = false;
+            entry.loaded = true;
+            resume(name, entry);
+          });
+    }
+    return entry;
+  }
+
+  private Name fetch(String name) {
+    Name entry = entry(name);
+    entry.fetching = true;
+    shard.fetches++;
+    shard
+        .scope
+        .replication()
+        .restore(
+            object.key(),
+            name,
+            () -> shard.tell(() -> {
+              shard.fetches--;
+              entry.fetching = false;
+              entry.fetched = true;
+              object.fetched(name);
+              resume(name, entry);
+            }));
+    return entry;
+  }
+
+  /** Ends a wait for memory. */
+  void release(String name) {
+    Name entry = requireNonNull(names.get(name));
+    entry.throttled = false;
+    entry.overdue = true;
+    resume(name, entry);
+  }
+
+  /** Runs the waiting work again. Requests that still cannot run queue up again, in the same order. */
+  private void resume(String name, Name entry) {
+    entry.pins++;
+    if (!entry.loading) {
+      List<Runnable> joins = List.copyOf(entry.afterLoad);
+      entry.afterLoad.clear();
+      joins.forEach(Runnable::run);
+    }
+    Deque<Request> requests = entry.requests;
+    entry.requests = new ArrayDeque<>(0);
+    requests.forEach(request -> request.run(object));
+    entry.overdue = false;
+    unpin(name);
+  }
+
+  void refuseAll(Refused refused) {
+    for (Name entry : List.copyOf(names.values())) {
+      while (!entry.requests.isEmpty()) {
+        entry.requests.remove().refuse(refused);
+      }
+    }
+  }
+
+  private Name entry(String name) {
+    if (names.isEmpty()) {
+      shard.waiting.add(this);
+    }
+    return names.computeIfAbsent(name, same -> new Name());
+  }
+
+  private void unpin(String name) {
+    Name entry = requireNonNull(names.get(name));
+    if (--entry.pins == 0 && !entry.isBlocked()) {
+      names.remove(name);
+      if (names.isEmpty()) {
+        shard.waiting.remove(this);
+      }
+      object.noLongerWaiting(name, entry.fetched);
+    }
+  }
+}

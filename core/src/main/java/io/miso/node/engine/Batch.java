@@ -1,0 +1,52 @@
+package io.miso.node.engine;
+
+import io.miso.node.operation.BatchOutcome;
+import io.miso.node.operation.BatchStep;
+import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** A transaction whose steps are known in advance. If one step is refused, none is applied. */
+record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, BatchOutcome> {
+
+  Request request(CompletableFuture<BatchOutcome> reply) {
+    Set<String> names = new LinkedHashSet<>();
+    steps.forEach(step -> names.add(step.key().name()));
+    boolean writes = steps.stream().anyMatch(step -> !(step.step() instanceof Step.Look));
+    return ObjectTransaction.request(names, writes, this, reply);
+  }
+
+  @Override
+  public BatchOutcome apply(ObjectTransaction transaction) {
+    BatchStep recorded =
+        steps.stream().filter(step -> step.request() != null).findFirst().orElse(null);
+    SessionRequest request = recorded == null ? null : recorded.request();
+    if (recorded != null && request != null) {
+      List<StepResult> earlier = transaction.recorded(recorded.key(), request);
+      if (earlier != null) {
+        return new BatchOutcome.Applied(earlier);
+      }
+    }
+    // Steps after a refusal run too, so that one round fetches all the rights that the batch needs.
+    List<StepResult> results = new ArrayList<>(steps.size());
+    for (BatchStep step : steps) {
+      results.add(transaction.perform(step.key().name(), step.key().type(), step.step()));
+    }
+    for (int i = 0; i < results.size(); i++) {
+      if (results.get(i) instanceof StepResult.Refused refused && !refused.applied()) {
+        transaction.discard();
+        return new BatchOutcome.Refused(i, refused.refused());
+      }
+    }
+    if (recorded != null && request != null) {
+      transaction.record(recorded.key(), request, results);
+    }
+    return new BatchOutcome.Applied(results);
+  }
+}

@@ -1,0 +1,472 @@
+package io.miso.node.engine;
+
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.rights.GiveRights;
+import io.miso.node.engine.rights.Rights;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.engine.table.SavedCopies;
+import io.miso.node.engine.table.SavedCrdt;
+import io.miso.node.engine.watch.Watch;
+import io.miso.node.function.FunctionUses;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.BatchOutcome;
+import io.miso.node.operation.BatchStep;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.LimitException;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Transaction;
+import io.miso.node.operation.WatchedNames;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.EventLoop;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entrance to a node's objects. It passes each request to the {@link Shard} of its object.
+ * Single operations on one CRDT are applied in the order of the calls; they can overtake a transaction that waits for another name. Thread-safe; nothing blocks.
+ *
+ * <p>Futures complete on an event loop or on the commit thread, so their callbacks must not block.
+ */
+public final class Engine {
+  /** The heap per evicted replica that the first anti-entropy round allocates and keeps. */
+  private static final long DIGEST_BYTES = 30;
+
+  /** A watch may always load this many evicted CRDTs. */
+  private static final long MIN_WATCHED = 10_000;
+
+  private static final int MAX_EXPIRED_LOADS = 5_000;
+  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration NAME_INDEX_IDLE = Duration.ofMinutes(1);
+
+  /** Starts the engine's actors. The failure of any of them must stop the node. */
+  public interface Host {
+    int loops();
+
+    EventLoop loop(int index);
+
+    /** Starts an actor whose dispatcher is the event loop. */
+    Mailbox<Runnable> startOnLoop(int index, Function<Runner<Runnable>, Core<Runnable>> core);
+
+    /** Starts an actor that may block. */
+    Mailbox<Runnable> startWorker(String name, Function<Runner<Runnable>, Core<Runnable>> core);
+  }
+
+  /**
+   * The actors for work that must not run on an event loop.
+   *
+   * @param loader reads replicas from disk for local calls
+   * @param bulkLoader reads them for peers, watches and expiry
+   * @param scanner does longer work, which would delay those reads
+   */
+  record Workers(
+      Mailbox<Runnable> loader, Mailbox<Runnable> bulkLoader, Mailbox<Runnable> scanner) {}
+
+  private final EngineScope scope;
+  private final CrdtTable table;
+  private final Workers workers;
+  private final Shard[] shards;
+  private final Set<CompletableFuture<?>> scans = ConcurrentHashMap.newKeySet();
+  private volatile boolean scannerStopped;
+
+  /** Starts the engine's actors. */
+  public Engine(EngineScope scope, FunctionUses uses, Host host) {
+    this.scope = scope;
+    this.table = scope.table();
+    this.workers = new Workers(
+        host.startWorker("loader", runner -> Runnable::run),
+        host.startWorker("bulk-loader", runner -> Runnable::run),
+        host.startWorker("scanner", runner -> startHousekeeping(runner, uses)));
+    this.shards = new Shard[host.loops()];
+    Arrays.setAll(shards, index -> new Shard(index, scope, uses, host, workers));
+  }
+
+  /** Adds what an earlier process left on disk. Call this before any operation. */
+  public void load(SavedCopies saved) {
+    saved.aside().forEach((function, evicted) -> {
+      table.start(function, evicted, scope.durability(), scope.versions().next());
+      scope.replication().held(function);
+    });
+    for (SavedCrdt each : saved.copies()) {
+      Shard shard = shard(each.key().object());
+      shard.tell(() -> shard.open(each.key().object()).installAtStartup(each));
+    }
+  }
+
+  private Core<Runnable> startHousekeeping(Runner<Runnable> runner, FunctionUses uses) {
+    runner.tellEvery("expire", EXPIRY_INTERVAL, () -> {
+      scope.heap().reserve(DIGEST_BYTES * table.undigested());
+      table.trimDigests();
+      for (CrdtKey key : table.expiredEvicted(scope.clock().millis(), MAX_EXPIRED_LOADS)) {
+        // Loading a replica hides its expired data.
+        onObject(key.object(), object -> object.whenLoaded(List.of(key.name()), () -> {}));
+      }
+    });
+    runner.tellEvery("trim", scope.sweepInterval(), () -> {
+      table.trimEras();
+      scope.intervals().evictUnused(uses::isKnown, table::hasContent);
+    });
+    runner.tellEvery("names", NAME_INDEX_IDLE, table.names()::discardUnused);
+    return new Core<>() {
+      @Override
+      public void handle(Runnable task) {
+        try {
+          task.run();
+        } catch (NodeLeftException closed) {
+          // Storage is closed, and the node is stopping.
+          runner.cancel("expire");
+        }
+      }
+
+      @Override
+      public void stopped() {
+        scannerStopped = true;
+        scans.forEach(scan -> scan.completeExceptionally(new NodeLeftException()));
+      }
+    };
+  }
+
+  public CrdtTable table() {
+    return table;
+  }
+
+  /** Applies a local function's operation, and renews the function's lease. */
+  public void submit(CrdtKey key, Operation operation) {
+    int steps =
+        operation instanceof Operation.Perform perform ? perform.steps().steps().size() : 1;
+    shard(key.object()).submit(key.object(), new Request.OnCrdt(key, operation, steps));
+  }
+
+  /** See {@link io.miso.node.operation.NodeOperations#batch}. */
+  public void batch(
+      ObjectKey object, List<BatchStep> steps, CompletableFuture<BatchOutcome> reply) {
+    shard(object).submit(object, new Batch(steps).request(reply));
+  }
+
+  /** See {@link io.miso.node.operation.NodeOperations#transact}. */
+  public <T> void transact(
+      ObjectKey object,
+      Collection<String> names,
+      boolean writes,
+      Function<Transaction, T> body,
+      CompletableFuture<T> reply) {
+    shard(object)
+        .submit(
+            object,
+            ObjectTransaction.request(new LinkedHashSet<>(names), writes, body::apply, reply));
+  }
+
+  /**
+   * Completes once a name is in memory and fetched from peers, or once the whole object is fetched
+   * if the name is empty. In storage mode {@code sync}, the peers' states are on disk by then.
+   */
+  public CompletableFuture<Void> ensureRestored(ObjectKey object, String name) {
+    CompletableFuture<Void> reply = new CompletableFuture<>();
+    Request done = Request.of(reply, same -> {
+      if (scope.durability().isStrict()) {
+        scope.durability().whenSafe(isSafe -> reply.complete(null));
+      } else {
+        reply.complete(null);
+      }
+    });
+    shard(object).submit(object, Request.of(reply, core -> {
+      core.backlog().whenAdmitted(List.of(name), done, false);
+      core.release();
+    }));
+    return reply;
+  }
+
+  /** Runs work that may read the disk on a worker. */
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+  public <T> CompletableFuture<T> scan(Supplier<T> work) {
+    CompletableFuture<T> scan = CompletableFuture.supplyAsync(work, workers.scanner()::tell);
+    scans.add(scan);
+    if (scannerStopped) {
+      scan.completeExceptionally(new NodeLeftException());
+    }
+    return scan.whenComplete((result, failure) -> scans.remove(scan));
+  }
+
+  /** Starts a watch once its replicas are fetched and in memory. They are not evicted while it lasts. */
+  public Watch watch(ObjectKey object, WatchedNames names, Runnable ready) {
+    Watch watch = table.watch(object, names, ready);
+    CompletableFuture<Void> loaded = new CompletableFuture<>();
+    watch.beginAfter(loaded);
+    ensureRestored(object, names.oneName())
+        .thenRun(() -> loadWatched(object, names, loaded))
+        .exceptionally(failure -> {
+          loaded.completeExceptionally(failure);
+          return null;
+        });
+    return watch;
+  }
+
+  /** Completes the future on the event loop, at a time when none of the watched replicas is evicted. */
+  private void loadWatched(ObjectKey object, WatchedNames names, CompletableFuture<Void> loaded) {
+    Shard shard = shard(object);
+    shard.enqueue(object, Request.of(loaded, core -> {
+      // The pin of the whole object stops evictions from it.
+      Runnable unpin = core.backlog().pin(Backlog.WHOLE_OBJECT);
+      Consumer<List<String>> load = evicted -> core.whenLoaded(evicted, () -> {
+        loaded.complete(null);
+        unpin.run();
+      });
+      if (names instanceof WatchedNames.One one) {
+        load.accept(List.of(one.name()));
+      } else if (table.countEvicted(object) == 0) {
+        load.accept(List.of());
+      } else {
+        String prefix = names instanceof WatchedNames.Prefix some ? some.prefix() : "";
+        long max =
+            Math.min(Integer.MAX_VALUE, Math.max(MIN_WATCHED, scope.heap().spareReplicas()));
+        shard.offload(
+            workers.scanner(), () -> table.evictedNames(object, prefix, max + 1), evicted -> {
+              if (evicted.size() <= max) {
+                load.accept(evicted);
+              } else {
+                loaded.completeExceptionally(
+                    new LimitException(
+                        "cannot watch more than " + max
+                            + " evicted CRDTs, because they would not fit into this node's heap; use a longer prefix"));
+                unpin.run();
+              }
+            });
+      }
+    }));
+  }
+
+  /** Joins the states of one frame. A transaction sees all or none of those for its object. */
+  public void join(Collection<Incoming> states, Runnable joined) {
+    Map<ObjectKey, List<Incoming>> byObject = new LinkedHashMap<>();
+    for (Incoming state : states) {
+      byObject
+          .computeIfAbsent(state.key().object(), object -> new ArrayList<>())
+          .add(state);
+    }
+    Runnable next = countdown(byObject.size() + 1, joined);
+    byObject.forEach((key, ofObject) -> onObject(key, object -> object.join(ofObject, next)));
+    next.run();
+  }
+
+  /** Notes that a peer had a version of a replica at the given time, by the steady clock, or later. */
+  public void acknowledged(NodeId peer, CrdtKey key, long version, long asOfMs) {
+    CrdtHandle handle = table.here(key);
+    if (handle != null) {
+      handle.isWith(peer, version);
+      if (handle.confirmations() != null) {
+        ifInMemory(
+            key,
+            replica -> replica.object.shard().sweeper.confirmed(replica, peer, version, asOfMs));
+      }
+    }
+  }
+
+  /** Gives rights of a bounded counter to a peer. Without content there is nothing to give. */
+  public void give(CrdtKey key, GiveRights gift) {
+    if (table.hasContent(key)) {
+      onObject(key.object(), object -> object.apply(new Request.OnCrdt(key, gift, 1)));
+    } else {
+      gift.reply().complete(null);
+    }
+  }
+
+  /** Handles a peer's offer of its rights in a bounded counter. */
+  public void offered(CrdtKey key, NodeId peer) {
+    ifInMemory(key, replica -> {
+      CrdtCore counter = CrdtCore.withRights(replica);
+      if (counter != null) {
+        counter.handle(new Rights.Offered(peer));
+      }
+    });
+  }
+
+  /** Offers the rights of all bounded counters to peers. Completes once they have taken them, or if there is no peer. */
+  public CompletableFuture<Void> handOverRights() {
+    List<CompletableFuture<Void>> all = new ArrayList<>();
+    for (String function : table.functions()) {
+      table.forEachHere(function, handle -> {
+        CrdtKey key = handle.key();
+        if (key.type() == CrdtType.BOUNDED_COUNTER && handle.hasContent()) {
+          CompletableFuture<Void> handedOver = new CompletableFuture<>();
+          all.add(handedOver);
+          onObject(key.object(), object -> {
+            Replica replica = object.find(key);
+            CrdtCore counter = replica == null ? null : CrdtCore.withRights(replica);
+            if (counter == null) {
+              handedOver.complete(null);
+            } else {
+              counter.handle(new Rights.Leave(handedOver));
+            }
+            object.release();
+          });
+        }
+      });
+    }
+    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+  }
+
+  /** Forgets a session's results for a CRDT, up to a number. */
+  public void confirmed(CrdtKey key, SessionId session, long number) {
+    CrdtHandle handle = table.here(key);
+    SessionRecords records = handle == null ? null : handle.sessions();
+    if (handle != null && records != null) {
+      records.confirmed(session, number);
+    }
+    // The results may have been all that kept the replica, or may be moving to its successor.
+    if (handle == null || !handle.hasContent()) {
+      ifInMemory(key, replica -> {
+        Optional.ofNullable(replica.sessions()).ifPresent(own -> own.confirmed(session, number));
+        replica.object.settle(replica);
+      });
+    }
+  }
+
+  /** Forgets the result of a session's request. An empty name stands for all CRDTs of the object. */
+  public void confirmed(ObjectKey key, String name, SessionRequest request) {
+    Shard shard = shard(key);
+    shard.tell(() -> {
+      ObjectCore object = shard.find(key);
+      if (object == null) {
+        return;
+      }
+      Consumer<CrdtHandle> forget = handle -> {
+        SessionRecords records = handle.sessions();
+        if (records != null) {
+          records.confirmed(request);
+          object.reconsider((Replica) handle);
+        }
+      };
+      if (name.isEmpty()) {
+        object.replicas.forEach(forget);
+      } else {
+        object.replicas.ofName(name).forEach(forget);
+      }
+    });
+  }
+
+  /** Forgets all records of a session. */
+  public void sessionOver(SessionId session) {
+    for (Shard shard : shards) {
+      shard.tell(() -> shard.sessions.end(session));
+    }
+  }
+
+  /** Forgets the records of all sessions that fail the test. */
+  public void retainSessions(Predicate<SessionId> isKnown) {
+    for (Shard shard : shards) {
+      shard.tell(() -> shard.sessions.retain(isKnown));
+    }
+  }
+
+  /**
+   * Hands an object's pending changes to replication without waiting for the interval.
+   *
+   * @param crdt the only CRDT to flush; null for all
+   * @param flushed runs once the changes are on disk and handed over; it must only send a message
+   */
+  public void flush(ObjectKey key, @Nullable CrdtKey crdt, Runnable flushed) {
+    Shard shard = shard(key);
+    shard.tell(() -> {
+      ObjectCore known = shard.find(key);
+      if (known == null) {
+        flushed.run();
+      } else {
+        Shard.route(known, object -> {
+          object.flush(crdt);
+          scope.durability().whenSaved(flushed);
+        });
+      }
+    });
+  }
+
+  /** Hands a function's pending changes to replication, and completes once that is done. */
+  public CompletableFuture<Void> flush(String function) {
+    CompletableFuture<Void> flushed = new CompletableFuture<>();
+    Runnable next =
+        countdown(shards.length, () -> scope.durability().whenSaved(() -> flushed.complete(null)));
+    for (Shard shard : shards) {
+      shard.tell(() -> shard.routeToAll(function, object -> object.flush(null), next));
+    }
+    return flushed;
+  }
+
+  /** Marks a function's replicas as stale, because it no longer runs here. Their next use fetches them again. */
+  public void unrestore(String function) {
+    int era = table.nextEra(function);
+    for (Shard shard : shards) {
+      shard.tell(() -> shard.forgetFetches(function, era));
+    }
+  }
+
+  /** Sends the changes that wait for a function's previous replication interval. */
+  public void intervalChanged(String function) {
+    var unused = flush(function);
+  }
+
+  /** Sends the changes that wait for a CRDT's previous replication interval. */
+  public void intervalChanged(CrdtKey key) {
+    flush(key.object(), key, () -> {});
+  }
+
+  /** Returns the state of a replica, as an event loop last left it. For diagnostics and tests. */
+  public LifeCycle lifeCycle(CrdtKey key) {
+    if (table.here(key) instanceof Replica replica) {
+      return replica.state();
+    }
+    return table.isEvicted(key) ? LifeCycle.EVICTED : LifeCycle.ABSENT;
+  }
+
+  private void onObject(ObjectKey key, Consumer<ObjectCore> work) {
+    Shard shard = shard(key);
+    shard.tell(() -> Shard.route(shard.open(key), work));
+  }
+
+  private void ifInMemory(CrdtKey key, Consumer<Replica> work) {
+    Shard shard = shard(key.object());
+    shard.tell(() -> {
+      ObjectCore object = shard.find(key.object());
+      Replica replica = object == null ? null : object.find(key);
+      if (replica != null) {
+        work.accept(replica);
+      }
+    });
+  }
+
+  private Shard shard(ObjectKey object) {
+    return shards[Shard.indexOf(object, shards.length)];
+  }
+
+  /** Returns an action that runs another one at its last call. Thread-safe. */
+  static Runnable countdown(int calls, Runnable last) {
+    AtomicInteger left = new AtomicInteger(calls);
+    return () -> {
+      if (left.decrementAndGet() == 0) {
+        last.run();
+      }
+    };
+  }
+}

@@ -1,0 +1,108 @@
+package io.miso.node.engine;
+
+import io.miso.node.operation.ObjectKey;
+import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The work that other threads have queued for a shard, in the order of arrival. One message to the
+ * shard's actor processes a batch of it.
+ */
+final class Inbox {
+  private static final int BATCH = 64;
+
+  /** Smaller batches gain nothing from prefetching. */
+  private static final int MIN_PREFETCHED = 8;
+
+  /** Pipelining begins with a full batch of operations, and ends with this many small ones in a row. */
+  private static final int SMALL_BATCHES = 64;
+
+  private record Addressed(ObjectKey object, Request request) {}
+
+  private final Shard shard;
+  private final Prefetcher prefetcher;
+  private final Runnable drain = this::drain;
+
+  /** Contains {@link Request.OnCrdt}, {@link Addressed} and {@link Runnable}. */
+  private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
+
+  /** The entries that have not been processed completely. */
+  private final AtomicInteger size = new AtomicInteger();
+
+  /** While above 0, callers are taken to be pipelining. */
+  private volatile int smallBatchesLeft;
+
+  Inbox(Shard shard) {
+    this.shard = shard;
+    this.prefetcher = new Prefetcher(shard);
+  }
+
+  /**
+   * Returns true if a caller may bypass this queue. It must be empty, or the caller could overtake
+   * its own requests. And callers must not be pipelining: batches on the loop's thread serve them
+   * faster, and in parallel with their own work. Thread-safe.
+   */
+  boolean mayBypass() {
+    return size.get() == 0 && smallBatchesLeft == 0;
+  }
+
+  /** Thread-safe. */
+  void add(ObjectKey object, Request request) {
+    offer(request instanceof Request.OnCrdt ? request : new Addressed(object, request));
+  }
+
+  /** Thread-safe. */
+  void add(Runnable task) {
+    offer(task);
+  }
+
+  private void offer(Object entry) {
+    queue.add(entry);
+    if (size.getAndIncrement() == 0) {
+      shard.mailbox.tell(drain);
+    }
+    if (shard.isStopped()) {
+      refuseAll();
+    }
+  }
+
+  private void drain() {
+    Object[] batch = new Object[Math.min(BATCH, size.get())];
+    Arrays.setAll(batch, index -> queue.poll());
+    // After the poll, so that no operation gets a time from before its call.
+    shard.clock.tick();
+    if (batch.length == BATCH && batch[BATCH - 1] instanceof Request.OnCrdt) {
+      smallBatchesLeft = SMALL_BATCHES;
+    } else if (batch.length < BATCH / 2) {
+      smallBatchesLeft = Math.max(0, smallBatchesLeft - 1);
+    }
+    if (batch.length >= MIN_PREFETCHED) {
+      prefetcher.prefetch(batch);
+    }
+    for (Object entry : batch) {
+      if (entry instanceof Request.OnCrdt request) {
+        shard.run(request.key().object(), request, false);
+      } else if (entry instanceof Addressed addressed) {
+        shard.run(addressed.object(), addressed.request(), false);
+      } else if (entry instanceof Runnable task) {
+        task.run();
+      }
+    }
+    if (size.addAndGet(-batch.length) > 0) {
+      shard.mailbox.tell(drain);
+    }
+  }
+
+  /** Refuses the queued requests of a shard that has stopped. Thread-safe. */
+  void refuseAll() {
+    for (Object entry = queue.poll(); entry != null; entry = queue.poll()) {
+      if (entry instanceof Request request) {
+        request.refuse(Shard.STOPPED);
+      } else if (entry instanceof Addressed addressed) {
+        addressed.request().refuse(Shard.STOPPED);
+      }
+    }
+  }
+}

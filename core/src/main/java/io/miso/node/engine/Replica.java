@@ -1,0 +1,181 @@
+package io.miso.node.engine;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.LifeCycle.Event;
+import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.ReplicaUpdater;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.types.NameFields;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.Update;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One CRDT in memory, with the state that only its event loop uses.
+ *
+ * <p>Invariants, which {@link #isConsistent} checks: a replica has an actor exactly if it is active.
+ * Only written replicas have pending deltas. Passivated replicas have content; tombstones have none.
+ */
+final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
+  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+  private static final LifeCycle[] STATES = LifeCycle.values();
+
+  final ObjectCore object;
+
+  /** An ordinal, which makes each replica 8 bytes smaller than a reference would. */
+  private byte state;
+
+  /** The local changes that have not been handed to replication. */
+  Debouncer.@Nullable Pending pending;
+
+  @Nullable
+  CrdtCore actor;
+
+  /** See {@link Usage}. */
+  int usage;
+
+  /** The position in the {@link ExpiryQueue}; negative if it is not queued. */
+  int expiryIndex = -1;
+
+  @SuppressWarnings("EnumOrdinal") // never stored or sent
+  Replica(ObjectCore object, CrdtKey key, Published initial, LifeCycle state) {
+    // Shares the object's key, because a request brings strings of its own.
+    super(new CrdtKey(object.key(), key.name(), key.type()), object.scope().durability(), initial);
+    this.object = object;
+    this.state = (byte) state.ordinal();
+  }
+
+  LifeCycle state() {
+    return STATES[state];
+  }
+
+  @SuppressWarnings("EnumOrdinal") // never stored or sent
+  void on(Event event) {
+    state = (byte) state().after(event).ordinal();
+  }
+
+  boolean isConsistent() {
+    return (actor != null) == (state() == LifeCycle.ACTIVE)
+        && switch (state()) {
+          case ABSENT -> published().version() == 0 && pending == null;
+          case PASSIVATED -> hasContent();
+          case ACTIVE -> published().version() > 0;
+          case TOMBSTONE -> isTombstone();
+          case EVICTED -> pending == null && expiryIndex < 0;
+        };
+  }
+
+  ReplicaUpdater updater() {
+    return new ReplicaUpdater(this, object.shard().updates);
+  }
+
+  @Override
+  public void publish(Published next, @Nullable Crdt<?> delta) {
+    Published before = published();
+    super.publish(next, delta);
+    if (next.version() == 0) {
+      return;
+    }
+    if (before.version() == 0 || before.isLive() != next.isLive()) {
+      on(next.isLive() ? Event.FILL : Event.EMPTY);
+      object.contentChanged(this, before);
+      if (next.isLive()) {
+        warnOfConflict();
+      }
+    }
+    Shard shard = object.shard();
+    if (next.nextMs() < before.nextMs() || (expiryIndex < 0 && next.expires())) {
+      shard.expiries.schedule(this);
+    }
+    if (shard.scope.heap().isFull() && (!next.isLive() || next.weight() < before.weight())) {
+      shard.scope.heap().left();
+    }
+    shard.scope.observer().published(key(), before, next);
+  }
+
+  private void warnOfConflict() {
+    if (namesakes().isEmpty()) {
+      return;
+    }
+    for (CrdtHandle each : namesakes()) {
+      // Readers on other threads must not take an expired namesake for the name's owner.
+      if (!each.equals(this)
+          && each.published().nextMs() <= object.shard().clock.millis()) {
+        ((Replica) each).updater().expire();
+      }
+    }
+    List<String> types = namesakes().stream()
+        .filter(CrdtHandle::hasContent)
+        .map(each -> each.key().type().label())
+        .toList();
+    if (types.size() > 1) {
+      LOG.warn(
+          "type conflict: '{}' of {} was created concurrently on different nodes as {}. "
+              + "Every node serves operations on the {} and rejects the others. Deleting the name removes all of the types.",
+          key().name(),
+          key().object(),
+          String.join(" and ", types),
+          types.get(0));
+    }
+  }
+
+  /** Marks the replica as fetched from peers, or as in need of a fetch. */
+  void setFetched(boolean fetched) {
+    Published latest = published();
+    if (latest.restored() != fetched) {
+      super.publish(latest.restored(fetched), null);
+    }
+  }
+
+  @Override
+  public void replicate(Crdt<?> delta, Versions versions) {
+    if (pending != null) {
+      pending.add(delta, versions);
+    } else if (object.needsDeltas()) {
+      object.debouncerFor(this).add(this, delta, versions);
+    } else if (isOnlyHere()) {
+      withhold();
+    }
+  }
+
+  @Override
+  public SessionRecords recordsFor(SessionId session) {
+    return object.shard().sessions.recordsFor(this, session);
+  }
+
+  @Override
+  public @Nullable Refused refuseType() {
+    for (CrdtHandle each : namesakes()) {
+      if (each.published().asOf(object.shard().clock.millis()).isLive()) {
+        return refuseUnlessOwner(each.key().type());
+      }
+    }
+    return null;
+  }
+
+  @Nullable
+  Refused refuseUnlessOwner(CrdtType owner) {
+    return owner == key().type()
+        ? null
+        : new Refused(
+            Reason.WRONG_TYPE,
+            NameFields.CRDT,
+            "'" + key().name() + "' is of type " + owner.label() + ", not "
+                + key().type().label());
+  }
+
+  @Override
+  public @Nullable Refused refuseCreation(Update update) {
+    return hasContent() ? null : object.refuseCreation(key(), update, 0);
+  }
+}

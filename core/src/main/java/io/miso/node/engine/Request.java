@@ -1,0 +1,60 @@
+package io.miso.node.engine;
+
+import io.miso.node.engine.replica.Operation;
+import io.miso.node.operation.BusyException;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.LimitException;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.operation.Outcome.Refused;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Work for one object. */
+interface Request {
+  void run(ObjectCore object);
+
+  /** Completes the request without running it. */
+  void refuse(Refused refused);
+
+  /** Returns a request for the node's own work, which has no caller to refuse. */
+  static Request internal(Consumer<ObjectCore> work) {
+    return of(new CompletableFuture<>(), work);
+  }
+
+  /** Returns a request that fails a future with the matching exception if it is refused. */
+  static Request of(CompletableFuture<?> reply, Consumer<ObjectCore> work) {
+    return new Request() {
+      @Override
+      public void run(ObjectCore object) {
+        work.accept(object);
+      }
+
+      @Override
+      public void refuse(Refused refused) {
+        reply.completeExceptionally(
+            switch (refused.reason()) {
+              case BUSY -> new BusyException(refused.message());
+              case LIMIT -> new LimitException(refused.message());
+              default -> new NodeLeftException();
+            });
+      }
+    };
+  }
+
+  /**
+   * An operation on one CRDT.
+   *
+   * @param steps the number of the client's operations that it contains
+   */
+  record OnCrdt(CrdtKey key, Operation operation, int steps) implements Request {
+    @Override
+    public void run(ObjectCore object) {
+      object.apply(this);
+    }
+
+    @Override
+    public void refuse(Refused refused) {
+      operation.refuse(refused);
+    }
+  }
+}

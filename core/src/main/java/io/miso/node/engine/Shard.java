@@ -1,0 +1,299 @@
+package io.miso.node.engine;
+
+import io.miso.node.engine.replica.ReplicaUpdater;
+import io.miso.node.engine.types.NameFields;
+import io.miso.node.function.FunctionUse;
+import io.miso.node.function.FunctionUses;
+import io.miso.node.operation.NodeLeftException;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.runtime.EventLoop;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.settings.Limit;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects of one event loop. The shard's actor supervises the active objects and runs the
+ * passivated ones. Only {@link #submit}, {@link #enqueue}, {@link #tell}, {@link #isStopped} and {@link #owns} are
+ * thread-safe; everything else belongs to the loop.
+ */
+final class Shard {
+  /** Names whose initial fetch is in flight. */
+  static final int MAX_FETCHES = 100_000;
+
+  /** Beyond this, busy objects and CRDTs stay passivated, unless they have to wait for rights. */
+  private static final int MAX_ACTORS = 10_000;
+
+  private static final int EXPIRY_SLICE = 100;
+  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration TIGHT_INTERVAL = Duration.ofMillis(500);
+  static final Refused STOPPED = new Refused(Reason.UNAVAILABLE, "", "this node is shutting down");
+
+  /** The objects of one function in this shard. */
+  static final class Function {
+    final Shard shard;
+    final String name;
+    final FunctionUse use;
+
+    /** Concurrent only because a sweep iterates over it across messages. */
+    final Map<String, ObjectCore> objects = new ConcurrentHashMap<>();
+
+    /** The {@link CrdtTable#era} that the replicas' fetch status refers to. */
+    int era;
+
+    private Function(Shard shard, String name, FunctionUse use) {
+      this.shard = shard;
+      this.name = name;
+      this.use = use;
+      this.era = shard.scope.table().era(name);
+    }
+  }
+
+  final EngineScope scope;
+  final Engine.Workers workers;
+  final LoopClock clock;
+  final ReplicaUpdater.Scope updates;
+  final Actor actor;
+  final Mailbox<Runnable> mailbox;
+  final ExpiryQueue expiries;
+  final Throttle throttle;
+  final Sweeper sweeper;
+  final AbsentNames absent = new AbsentNames();
+  final SessionIndex sessions = new SessionIndex();
+  final Set<ObjectActor> active = new LinkedHashSet<>();
+  final Set<Backlog> waiting = new LinkedHashSet<>();
+  int actors;
+  int fetches;
+
+  private final int index;
+  private final int shards;
+  private final int activateAfter;
+  private final FunctionUses uses;
+  private final EventLoop loop;
+  private final Map<String, Function> functions = new HashMap<>();
+  private final Map<Duration, Debouncer> debouncers = new HashMap<>();
+
+  private final Inbox inbox = new Inbox(this);
+
+  private volatile boolean stopped;
+
+  Shard(int index, EngineScope scope, FunctionUses uses, Engine.Host host, Engine.Workers workers) {
+    this.index = index;
+    this.shards = host.loops();
+    this.activateAfter = scope.settings().engine().activateAfter();
+    this.scope = scope;
+    this.uses = uses;
+    this.workers = workers;
+    this.clock = new LoopClock(scope.clock());
+    this.updates = scope.forLoop(clock);
+    this.actor = new Actor(clock, null, this::onStop);
+    this.expiries = new ExpiryQueue(clock);
+    this.throttle = new Throttle(this);
+    this.sweeper = new Sweeper(this);
+    startTimers();
+    this.loop = host.loop(index);
+    this.mailbox = host.startOnLoop(index, actor::started);
+  }
+
+  private void startTimers() {
+    actor.tellEvery("sweep", scope.sweepInterval(), sweeper::start);
+    actor.tellEvery("tight", TIGHT_INTERVAL, () -> {
+      if (scope.heap().isTight()) {
+        sweeper.start();
+      }
+    });
+    actor.tellEvery("expire", EXPIRY_INTERVAL, this::expire);
+    Duration idle = scope.settings().functions().idleAfter();
+    actor.tellEvery(
+        "absent",
+        idle.compareTo(EXPIRY_INTERVAL) < 0 ? EXPIRY_INTERVAL : idle,
+        absent::forgetUnused);
+  }
+
+  static int indexOf(ObjectKey key, int shards) {
+    // The multiplication spreads ids that differ only in their last characters.
+    return shards == 1 ? 0 : Math.floorMod((key.objectId().hashCode() * 0x9E3779B9) >>> 16, shards);
+  }
+
+  boolean owns(ObjectKey key) {
+    return indexOf(key, shards) == index;
+  }
+
+  /** Runs a local function's request: on the calling thread if the loop is idle, and otherwise through the mailbox. */
+  void submit(ObjectKey key, Request request) {
+    if (!inbox.mayBypass() || !loop.tryEnter()) {
+      enqueue(key, request);
+      return;
+    }
+    try {
+      clock.tick();
+      run(key, request, true);
+    } catch (RuntimeException | Error e) {
+      // The state may be inconsistent, so the shard fails as it would have on its own thread.
+      tell(() -> {
+        throw e;
+      });
+      throw e;
+    } finally {
+      loop.exit();
+    }
+  }
+
+  /** Like {@link #submit}, but always through the mailbox. */
+  void enqueue(ObjectKey key, Request request) {
+    inbox.add(key, request);
+  }
+
+  void tell(Runnable task) {
+    inbox.add(task);
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  void run(ObjectKey key, Request request, boolean borrowed) {
+    if (stopped) {
+      request.refuse(STOPPED);
+      return;
+    }
+    Function function = functions.get(key.function());
+    if (function == null && uses.local(key.function()).isEmpty()) {
+      request.refuse(new Refused(
+          Reason.LIMIT,
+          NameFields.FUNCTION,
+          "function limit reached: this node has " + scope.settings().limits().functions()
+              + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
+      return;
+    }
+    ObjectCore object = function == null ? null : function.objects.get(key.objectId());
+    if (object == null) {
+      object = open(key);
+    }
+    object.function.use.touch(clock.millis());
+    ObjectActor own = object.actor();
+    if (own == null || (borrowed && !own.hasQueuedWork())) {
+      request.run(object);
+    } else {
+      own.tell(request);
+    }
+  }
+
+  /** Runs work on an object after the work that the object has queued. */
+  static void route(ObjectCore object, Consumer<ObjectCore> work) {
+    ObjectActor own = object.actor();
+    if (own == null) {
+      work.accept(object);
+    } else {
+      own.tell(Request.internal(work));
+    }
+  }
+
+  /** Runs work on all objects of a function that are in memory, and then an action. */
+  void routeToAll(String name, Consumer<ObjectCore> work, Runnable done) {
+    Function function = functions.get(name);
+    List<ObjectCore> objects =
+        function == null ? List.of() : List.copyOf(function.objects.values());
+    Runnable next = Engine.countdown(objects.size() + 1, done);
+    for (ObjectCore object : objects) {
+      route(object, same -> {
+        work.accept(same);
+        next.run();
+      });
+    }
+    next.run();
+  }
+
+  /** Marks all replicas of a function as in need of a fetch. */
+  void forgetFetches(String name, int era) {
+    Function function = functions.get(name);
+    if (function != null) {
+      function.era = era;
+      List.copyOf(function.objects.values()).forEach(ObjectCore::forgetFetches);
+    }
+  }
+
+  @Nullable
+  ObjectCore find(ObjectKey key) {
+    Function function = functions.get(key.function());
+    return function == null ? null : function.objects.get(key.objectId());
+  }
+
+  /** Returns an object, and creates it if necessary. {@link ObjectCore#release} must follow. */
+  ObjectCore open(ObjectKey key) {
+    Function function = functions.computeIfAbsent(
+        key.function(), name -> new Function(this, name, uses.joined(name)));
+    return function.objects.computeIfAbsent(
+        key.objectId(), id -> new ObjectCore(function, new ObjectKey(function.name, id)));
+  }
+
+  void remove(ObjectCore object) {
+    Function function = object.function;
+    if (function.objects.remove(object.key().objectId(), object)) {
+      scope.table().close(object.replicas);
+      if (function.objects.isEmpty()) {
+        functions.remove(function.name);
+      }
+    }
+  }
+
+  List<Function> functions() {
+    return List.copyOf(functions.values());
+  }
+
+  /** Returns true if an object or CRDT with this {@link Usage} gets an actor. */
+  boolean activates(int usage) {
+    return Usage.count(usage) >= activateAfter
+        && actors < MAX_ACTORS
+        && !scope.heap().isTight();
+  }
+
+  Debouncer debouncer(Duration interval) {
+    return debouncers.computeIfAbsent(
+        interval, same -> new Debouncer(this, actor, interval, () -> debouncers.remove(interval)));
+  }
+
+  /** Runs blocking work on a worker, and passes its result back to the loop. A failure to read the disk stops the node. */
+  <T> void offload(Mailbox<Runnable> worker, Supplier<T> work, Consumer<T> then) {
+    worker.tell(() -> {
+      try {
+        T result = work.get();
+        tell(() -> then.accept(result));
+      } catch (NodeLeftException closed) {
+        tell(this::onStop);
+      }
+    });
+  }
+
+  private void expire() {
+    for (int left = EXPIRY_SLICE; left > 0; left--) {
+      Replica due = expiries.pollDue();
+      if (due == null) {
+        return;
+      }
+      if (due.published().nextMs() <= clock.millis()) {
+        due.updater().expire();
+      }
+      expiries.schedule(due);
+      due.object.settle(due);
+    }
+    actor.tell(this::expire);
+  }
+
+  private void onStop() {
+    stopped = true;
+    inbox.refuseAll();
+    List.copyOf(waiting).forEach(backlog -> backlog.refuseAll(STOPPED));
+    active.forEach(object -> object.refuseWaiting(STOPPED));
+  }
+}

@@ -1,0 +1,233 @@
+package io.miso.node.engine;
+
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.engine.tombstone.PeersWithCopy;
+import io.miso.node.engine.tombstone.Unwanted;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.ObjectKey;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Visits all replicas of a shard, a slice per message so that operations continue. It drops
+ * tombstones, evicts or packs idle replicas, and hands over those of functions that left this node.
+ */
+final class Sweeper {
+  /** The replicas and objects visited per message, which takes about as long as a batch of operations. */
+  private static final int SLICE = 200;
+
+  /** Evicting or packing a replica counts as this many visits. */
+  private static final int SHRINK_COST = 20;
+
+  /** Per pass and function, this many replicas are loaded, and confirmed with peers, to be handed over. */
+  private static final int MAX_HANDED_OVER = 1_000;
+
+  /** A larger state is encoded on a worker. */
+  private static final long MAX_PACKED_ON_LOOP = 4 * 1024;
+
+  /** A peer's confirmation is valid for this many heartbeats. */
+  private static final int FRESH_HEARTBEATS = 2;
+
+  private final Shard shard;
+  private final EngineScope scope;
+  private final Unwanted unwanted;
+  private Iterator<Shard.Function> functions = Collections.emptyIterator();
+  private Iterator<ObjectCore> objects = Collections.emptyIterator();
+  private Iterator<CrdtHandle> names = Collections.emptyIterator();
+  private @Nullable ObjectCore object;
+  private String functionName = "";
+  private Holders holders = new Holders(true, List.of(), List.of());
+  private Set<String> dueFunctions = Set.of();
+  private int confirming;
+  private int visitsLeft;
+  private boolean running;
+
+  Sweeper(Shard shard) {
+    this.shard = shard;
+    this.scope = shard.scope;
+    this.unwanted = new Unwanted(scope.settings().functions().dropAfter());
+  }
+
+  /** Starts a pass, unless one is running. */
+  void start() {
+    if (running) {
+      return;
+    }
+    running = true;
+    Set<String> all = scope.table().functions();
+    dueFunctions = new HashSet<>();
+    for (String function : all) {
+      Holders now = scope.replication().holders(function);
+      if (unwanted.isDue(function, now.wantedHere(), shard.clock.millis())) {
+        dueFunctions.add(function);
+      }
+      if (isOffered(now)
+          && (!scope.heap().isTight() || scope.table().countHere(function) < MAX_HANDED_OVER)) {
+        loadSome(function);
+      }
+    }
+    unwanted.retain(all);
+    functions = shard.functions().iterator();
+    slice();
+  }
+
+  /** Returns true if the function left this node, and peers want its replicas. They are offered from memory. */
+  private static boolean isOffered(Holders holders) {
+    return !holders.wantedHere() && !holders.wanting().isEmpty();
+  }
+
+  private void loadSome(String function) {
+    shard.offload(
+        shard.workers.scanner(),
+        () -> {
+          Map<ObjectKey, List<String>> some = new LinkedHashMap<>();
+          int left = MAX_HANDED_OVER;
+          for (ObjectKey key : scope.table().aside(function).keySet()) {
+            if (left > 0 && shard.owns(key)) {
+              List<String> evicted = scope.table().evictedNames(key, "", left);
+              some.put(key, evicted);
+              left -= evicted.size();
+            }
+          }
+          return some;
+        },
+        some -> some.forEach((key, evicted) -> shard.open(key).whenLoaded(evicted, () -> {})));
+  }
+
+  private void slice() {
+    for (visitsLeft = SLICE; visitsLeft > 0; visitsLeft--) {
+      ObjectCore current = object;
+      if (current != null && names.hasNext()) {
+        current
+            .replicas
+            .ofName(names.next().key().name())
+            .forEach(replica -> visit((Replica) replica));
+        current.release();
+      } else if (objects.hasNext()) {
+        object = objects.next();
+        object.forgetObjectFetch();
+        names = object.replicas.onePerName();
+      } else if (functions.hasNext()) {
+        Shard.Function function = functions.next();
+        functionName = function.name;
+        holders = scope.replication().holders(functionName);
+        objects = function.objects.values().iterator();
+        confirming = 0;
+      } else {
+        object = null;
+        running = false;
+        return;
+      }
+    }
+    // The holders may change before the next slice, and a tombstone must not be dropped without a
+    // new holder's acknowledgement.
+    shard.actor.tell(() -> {
+      holders = scope.replication().holders(functionName);
+      slice();
+    });
+  }
+
+  private void visit(Replica replica) {
+    switch (replica.state()) {
+      case PASSIVATED -> visitPassivated(replica);
+      case TOMBSTONE -> visitTombstone(replica);
+      case ABSENT -> replica.object.settle(replica);
+      case ACTIVE, EVICTED -> {}
+    }
+  }
+
+  private void visitTombstone(Replica replica) {
+    if (scope.tombstones().mayGo(replica, holders)) {
+      replica.object.drop(replica);
+    } else if (replica.published().expires()) {
+      // A purge may have been waiting for the peers to be in sync.
+      replica.updater().expire();
+    }
+  }
+
+  private void visitPassivated(Replica replica) {
+    if (replica.pending != null || replica.object.isPinned(replica.key().name())) {
+      return;
+    }
+    boolean tight = scope.heap().isTight();
+    long idleMs = tight ? 0 : scope.settings().functions().idleAfter().toMillis();
+    boolean unchanged = shard.clock.steadyMillis() >= replica.quietAtMs() + idleMs;
+    if (unchanged && !replica.hasUnconfirmedResults()) {
+      shard.sessions.forget(replica);
+    }
+    if (isOffered(holders)) {
+      if (dueFunctions.contains(replica.key().object().function())
+          && confirming < MAX_HANDED_OVER) {
+        confirming++;
+        handOver(replica, holders);
+      }
+    } else if ((unchanged && replica.published().endsUse())
+        || ((tight || replica.published().isPacked()) && replica.mayLeave())) {
+      shrink(replica);
+    }
+  }
+
+  private void shrink(Replica replica) {
+    visitsLeft -= SHRINK_COST;
+    if (scope.durability().keeps() && replica.object.evict(replica)) {
+      scope.heap().left();
+    } else if (replica.mayPack()) {
+      Published state = replica.published();
+      if (state.weight() <= MAX_PACKED_ON_LOOP) {
+        state.pack();
+      } else {
+        shard.workers.scanner().tell(state::pack);
+      }
+      scope.heap().left();
+    }
+  }
+
+  /** Drops a replica of a function that left this node, if a peer has just confirmed that it has all of it. Otherwise asks a peer. */
+  private void handOver(Replica replica, Holders now) {
+    if (now.wantedHere()) {
+      replica.setConfirmations(null);
+      return;
+    }
+    CrdtCore counter = CrdtCore.withRights(replica);
+    if (replica.hasUnconfirmedResults() || (counter != null && counter.keepsRights(now))) {
+      return;
+    }
+    PeersWithCopy confirmations = replica.confirmations();
+    if (confirmations == null) {
+      confirmations = new PeersWithCopy(
+          scope.settings().peers().heartbeatInterval().multipliedBy(FRESH_HEARTBEATS));
+      replica.setConfirmations(confirmations);
+    }
+    long nowMs = shard.clock.steadyMillis();
+    if (confirmations.of(replica.published().version()).haveOneNow(now.wanting(), nowMs)) {
+      replica.object.drop(replica);
+    } else {
+      confirmations
+          .toAsk(now.wanting(), nowMs)
+          .ifPresent(peer -> scope.replication().confirm(peer, replica.key()));
+    }
+  }
+
+  /** Handles a peer's confirmation that it had a version at the given time, by the steady clock. */
+  void confirmed(Replica replica, NodeId peer, long version, long asOfMs) {
+    PeersWithCopy confirmations = replica.confirmations();
+    if (confirmations == null || version != replica.published().version()) {
+      return;
+    }
+    confirmations.of(version).add(peer, asOfMs);
+    if (replica.state() == LifeCycle.PASSIVATED
+        && !replica.object.isPinned(replica.key().name())
+        && confirmations.areAsked(shard.clock.steadyMillis())) {
+      handOver(replica, scope.replication().holders(replica.key().object().function()));
+      replica.object.release();
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.miso.node.engine;
+
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Durability;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** Delays writes while memory is short and relief is near: a commit of the unsaved replicas, or evictions from a full heap. */
+final class Throttle {
+  /** Bounds the size and duration of one commit, whatever the heap. */
+  private static final long MAX_UNSAVED = 100_000;
+
+  private static final long WAIT_FOR_COMMIT_MS = 1_000;
+
+  /** Longer, because the write is refused if the heap is still full afterwards. */
+  private static final long WAIT_FOR_HEAP_MS = 5_000;
+
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private record Waiting(ObjectCore object, String name, long sinceMs) {}
+
+  private final Shard shard;
+  private final HeapRoom heap;
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+
+  Throttle(Shard shard) {
+    this.shard = shard;
+    this.heap = shard.scope.heap();
+  }
+
+  /** Returns false if no write has to wait. */
+  boolean mayHold() {
+    return hasTooManyUnsaved() || heap.isFull();
+  }
+
+  boolean holds(ObjectCore object, String name) {
+    return maxWaitMs(object, name) > 0;
+  }
+
+  private long maxWaitMs(ObjectCore object, String name) {
+    CrdtHandle replica = object.replicas.any(name);
+    if (heap.isFull() && heap.isEmptying() && (replica == null || !replica.hasContent())) {
+      return WAIT_FOR_HEAP_MS;
+    }
+    // A replica that is unsaved already needs no more memory for another change.
+    return hasTooManyUnsaved() && (replica == null || replica.isSaved()) ? WAIT_FOR_COMMIT_MS : 0;
+  }
+
+  private boolean hasTooManyUnsaved() {
+    Durability durability = shard.scope.durability();
+    return durability.unsaved() > Math.min(MAX_UNSAVED, heap.spareReplicas())
+        && durability.refusal().isEmpty();
+  }
+
+  void add(ObjectCore object, String name) {
+    if (waiting.isEmpty()) {
+      shard.actor.tellAfter(this, POLL, this::poll);
+    }
+    waiting.add(new Waiting(object, name, shard.clock.steadyMillis()));
+  }
+
+  private void poll() {
+    for (int left = waiting.size(); left > 0; left--) {
+      Waiting first = waiting.remove();
+      if (shard.clock.steadyMillis() - first.sinceMs() < maxWaitMs(first.object(), first.name())) {
+        waiting.add(first);
+      } else {
+        first.object().backlog().release(first.name());
+      }
+    }
+    if (!waiting.isEmpty()) {
+      shard.actor.tellAfter(this, POLL, this::poll);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.miso.node.engine.replica;
+
+import io.miso.node.operation.Deadline;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Steps;
+import io.miso.node.operation.Update;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A request to one CRDT, with the future that receives its result. */
+public interface Operation {
+  /**
+   * The result of a change that was applied but could not be written in storage mode {@code sync}.
+   * The reason is not {@link Reason#UNAVAILABLE}, because clients retry that.
+   */
+  Refused UNSAVED = new Refused(
+      Reason.INTERNAL,
+      "",
+      "the change was applied, but the node cannot write to its disk and would lose it in a crash; do not retry");
+
+  /** The operation is refused if it has not started by this deadline. */
+  default Deadline deadline() {
+    return Deadline.NONE;
+  }
+
+  CompletableFuture<?> reply();
+
+  /** Returns the updates in order; empty if the operation only reads. */
+  List<Update> updates();
+
+  /** Returns true if the operation waits while memory is short. Reads do not. */
+  default boolean mayBeThrottled() {
+    return true;
+  }
+
+  /** Completes the operation without applying it. */
+  void refuse(Refused refused);
+
+  /**
+   * Applies the operation.
+   *
+   * @return the action that completes {@link #reply}. Its argument is false if the change should be
+   *     on disk by then and is not.
+   */
+  Consumer<Boolean> applyTo(ReplicaUpdater replica);
+
+  /**
+   * Applies one update and returns the new state.
+   *
+   * @param request recorded with the change, so that a retry is not applied again
+   */
+  record Apply(
+      Update update,
+      Deadline deadline,
+      @Nullable SessionRequest request,
+      CompletableFuture<Outcome> reply)
+      implements Operation {
+    public Apply(Update update, Deadline deadline, CompletableFuture<Outcome> reply) {
+      this(update, deadline, null, reply);
+    }
+
+    @Override
+    public List<Update> updates() {
+      return List.of(update);
+    }
+
+    @Override
+    public void refuse(Refused refused) {
+      reply.complete(refused);
+    }
+
+    @Override
+    public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
+      Outcome outcome = replica.apply(update, request);
+      return isSafe -> reply.complete(isSafe || outcome instanceof Refused ? outcome : UNSAVED);
+    }
+  }
+
+  /** Applies one update and returns its small result, such as a counter's value. */
+  record Change(Update update, CompletableFuture<StepResult> reply) implements Operation {
+    @Override
+    public List<Update> updates() {
+      return List.of(update);
+    }
+
+    @Override
+    public void refuse(Refused refused) {
+      reply.complete(StepResult.of(refused));
+    }
+
+    @Override
+    public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
+      StepResult result = replica.change(update);
+      return isSafe -> reply.complete(isSafe ? result : unsaved(result));
+    }
+  }
+
+  /** Returns the state. */
+  record Read(Deadline deadline, CompletableFuture<Outcome> reply) implements Operation {
+    @Override
+    public List<Update> updates() {
+      return List.of();
+    }
+
+    @Override
+    public boolean mayBeThrottled() {
+      return false;
+    }
+
+    @Override
+    public void refuse(Refused refused) {
+      reply.complete(refused);
+    }
+
+    @Override
+    public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
+      Outcome outcome = replica.read();
+      return isSafe -> reply.complete(outcome);
+    }
+  }
+
+  /** Performs the steps of a session, each at most once. */
+  record Perform(Steps steps, CompletableFuture<List<StepResult>> reply) implements Operation {
+    @Override
+    public List<Update> updates() {
+      return steps.steps().stream()
+          .filter(Step.Change.class::isInstance)
+          .map(step -> ((Step.Change) step).update())
+          .toList();
+    }
+
+    @Override
+    public boolean mayBeThrottled() {
+      return !steps.areLooks();
+    }
+
+    @Override
+    public void refuse(Refused refused) {
+      reply.complete(Collections.nCopies(steps.steps().size(), StepResult.of(refused)));
+    }
+
+    @Override
+    public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
+      List<StepResult> results = replica.perform(steps);
+      return isSafe -> reply.complete(isSafe ? results : markUnsaved(results));
+    }
+
+    private List<StepResult> markUnsaved(List<StepResult> results) {
+      List<StepResult> marked = new ArrayList<>(results);
+      for (int i = 0; i < marked.size(); i++) {
+        if (!(steps.steps().get(i) instanceof Step.Look)) {
+          marked.set(i, unsaved(marked.get(i)));
+        }
+      }
+      return marked;
+    }
+  }
+
+  private static StepResult unsaved(StepResult result) {
+    return result instanceof StepResult.Refused ? result : new StepResult.Refused(UNSAVED, true);
+  }
+}

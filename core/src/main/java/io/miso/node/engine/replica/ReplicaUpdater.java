@@ -1,0 +1,316 @@
+package io.miso.node.engine.replica;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.ORMap;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.TimedChange;
+import io.miso.node.engine.debounce.ReplicationIntervals;
+import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.types.UpdateRules;
+import io.miso.node.identity.Births;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Outcome.Done;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Steps;
+import io.miso.node.operation.Update;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes the next state of one replica from local updates, peers' states and expiry. It has no
+ * state of its own, so active and passivated replicas run the same code.
+ */
+public final class ReplicaUpdater {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaUpdater.class);
+
+  /** The replica that is updated. */
+  public interface Target extends Changes.Admission {
+    CrdtKey key();
+
+    Published published();
+
+    /**
+     * Makes a state visible.
+     *
+     * @param delta the change; null if the content is unchanged or was only purged
+     */
+    void publish(Published next, @Nullable Crdt<?> delta);
+
+    /** Queues a local delta for the peers. */
+    void replicate(Crdt<?> delta, Versions versions);
+
+    /** Returns the records in which the session's results are stored. */
+    SessionRecords recordsFor(SessionId session);
+
+    /** Returns true if a peer may have part of this replica. */
+    boolean isShared();
+
+    /** Returns true, once, if the tombstone was not sent because no peer had the CRDT. */
+    boolean endsWithholding();
+  }
+
+  /** What the replicas of a node need to know about the disk and the peers. */
+  public interface Environment {
+    /** Returns the reason why no write is accepted now. */
+    Optional<Refused> writeRefusal();
+
+    boolean peersSupportExpiry();
+
+    boolean peersSupportFieldExpiry();
+
+    /** Returns true if a peer applies deadlines by the rules of release 0.2. */
+    boolean hasLegacyExpiryPeers();
+
+    /** Returns true if all peers that hold the function have been reachable for a while. */
+    boolean peersInSync(String function);
+  }
+
+  /**
+   * What the replicas of one event loop share.
+   *
+   * @param firstVersions returns a new replica's first version, far above all earlier versions
+   */
+  public record Scope(
+      Births births,
+      LongSupplier firstVersions,
+      UpdateRules rules,
+      ReplicationIntervals intervals,
+      NodeClock clock,
+      Environment environment) {}
+
+  private final Target target;
+  private final Scope scope;
+
+  public ReplicaUpdater(Target target, Scope scope) {
+    this.target = target;
+    this.scope = scope;
+  }
+
+  public CrdtKey key() {
+    return target.key();
+  }
+
+  public Crdt<?> state() {
+    return target.published().state();
+  }
+
+  /** Returns the visible state, or a refusal if the name has another type. */
+  public Outcome read() {
+    Refused wrongType = target.refuseType();
+    return wrongType != null
+        ? wrongType
+        : new Done(target.published().at(scope.clock().millis()));
+  }
+
+  /**
+   * Applies an update.
+   *
+   * @param request recorded if the update changes anything
+   */
+  public Outcome apply(Update update, @Nullable SessionRequest request) {
+    Changes changes = begin(target);
+    Outcome outcome = changes.apply(update);
+    if (request != null && changes.delta() != null) {
+      record(request, List.of(new StepResult.Flag(true)), changes);
+    }
+    commit(changes);
+    return outcome;
+  }
+
+  StepResult change(Update update) {
+    Changes changes = begin(target);
+    StepResult result = changes.change(update);
+    commit(changes);
+    return result;
+  }
+
+  /** Performs the steps of a session. Steps that were applied before return their recorded results. */
+  List<StepResult> perform(Steps steps) {
+    Changes changes = begin(target);
+    if (steps.areLooks()) {
+      return changes.perform(steps.steps());
+    }
+    SessionRecords records = target.recordsFor(steps.session());
+    SessionRecords.Performed performed = records.haveSomeOf(steps)
+        ? records.perform(steps, changes::perform)
+        : new SessionRecords.Performed(steps, changes.perform(steps.steps()));
+    // Record first: a commit that includes the new state must include its results.
+    records.note(performed, minVersionAfter(changes));
+    commit(changes);
+    return performed.results();
+  }
+
+  /** Begins changes that stay invisible until {@link #commit}. To discard them, do not commit. */
+  public Changes begin(Changes.Admission admission) {
+    TimedChange.Context context = new TimedChange.Context(
+        scope.clock().millis(), target.isShared(), scope.environment().hasLegacyExpiryPeers());
+    return new Changes(target.key(), admission, scope, target.published(), context);
+  }
+
+  /** Records a request's results with changes that are about to be committed. */
+  public void record(SessionRequest request, List<StepResult> results, Changes changes) {
+    target.recordsFor(request.session()).note(request, results, minVersionAfter(changes));
+  }
+
+  /** Publishes changes. The replica must not have changed since {@link #begin}. */
+  public void commit(Changes changes) {
+    Crdt<?> delta = changes.delta();
+    if (delta == null) {
+      return;
+    }
+    Published before = target.published();
+    Published next = before.after(changes, nextVersion(before), quietAtMs());
+    if (next.nextMs() <= changes.nowMs()) {
+      Crdt<?> purged = purged(changes.state());
+      next = new Published(
+          purged,
+          before.restored(),
+          next.version(),
+          next.joinedVersion(),
+          replicaIdAfterPurge(changes.replica(), changes.state(), purged),
+          next.quietAtMs());
+    }
+    publish(next, delta);
+    sendWithheldTombstone(before);
+    target.replicate(delta, new Versions(before.version(), next.version()));
+  }
+
+  /** Joins a peer's state or delta. */
+  public void join(Crdt<?> theirs) {
+    Published before = target.published();
+    Crdt<?> all = Crdt.join(before.state(), theirs);
+    Crdt<?> joined = purged(all);
+    ReplicaId replica = replicaIdAfterPurge(before.replica(), all, joined);
+    if (replica != null && Crdt.exceeds(theirs, before.state(), replica)) {
+      LOG.warn(
+          "a peer has updates to {} under this node's replica id that this node did not write; switching to a new replica id",
+          key());
+      replica = null;
+    }
+    if (joined.equals(before.state())) {
+      return;
+    }
+    if (before.replica() == null && scope.births().knowsDropped()) {
+      replica = scope.births().again(KeyHash.of(key()), joined::digestOf);
+    } else if (replica != null && restoresPurgedWrites(before.state(), theirs, joined, replica)) {
+      replica = null;
+    }
+    long version = nextVersion(before);
+    publish(
+        new Published(joined, before.restored(), version, version, replica, quietAtMs()), theirs);
+    sendWithheldTombstone(before);
+  }
+
+  /** Returns true if a peer sent back writes of this replica to a map field that had been purged here. */
+  private static boolean restoresPurgedWrites(
+      Crdt<?> before, Crdt<?> theirs, Crdt<?> joined, ReplicaId replica) {
+    return theirs.expires()
+        && joined instanceof ORMap map
+        && map.bringsBack((ORMap) before, (ORMap) theirs, replica);
+  }
+
+  /** Hides data whose deadline has passed, and purges data that is no longer retained. */
+  public void expire() {
+    Published before = target.published();
+    Crdt<?> purged = purged(before.state());
+    if (!purged.equals(before.state())) {
+      publish(
+          new Published(
+              purged,
+              before.restored(),
+              nextVersion(before),
+              before.joinedVersion(),
+              replicaIdAfterPurge(before.replica(), before.state(), purged),
+              before.quietAtMs()),
+          null);
+    } else if (before.nextMs() <= scope.clock().millis()
+        || !before.isCurrent(scope.clock().millis())) {
+      publish(before, null);
+    }
+  }
+
+  /** Queues the whole state for the peers, after a failure that may have lost a delta. */
+  public void resend() {
+    Published latest = target.published();
+    if (latest.version() > 0) {
+      target.publish(latest, null);
+      target.replicate(latest.state(), Versions.upTo(latest.version()));
+    }
+  }
+
+  /** Returns the id under which the replica writes; null if its next write needs a new one. */
+  public @Nullable ReplicaId replica() {
+    ReplicaId known = target.published().replica();
+    return known != null && scope.births().valid(known) ? known : null;
+  }
+
+  /** Returns the replica's id, and assigns one if necessary. Peers may learn a new id only after it is on disk. */
+  public ReplicaId claim() {
+    ReplicaId known = replica();
+    if (known != null) {
+      return known;
+    }
+    Published before = target.published();
+    ReplicaId fresh = scope.births().next(KeyHash.of(key()), before.state()::digestOf);
+    long version = nextVersion(before);
+    // An empty delta keeps the versions that peers receive contiguous.
+    Crdt<?> empty = key().type().empty();
+    publish(
+        new Published(
+            before.state(), before.restored(), version, before.joinedVersion(), fresh, quietAtMs()),
+        empty);
+    target.replicate(empty, new Versions(before.version(), version));
+    return fresh;
+  }
+
+  private Crdt<?> purged(Crdt<?> state) {
+    return state.expires()
+        ? ExpiryTimer.purged(
+            state,
+            scope.clock().millis(),
+            () -> scope.environment().peersInSync(key().object().function()))
+        : state;
+  }
+
+  /** Returns null if a purge removed the writes of the id. Peers may still have them, so the id must not be continued. */
+  private static @Nullable ReplicaId replicaIdAfterPurge(
+      @Nullable ReplicaId replica, Crdt<?> all, Crdt<?> purged) {
+    return replica == null || purged.equals(all) || purged.replicas().contains(replica)
+        ? replica
+        : null;
+  }
+
+  /** If a tombstone has content again, peers need the deletion too, or they would differ until the next anti-entropy round. */
+  private void sendWithheldTombstone(Published before) {
+    if (before.isTombstone() && target.published().isLive() && target.endsWithholding()) {
+      target.replicate(before.state(), Versions.upTo(before.version()));
+    }
+  }
+
+  /** Returns a lower bound of the version after the commit. It exceeds the current version if anything changes. */
+  private long minVersionAfter(Changes changes) {
+    return target.published().version() + (changes.delta() == null ? 0 : 1);
+  }
+
+  private long nextVersion(Published before) {
+    return before.version() == 0 ? scope.firstVersions().getAsLong() : before.version() + 1;
+  }
+
+  private long quietAtMs() {
+    return scope.clock().steadyMillis() + 2 * scope.intervals().of(key()).toMillis();
+  }
+
+  private void publish(Published next, @Nullable Crdt<?> delta) {
+    target.publish(next.asOf(scope.clock().millis()), delta);
+  }
+}

@@ -1,0 +1,123 @@
+package io.miso.node.engine.table;
+
+import io.miso.crdt.CrdtType;
+import io.miso.node.operation.ObjectKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas of one object that are in memory, by name. Any thread reads; only the object's event loop writes. */
+public final class ObjectReplicas {
+  private final ObjectKey key;
+  private final FunctionReplicas function;
+
+  /** One replica of each name. The others are its {@link CrdtHandle#namesakes}. */
+  private final NameTable byName = new NameTable();
+
+  ObjectReplicas(ObjectKey key, FunctionReplicas function) {
+    this.key = key;
+    this.function = function;
+  }
+
+  public ObjectKey key() {
+    return key;
+  }
+
+  public FunctionReplicas function() {
+    return function;
+  }
+
+  /** Only the object's event loop may call this. */
+  public boolean isEmpty() {
+    return byName.isEmpty();
+  }
+
+  /** Returns a replica of any type under the name. */
+  public @Nullable CrdtHandle any(String name) {
+    return byName.get(name, NameTable.hash(key, name));
+  }
+
+  /** Returns the {@code hashCode} of the replicas under a name. */
+  public int hash(String name) {
+    return NameTable.hash(key, name);
+  }
+
+  /** Returns what a lookup examines in one of its steps, counted from 0. For prefetching. */
+  public @Nullable Object probe(int hash, int step) {
+    return byName.probe(hash, step);
+  }
+
+  public @Nullable CrdtHandle get(String name, CrdtType type) {
+    CrdtHandle first = any(name);
+    if (first == null || first.key().type() == type) {
+      return first;
+    }
+    for (CrdtHandle each : first.namesakes()) {
+      if (each.key().type() == type) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the replicas of all types under the name, by type number. */
+  public List<CrdtHandle> ofName(String name) {
+    CrdtHandle first = any(name);
+    return first == null ? List.of() : withNamesakes(first);
+  }
+
+  /** Returns one replica of each name. The iterator tolerates changes, and may return replicas that were removed meanwhile. */
+  public Iterator<CrdtHandle> onePerName() {
+    return byName.iterator();
+  }
+
+  public void forEach(Consumer<? super CrdtHandle> action) {
+    for (Iterator<CrdtHandle> all = byName.iterator(); all.hasNext(); ) {
+      CrdtHandle first = all.next();
+      if (first.namesakes().isEmpty()) {
+        action.accept(first);
+      } else {
+        withNamesakes(first).forEach(action);
+      }
+    }
+  }
+
+  /** Adds a replica whose name and type are not present. It is not counted until {@link CrdtTable#created}. */
+  public void add(CrdtHandle replica) {
+    CrdtHandle first = byName.get(replica.key().name(), replica.hashCode());
+    if (first == null) {
+      byName.add(replica);
+    } else {
+      List<CrdtHandle> all = new ArrayList<>(withNamesakes(first));
+      all.add(replica);
+      link(all);
+    }
+  }
+
+  public void remove(CrdtHandle replica) {
+    List<CrdtHandle> others = new ArrayList<>(replica.namesakes());
+    others.remove(replica);
+    if (others.isEmpty()) {
+      byName.replace(replica, null);
+    } else {
+      byName.replace(replica, others.get(0));
+      link(others);
+    }
+  }
+
+  /** Makes the replicas of one name each other's namesakes. */
+  static void link(List<CrdtHandle> replicas) {
+    List<CrdtHandle> sorted = replicas.stream()
+        .sorted(Comparator.comparingInt(replica -> replica.key().type().number()))
+        .toList();
+    sorted.forEach(replica -> replica.setNamesakes(sorted));
+  }
+
+  private static List<CrdtHandle> withNamesakes(CrdtHandle replica) {
+    List<CrdtHandle> all = replica.namesakes();
+    return all.isEmpty() ? List.of(replica) : all;
+  }
+}

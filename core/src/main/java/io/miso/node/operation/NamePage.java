@@ -1,0 +1,19 @@
+package io.miso.node.operation;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One page of an object's CRDTs.
+ *
+ * @param crdts sorted by the code points of their names
+ * @param next the cursor for the next page, which may turn out to be empty; absent on the last page
+ */
+public record NamePage(List<CrdtKey> crdts, Optional<String> next) {
+  /** The largest page size. */
+  public static final int MAX_SIZE = 10_000;
+
+  public NamePage {
+    crdts = List.copyOf(crdts);
+  }
+}
