@@ -57,7 +57,6 @@
               <exclude>io.miso.node.replication</exclude>
               <exclude>io.miso.node.rights</exclude>
               <exclude>io.miso.node.rules</exclude>
-              <exclude>io.miso.node.security</exclude>
               <exclude>io.miso.node.session</exclude>
               <exclude>io.miso.node.transport</exclude>
               <exclude>io.miso.node.watch</exclude>
@@ -66,8 +65,6 @@
               <exclude>io.miso.node.function.Endings$*</exclude>
               <exclude>io.miso.node.function.FunctionDirectory</exclude>
               <exclude>io.miso.node.function.FunctionDirectory$*</exclude>
-              <exclude>io.miso.node.function.FunctionDiscoveryStrategy</exclude>
-              <exclude>io.miso.node.function.FunctionDiscoveryStrategy$*</exclude>
               <exclude>io.miso.node.function.FunctionRows</exclude>
               <exclude>io.miso.node.function.FunctionRows$*</exclude>
               <exclude>io.miso.node.function.FunctionScope</exclude>

@@ -43,6 +43,9 @@ public final class RecordedReplication implements Replication {
   /** True if the test answers {@link #askedForRights}; otherwise peers refuse at once. */
   public volatile boolean holdsRightsAnswers;
 
+  /** False if no peer runs the function. */
+  public volatile boolean hasTargets = true;
+
   private final boolean answering;
 
   /** @param answering whether a restore is over at once, as on a node without peers */
@@ -54,6 +57,11 @@ public final class RecordedReplication implements Replication {
   public void publish(Map<CrdtKey, Delta> deltas) {
     together.add(deltas);
     deltas.values().forEach(delta -> published.add(delta.state()));
+  }
+
+  @Override
+  public boolean hasTargets(String function) {
+    return hasTargets;
   }
 
   @Override
