@@ -48,7 +48,8 @@ public final class FilledTable {
     return objects.computeIfAbsent(key, table::open);
   }
 
-  public void put(CrdtHandle replica) {
+  /** Synchronized like {@link #remove}, because an object accepts only one writer at a time: its event loop. */
+  public synchronized void put(CrdtHandle replica) {
     ObjectReplicas object = object(replica.key().object());
     object.add(replica);
     if (replica.published().version() > 0) {
@@ -58,7 +59,7 @@ public final class FilledTable {
     }
   }
 
-  public void remove(CrdtHandle replica) {
+  public synchronized void remove(CrdtHandle replica) {
     ObjectReplicas object = object(replica.key().object());
     ((Handle) replica).created = () -> {};
     if (replica.published().version() > 0) {
