@@ -10,6 +10,7 @@ import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole nodes with real sockets between them, all in this JVM. {@code -Dmiso.nodes} takes another number. */
@@ -27,6 +28,7 @@ final class ManyNodesTest {
   }
 
   @Test
+  @Tag("long")
   void manyNodes_form_converge_andStayTogether() throws Exception {
     nodes.add(node(""));
     String seed = nodes.get(0).host() + ":" + nodes.get(0).port();

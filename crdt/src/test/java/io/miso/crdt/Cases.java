@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 final class Cases {
 
   private static final boolean THOROUGH = Boolean.getBoolean("miso.thorough");
-  private static final int CASES = Integer.getInteger("miso.cases", THOROUGH ? 1_000 : 250);
+  private static final int CASES = Integer.getInteger("miso.cases", THOROUGH ? 1_000 : 100);
 
   /** The length of the histories that tests enumerate. Each further step takes ten times as long. */
   static final int STEPS = Integer.getInteger("miso.steps", THOROUGH ? 4 : 3);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ final class CrashIT {
   }
 
   @Test
+  @Tag("long")
   void killedNode_isLostToTheOthersAtOnce_andIsDialledSilentlyUntilItIsBack() throws Exception {
     try (DaemonCluster cluster = DaemonCluster.start(3, directory, Map.of())) {
       Daemon killed = cluster.daemon(2);

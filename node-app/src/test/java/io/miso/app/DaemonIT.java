@@ -12,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +129,7 @@ final class DaemonIT {
   }
 
   @Test
+  @Tag("long")
   void seedWhoseNameDoesNotResolve_isOneLine() {
     try (MisoProcess daemon = node(Map.of("MISO_SEEDS", "no-such-host.invalid:5001"))) {
       daemon.awaitOutput("seed no-such-host.invalid:5001 is unreachable");

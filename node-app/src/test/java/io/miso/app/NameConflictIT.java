@@ -8,6 +8,7 @@ import io.miso.sdk.MisoException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ final class NameConflictIT {
   private Path directory;
 
   @Test
+  @Tag("long")
   void twoTypesUnderOneName_theLowerTypeNumberAnswersOnBothNodes() {
     try (DaemonCluster cluster = DaemonCluster.start(
             2, directory, Map.of("MISO_MIDDLEWARE_REPLICATION_DELAY_MS", "3600000"));

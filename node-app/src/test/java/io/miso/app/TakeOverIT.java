@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ final class TakeOverIT {
   /** Kubernetes stops the old one once the new one is ready: a node of an earlier release hands nothing over, nor does one in a function. */
   @Test
   @SuppressWarnings("try") // the first node leaves while the daemon waits
+  @Tag("long")
   void daemonThatIsNotGivenTheData_isReady_soThatWhoeverHasThemIsStopped() throws Exception {
     NodeSettings settings = NodeSettings.from(ConfigFactory.parseMap(Map.of(
             "miso.grpc.port",

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What five nodes send each other. Each test is a function of its own. */
 @Tag("system")
+@Tag("long")
 @Timeout(120)
 final class TrafficIT {
   private static final int NODES = 5;

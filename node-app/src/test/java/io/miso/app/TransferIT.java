@@ -94,6 +94,7 @@ final class TransferIT {
   }
 
   @Test
+  @Tag("long")
   void fileWithOneBadLine_changesNothing() throws Exception {
     Path file = written();
     Files.writeString(file, Files.readString(file) + "{\"function\":\"f\"}\n");

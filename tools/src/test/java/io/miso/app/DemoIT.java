@@ -56,6 +56,7 @@ final class DemoIT {
   }
 
   @Test
+  @Tag("long")
   void nodesThatAreCutApart_countOn_andAgreeAfterwards() throws Exception {
     try (MisoProcess demo = MisoProcess.start(directory, Map.of(), "demo", "--cut")) {
       assertThat(demo.awaitExit()).as(demo.output()).isZero();
@@ -82,6 +83,7 @@ final class DemoIT {
   }
 
   @Test
+  @Tag("long")
   void keptProcesses_answerTheCommandsThatTheDemoPrints() throws Exception {
     try (MisoProcess demo = demo("--nodes", "1", "--keep")) {
       assertThat(demo.awaitExit()).as(demo.output()).isZero();

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -402,6 +403,7 @@ final class CoreSimTest {
 
   /** Where cores go through objects by their hash codes, a failure in one process is none in the next, and cannot be replayed. */
   @Test
+  @Tag("long")
   void oneSeed_isOneRun_inOtherProcesses() throws Exception {
     List<String> usual = tracesOfAnotherProcess();
 

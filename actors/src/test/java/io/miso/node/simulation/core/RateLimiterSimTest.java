@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -36,6 +37,7 @@ final class RateLimiterSimTest {
   private record Sample(long copies, long records, long bytes) {}
 
   @Test
+  @Tag("long")
   void countersThatExpire_leaveMemoryDiskAndNetwork() {
     Random random = new Random(7);
     World world = new World(NODES, TestNodes.settings(""), CoreVariant.SOUND, random, false);
