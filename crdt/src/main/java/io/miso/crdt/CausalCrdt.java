@@ -85,6 +85,18 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return store;
   }
 
+  /** Returns the delta of a part of the store that one replica wrote and that needs no context. */
+  final S deltaOf(ReplicaId writer, T part) {
+    if (part.breadth() == 0) {
+      return emptyState();
+    }
+    WriteTimes written =
+        times.hasOnly(writer) ? times : WriteTimes.NONE.with(writer, times.get(writer));
+    return consistsOf(part, CausalContext.empty(), Deadlines.NONE, written)
+        ? self()
+        : create(part, CausalContext.empty(), Deadlines.NONE, written);
+  }
+
   /** The mutation with this delta. */
   final Mutation<S> mutation(T store, CausalContext context) {
     S delta = create(store, context);

@@ -38,6 +38,11 @@ public final class GCounter extends CausalCrdt<GCounter, Tallies> {
     return store().entries(Tallies.ADDED);
   }
 
+  /** Returns a delta with one replica's additions and its write time, without deadlines. It is empty if the replica has not added. */
+  public GCounter additionsOf(ReplicaId replica) {
+    return deltaOf(replica, store().entry(Tallies.ADDED, replica));
+  }
+
   /**
    * Adds an amount.
    *

@@ -39,6 +39,11 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
     return store().entries(Tallies.ADDED);
   }
 
+  /** Returns a delta with one replica's additions and its write time, without deadlines. It is empty if the replica has not added. */
+  public PNCounter additionsOf(ReplicaId replica) {
+    return deltaOf(replica, store().entry(Tallies.ADDED, replica));
+  }
+
   /** Returns each replica's subtractions, sorted by replica. */
   public List<CounterEntry> subtractions() {
     return store().entries(Tallies.SUBTRACTED);

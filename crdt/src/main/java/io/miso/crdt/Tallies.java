@@ -110,6 +110,23 @@ abstract sealed class Tallies extends Store<Tallies> {
     return entries(direction).stream().filter(test).toList();
   }
 
+  /** Returns a table with only one replica's entry in one direction. */
+  Tallies entry(int direction, ReplicaId replica) {
+    int row = rowOf(replica);
+    if (row < 0 || cell(row, direction) == 0) {
+      return EMPTY;
+    }
+    return breadth() == 1 && lastWrites().isEmpty()
+        ? this
+        : entry(direction, replica, cell(row, direction), cell(row, direction + 1));
+  }
+
+  private static Tallies entry(int direction, ReplicaId replica, long total, long removed) {
+    return direction == ADDED
+        ? new Row(replica, total, removed, 0, 0)
+        : new Row(replica, 0, 0, total, removed);
+  }
+
   /**
    * Returns the delta of counting an amount: the replica's new entry in that direction.
    *
@@ -125,10 +142,7 @@ abstract sealed class Tallies extends Store<Tallies> {
     if (amount > Long.MAX_VALUE - before) {
       throw new ArithmeticException("the amount would overflow the total of replica " + replica);
     }
-    long removed = row < 0 ? 0 : cell(row, direction + 1);
-    return direction == ADDED
-        ? new Row(replica, before + amount, removed, 0, 0)
-        : new Row(replica, 0, 0, before + amount, removed);
+    return entry(direction, replica, before + amount, row < 0 ? 0 : cell(row, direction + 1));
   }
 
   /** Returns one of the two instances if it contains the other. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.replica.Additions;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.operation.CrdtKey;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One debounce timer, and the replicas whose changes wait for it. The first change starts the
@@ -24,21 +26,51 @@ final class Debouncer {
   static final class Pending {
     private final Debouncer debouncer;
     private final long sinceMs;
-    private Crdt<?> delta;
-    private Versions versions;
     private int index;
 
-    private Pending(Debouncer debouncer, Crdt<?> delta, Versions versions) {
+    /** The join of the deltas before {@link #additions}; null if there are none. */
+    private @Nullable Crdt<?> delta;
+
+    private @Nullable Versions versions;
+
+    /** The last of the additions since the previous delta. Its delta contains theirs. */
+    private @Nullable Additions additions;
+
+    /** The version before the first of these additions. */
+    private long beforeAdditions;
+
+    private Pending(Debouncer debouncer) {
       this.debouncer = debouncer;
       this.sinceMs = debouncer.shard.clock.steadyMillis();
-      this.delta = delta;
-      this.versions = versions;
       this.index = debouncer.waiting.size();
     }
 
     void add(Crdt<?> later, Versions laterVersions) {
-      delta = Crdt.join(delta, later);
-      versions = versions.and(laterVersions);
+      joinAdditions();
+      delta = delta == null ? later : Crdt.join(delta, later);
+      versions = versions == null ? laterVersions : versions.and(laterVersions);
+    }
+
+    void add(Additions latest) {
+      // After a gap, a peer's state or a purge lies between the two additions.
+      if (additions == null || additions.version() != latest.version() - 1) {
+        joinAdditions();
+        beforeAdditions = latest.version() - 1;
+      }
+      additions = latest;
+    }
+
+    private void joinAdditions() {
+      Additions last = additions;
+      if (last != null) {
+        additions = null;
+        add(last.delta(), new Versions(beforeAdditions, last.version()));
+      }
+    }
+
+    private Delta toDelta() {
+      joinAdditions();
+      return new Delta(requireNonNull(delta), sinceMs, requireNonNull(versions));
     }
   }
 
@@ -64,8 +96,9 @@ final class Debouncer {
     return interval;
   }
 
-  void add(Replica replica, Crdt<?> delta, Versions versions) {
-    replica.pending = new Pending(this, delta, versions);
+  /** Queues a replica. The caller must add a change to its {@link Replica#pending}. */
+  void add(Replica replica) {
+    replica.pending = new Pending(this);
     replica.object.unsent++;
     waiting.add(replica);
   }
@@ -106,7 +139,7 @@ final class Debouncer {
     pending.debouncer.remove(pending.index);
     replica.pending = null;
     replica.object.unsent--;
-    return new Delta(pending.delta, pending.sinceMs, pending.versions);
+    return pending.toDelta();
   }
 
   private void remove(int index) {
@@ -124,28 +157,19 @@ final class Debouncer {
   private static void publish(Replication replication, Parcel parcel) {
     if (parcel.replicas().size() == 1) {
       Replica only = parcel.replicas().get(0);
-      if (!withholds(only)) {
+      if (!only.withholdIfOnlyHere()) {
         replication.publish(Map.of(only.key(), parcel.deltas().get(0)));
       }
       return;
     }
     Map<CrdtKey, Delta> deltas = new LinkedHashMap<>();
     for (int i = 0; i < parcel.replicas().size(); i++) {
-      if (!withholds(parcel.replicas().get(i))) {
+      if (!parcel.replicas().get(i).withholdIfOnlyHere()) {
         deltas.put(parcel.replicas().get(i).key(), parcel.deltas().get(i));
       }
     }
     if (!deltas.isEmpty()) {
       replication.publish(deltas);
     }
-  }
-
-  /** Peers need not learn of the deletion of a CRDT that they never had. */
-  private static boolean withholds(Replica replica) {
-    boolean isOnlyHere = replica.isOnlyHere();
-    if (isOnlyHere) {
-      replica.withhold();
-    }
-    return isOnlyHere;
   }
 }

@@ -1,9 +1,12 @@
 package io.miso.node.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.replica.Additions;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
@@ -139,13 +142,35 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   @Override
   public void replicate(Crdt<?> delta, Versions versions) {
-    if (pending != null) {
-      pending.add(delta, versions);
-    } else if (object.needsDeltas()) {
-      object.debouncerFor(this).add(this, delta, versions);
-    } else if (isOnlyHere()) {
+    if (isReplicated()) {
+      requireNonNull(pending).add(delta, versions);
+    } else {
+      var unused = withholdIfOnlyHere();
+    }
+  }
+
+  @Override
+  public void replicate(Additions latest) {
+    if (isReplicated()) {
+      requireNonNull(pending).add(latest);
+    }
+  }
+
+  /** Returns true if peers need the next delta. The replica then waits for a debouncer. */
+  private boolean isReplicated() {
+    if (pending == null && object.needsDeltas()) {
+      object.debouncerFor(this).add(this);
+    }
+    return pending != null;
+  }
+
+  /** Peers need not learn of the deletion of a CRDT that they never had. Returns true in that case. Thread-safe. */
+  boolean withholdIfOnlyHere() {
+    boolean isOnlyHere = isOnlyHere();
+    if (isOnlyHere) {
       withhold();
     }
+    return isOnlyHere;
   }
 
   @Override

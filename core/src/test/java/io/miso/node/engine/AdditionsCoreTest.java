@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.GCounter;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -33,7 +36,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Additions that wait in a mailbox together have the results of single updates. */
+/** A run of additions has the results, states and deltas of single updates. */
 final class AdditionsCoreTest {
   private static final CrdtKey COUNTER =
       new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);
@@ -154,5 +157,51 @@ final class AdditionsCoreTest {
 
   private static List<StepResult.Count> counts(long last) {
     return LongStream.rangeClosed(1, last).mapToObj(StepResult.Count::new).toList();
+  }
+
+  @Test
+  void runsOfAdditions_giveTheSameStatesAndDeltasAsSingleUpdates() {
+    for (int seed = 0; seed < 200; seed++) {
+      assertThat(trace(seed, true)).as("seed %d", seed).isEqualTo(trace(seed, false));
+    }
+  }
+
+  /** Returns some of the states, and all deltas, of a history with a peer's writes, deletions and deadlines. */
+  private static List<Object> trace(int seed, boolean asRuns) {
+    Random random = new Random(seed);
+    CrdtKey key =
+        new CrdtKey(TestEngine.OBJECT, "c", seed % 2 == 0 ? CrdtType.PNCOUNTER : CrdtType.GCOUNTER);
+    RecordedReplication peers = new RecordedReplication(true);
+    TimedObjects clock = new TimedObjects(peers);
+    SimulatedObjects objects = clock.start("", Durability.NONE);
+    List<Object> trace = new ArrayList<>();
+    for (int step = 1; step <= 100; step++) {
+      Update update = step == 1 ? new Update.CounterAdd(1) : update(random);
+      if (asRuns && update instanceof Update.CounterAdd add) {
+        objects.add(key, add.amount(), result -> {});
+      } else {
+        objects.update(key, update, outcome -> {});
+      }
+      if (random.nextInt(15) == 0) {
+        Crdt<?> theirs = key.type() == CrdtType.PNCOUNTER
+            ? PNCounter.empty().add(TestEngine.PEER, step).state()
+            : GCounter.empty().add(TestEngine.PEER, step).state();
+        objects.way().join(List.of(new Intake.Incoming(key, theirs)), () -> {});
+      }
+      if (random.nextInt(150) == 0) {
+        objects.update(key, new Update.Expire(300, true), outcome -> {});
+      }
+      clock.passes(List.of(0L, 0L, 1L, 7L, 150L).get(random.nextInt(5)));
+      CrdtHandle replica = objects.table().here(key);
+      if (replica != null && random.nextInt(10) == 0) {
+        Published latest = replica.published();
+        trace.add(List.of(
+            latest.version(), latest.state(), latest.state().writeTimes().toMap()));
+      }
+    }
+    clock.passes(200);
+    trace.addAll(peers.together);
+    peers.published.forEach(delta -> trace.add(delta.writeTimes().toMap()));
+    return trace;
   }
 }

@@ -13,11 +13,12 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state of a copy, and how it came about: immutable, and thread-safe. While nobody uses the state it may be {@link #pack packed}, in a fraction of the memory; who asks for
- * it has it unpacked.
+ * One version of a replica's state, with its metadata. Immutable to its readers, and thread-safe.
+ * An idle state can be {@link #pack packed} into its encoding, which the next reader decodes.
  */
-public final class Published {
-  private static final VarHandle STATE = stateHandle();
+public sealed class Published permits Additions {
+  private static final VarHandle STATE = handle("state", Object.class);
+  private static final VarHandle INCOMPLETE = handle("incomplete", boolean.class);
 
   private final boolean restored;
   private final boolean live;
@@ -29,21 +30,25 @@ public final class Published {
   /** Null if the state has no deadlines. */
   private final @Nullable Expiring expiring;
 
-  /** The state, or its bytes. Reached by {@link #STATE}: were it volatile, each change would pay for a fence in the constructor. */
+  /** The state or its encoding; while {@link #incomplete}, those of an earlier version. Accessed through {@link #STATE}, because a volatile field would cost each write a fence. */
   @SuppressWarnings("UnusedVariable")
   private Object state;
 
-  /** Whether somebody asked for the state since {@link #endsUse}; who misses a change of this asks for a state that is packed too early. */
+  /** True if the state was read since {@link #endsUse}. A lost update only packs the state too early. */
   private boolean used;
 
+  /** False if {@link #state} is known to need no {@link #complete}. Accessed through {@link #INCOMPLETE}. */
+  @SuppressWarnings("UnusedVariable")
+  private boolean incomplete;
+
   /**
-   * A state.
+   * Creates a version.
    *
-   * @param restored whether peers were asked for what they hold
+   * @param restored true after the initial fetch from peers
    * @param version counts the changes of the state
    * @param joinedVersion the version after the last change that came from a peer
-   * @param replica under which this copy writes; null before its first write
-   * @param quietAtMs two intervals after the last change: from then on a peer without it lacks it
+   * @param replica the id under which this replica writes; null before its first write
+   * @param quietAtMs two replication intervals after the last change; peers should have it by then
    */
   public Published(
       Crdt<?> state,
@@ -80,11 +85,24 @@ public final class Published {
     this.quietAtMs = quietAtMs;
   }
 
-  private static VarHandle stateHandle() {
+  /** Creates the version after a local write, without reading the state. {@link #complete} builds it later. Both versions are live and have no deadlines. */
+  Published(Published before, long quietAtMs) {
+    this.state = STATE.getAcquire(before);
+    this.incomplete = true;
+    this.expiring = null;
+    this.live = true;
+    this.restored = before.restored;
+    this.version = before.version + 1;
+    this.joinedVersion = before.joinedVersion;
+    this.replica = before.replica;
+    this.quietAtMs = quietAtMs;
+  }
+
+  private static VarHandle handle(String field, Class<?> type) {
     try {
-      return MethodHandles.lookup().findVarHandle(Published.class, "state", Object.class);
+      return MethodHandles.lookup().findVarHandle(Published.class, field, type);
     } catch (ReflectiveOperationException e) {
-      throw new LinkageError("Published has no field 'state'", e);
+      throw new LinkageError("Published has no field '" + field + "'", e);
     }
   }
 
@@ -100,7 +118,7 @@ public final class Published {
         changed, restored, nextVersion, joinedVersion, changes.replica(), nextQuietAtMs, visible);
   }
 
-  /** Nothing heard of. */
+  /** Returns the state of an absent replica. */
   public static Published empty(CrdtType type, boolean restored) {
     return new Published(type.empty(), restored, 0, 0, null, 0);
   }
@@ -111,7 +129,7 @@ public final class Published {
   }
 
   private Published(Published other, boolean restored) {
-    this.state = STATE.getAcquire(other);
+    this.state = other.completed();
     this.expiring = other.expiring;
     this.live = other.live;
     this.restored = restored;
@@ -153,8 +171,25 @@ public final class Published {
     if (!used) {
       used = true;
     }
-    Object now = STATE.getAcquire(this);
+    Object now = completed();
     return now instanceof byte[] packed ? unpack(packed) : (Crdt<?>) now;
+  }
+
+  /** Returns the complete state or its encoding. All threads get the same instance, because watches compare states by identity. */
+  private Object completed() {
+    if (!(boolean) INCOMPLETE.getAcquire(this)) {
+      return STATE.getAcquire(this);
+    }
+    Object now = STATE.getAcquire(this);
+    STATE.compareAndSet(
+        this, now, complete(now instanceof byte[] packed ? decode(packed) : (Crdt<?>) now));
+    INCOMPLETE.setRelease(this, false);
+    return STATE.getAcquire(this);
+  }
+
+  /** Returns the state of this version, given that of an earlier version in the same run, or of this one. */
+  Crdt<?> complete(Crdt<?> base) {
+    return base;
   }
 
   /** Returns the state without the data that had expired at the time of {@link #asOf}. */
@@ -162,7 +197,7 @@ public final class Published {
     return expiring == null ? state() : expiring.shown(state());
   }
 
-  /** What functions see at a time. */
+  /** Returns the state that functions see at a time. */
   public Crdt<?> at(long timeMs) {
     return asOf(timeMs).shown();
   }
@@ -178,30 +213,34 @@ public final class Published {
   }
 
   private Crdt<?> unpack(byte[] packed) {
+    Crdt<?> unpacked = decode(packed);
+    STATE.setRelease(this, unpacked);
+    return unpacked;
+  }
+
+  private static Crdt<?> decode(byte[] packed) {
     try {
-      Crdt<?> unpacked = StateCodec.decode(CrdtState.parseFrom(packed));
-      STATE.setRelease(this, unpacked);
-      return unpacked;
+      return StateCodec.decode(CrdtState.parseFrom(packed));
     } catch (InvalidProtocolBufferException | MalformedStateException e) {
       throw new AssertionError("cannot decode a state that this node encoded", e);
     }
   }
 
-  /** Whether nobody asked for the state since this was called last, and it is not packed. */
+  /** Returns true if the state is not packed and was not used since the previous call. */
   public boolean endsUse() {
     boolean was = used;
     used = false;
     return !was && !isPacked();
   }
 
-  /** Whether the state is kept as bytes, so that asking for it takes time. */
+  /** Returns true if reading the state has to decode it. */
   public boolean isPacked() {
-    return STATE.getAcquire(this) instanceof byte[];
+    return !(boolean) INCOMPLETE.getAcquire(this) && STATE.getAcquire(this) instanceof byte[];
   }
 
-  /** Keeps the state as bytes until somebody asks for it. */
+  /** Replaces the state by its encoding until the next read. */
   public void pack() {
-    if (STATE.getAcquire(this) instanceof Crdt<?> unpacked) {
+    if (completed() instanceof Crdt<?> unpacked) {
       if (expiring != null) {
         expiring.shown = null;
       }
@@ -263,7 +302,7 @@ public final class Published {
     return quietAtMs;
   }
 
-  /** Whether there is more than what a deletion left. */
+  /** Returns true if the state has visible content. */
   public boolean isLive() {
     return live;
   }
@@ -273,7 +312,7 @@ public final class Published {
     return !live && expiring != null && shown().isEmptyWithDeadline();
   }
 
-  /** Whether a deletion left all there is. */
+  /** Returns true if the replica was written and has no visible content. */
   public boolean isTombstone() {
     return version > 0 && !live;
   }

@@ -42,12 +42,15 @@ public final class ReplicaUpdater {
     /**
      * Makes a state visible.
      *
-     * @param delta the change; null if the content is unchanged or was only purged
+     * @param delta the change; null if there is none, or if only the whole state describes it
      */
     void publish(Published next, @Nullable Crdt<?> delta);
 
     /** Queues a local delta for the peers. */
     void replicate(Crdt<?> delta, Versions versions);
+
+    /** Queues the delta of the latest addition for the peers. */
+    void replicate(Additions latest);
 
     /** Returns the records in which the session's results are stored. */
     SessionRecords recordsFor(SessionId session);
@@ -128,10 +131,25 @@ public final class ReplicaUpdater {
   }
 
   StepResult change(Update update) {
+    Additions added = update instanceof Update.CounterAdd add ? tryAdd(add.amount()) : null;
+    if (added != null) {
+      target.publish(added, null);
+      target.replicate(added);
+      return new StepResult.Count(added.value());
+    }
     Changes changes = begin(target);
     StepResult result = changes.change(update);
     commit(changes);
     return result;
+  }
+
+  /** Returns null if the addition needs {@link Changes}, for example because it may be refused. */
+  private @Nullable Additions tryAdd(long amount) {
+    return replica() == null
+            || target.refuseType() != null
+            || scope.environment().writeRefusal().isPresent()
+        ? null
+        : Additions.after(target.published(), amount, scope.clock().millis(), quietAtMs());
   }
 
   /** Performs the steps of a session. Steps that were applied before return their recorded results. */

@@ -72,6 +72,11 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
   }
 
   @Override
+  public void replicate(Additions latest) {
+    replicated.add(latest.delta());
+  }
+
+  @Override
   public SessionRecords recordsFor(SessionId session) {
     return records;
   }
