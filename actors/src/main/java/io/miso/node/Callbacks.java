@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.node.engine.replica.Reply;
 import io.miso.node.identity.NodeClock;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -27,12 +28,6 @@ final class Callbacks {
 
   /** With this many incomplete stages, the application is taken to be pipelining. */
   private static final int PIPELINED = 32;
-
-  private static final int CALLS_PER_CHECK = 256;
-  private static final int DEEP_STACK = 500;
-
-  /** The calls of each thread since its stack was last found to be shallow. */
-  private static final ThreadLocal<int[]> CALLS = ThreadLocal.withInitial(() -> new int[1]);
 
   /** The thread that is in charge of the queue. */
   private static final class Drainer {
@@ -65,37 +60,74 @@ final class Callbacks {
 
   /** Returns a stage with the same outcome whose callbacks never run on the thread that completes the given one. */
   <T> CompletionStage<T> relay(CompletionStage<T> stage) {
-    if (stage.toCompletableFuture().isDone() && !isRecursing()) {
+    if (stage.toCompletableFuture().isDone() && !Recursion.ofThisThread().isDeep()) {
       return stage;
     }
-    CompletableFuture<T> relayed = new CompletableFuture<>();
+    Relay<T> relay = newRelay();
+    relay.caller = null;
     incomplete.incrementAndGet();
-    stage.whenComplete((result, failure) -> add(() -> {
-      if (failure == null) {
-        relayed.complete(result);
-      } else {
-        relayed.completeExceptionally(failure);
-      }
-    }));
-    return relayed;
+    relay.completeWith(stage);
+    return relay;
   }
 
-  /**
-   * Returns true if the caller's stack is deep. A callback that starts the next operation recurses
-   * as long as it gets completed stages, and must continue on a fresh stack before this one overflows.
-   */
-  private static boolean isRecursing() {
-    int[] calls = CALLS.get();
-    if (calls[0] < CALLS_PER_CHECK) {
-      calls[0]++;
-      return false;
+  /** Returns the reply for an operation that this thread is about to start. {@link Relay#release} must follow. */
+  <T> Relay<T> newRelay() {
+    return new Relay<>();
+  }
+
+  /** The reply to an operation and the application's stage, in one object. */
+  final class Relay<T> extends CompletableFuture<T> implements Reply<T>, Runnable {
+    /** The thread that starts the operation, until {@link #release}. Other threads never see themselves here. */
+    private @Nullable Thread caller = Thread.currentThread();
+
+    /** True if the operation completed on the caller's thread. Only that thread uses this. */
+    private boolean inline;
+
+    private @Nullable T value;
+    private @Nullable Throwable failure;
+
+    @Override
+    public void succeed(T result) {
+      value = result;
+      deliver();
     }
-    boolean deep = StackWalker.getInstance()
-        .walk(frames -> frames.skip(DEEP_STACK).findAny().isPresent());
-    if (!deep) {
-      calls[0] = 0;
+
+    @Override
+    public void fail(Throwable cause) {
+      failure = cause;
+      deliver();
     }
-    return deep;
+
+    private void deliver() {
+      if (Thread.currentThread().equals(caller)) {
+        inline = true;
+      } else {
+        add(this);
+      }
+    }
+
+    /** Returns the stage for the application. It is complete if the operation ran on this thread. */
+    CompletionStage<T> release() {
+      caller = null;
+      if (inline && !Recursion.ofThisThread().isDeep()) {
+        run();
+      } else {
+        incomplete.incrementAndGet();
+        if (inline) {
+          add(this);
+        }
+      }
+      return this;
+    }
+
+    @Override
+    public void run() {
+      if (failure == null) {
+        complete(value);
+      } else {
+        completeExceptionally(failure);
+      }
+    }
   }
 
   /**
@@ -120,6 +152,7 @@ final class Callbacks {
   }
 
   private void drain(Drainer self) {
+    Recursion recursion = Recursion.ofThisThread();
     while (drainer.get() == self) {
       Runnable completion = queue.poll();
       self.running = completion;
@@ -129,6 +162,7 @@ final class Callbacks {
         }
         return;
       }
+      recursion.unwound();
       completion.run();
     }
   }

@@ -34,22 +34,26 @@ import org.jspecify.annotations.Nullable;
  * returns a completed stage. Stages that an event loop completes later are passed to {@link Callbacks}.
  */
 final class EmbeddedOperations implements NodeOperations {
-  private final NodeOperations node;
+  private final LocalOperations node;
   private final Callbacks callbacks;
 
-  EmbeddedOperations(NodeOperations node, Callbacks callbacks) {
+  EmbeddedOperations(LocalOperations node, Callbacks callbacks) {
     this.node = node;
     this.callbacks = callbacks;
   }
 
   @Override
   public CompletionStage<Outcome> update(CrdtKey key, Update update, Deadline deadline) {
-    return callbacks.relay(node.update(key, update, deadline));
+    Callbacks.Relay<Outcome> reply = callbacks.newRelay();
+    node.update(key, update, deadline, reply);
+    return reply.release();
   }
 
   @Override
   public CompletionStage<StepResult> add(CrdtKey key, long amount) {
-    return callbacks.relay(node.add(key, amount));
+    Callbacks.Relay<StepResult> reply = callbacks.newRelay();
+    node.add(key, amount, reply);
+    return reply.release();
   }
 
   @Override

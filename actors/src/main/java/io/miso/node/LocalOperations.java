@@ -7,6 +7,7 @@ import io.miso.node.actor.Lives;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.LifeCycle;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.Reply;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.watch.Watch;
@@ -80,6 +81,27 @@ public final class LocalOperations implements NodeOperations {
     CompletableFuture<StepResult> reply = reply(told -> told.one(key, true));
     submit(key, new Operation.Change(new Update.CounterAdd(amount), reply));
     return reply;
+  }
+
+  /** Like {@link #update(CrdtKey, Update, Deadline)}, for a caller that needs no future. */
+  void update(CrdtKey key, Update update, Deadline deadline, Reply<Outcome> reply) {
+    submit(key, new Operation.Apply(update, deadline, null, observing(key, reply)));
+  }
+
+  /** Like {@link #add(CrdtKey, long)}, for a caller that needs no future. */
+  void add(CrdtKey key, long amount, Reply<StepResult> reply) {
+    submit(key, new Operation.Change(new Update.CounterAdd(amount), observing(key, reply)));
+  }
+
+  /** Returns a reply to a write that also reports it to the observer, if there is one. */
+  private <T> Reply<T> observing(CrdtKey key, Reply<T> reply) {
+    @Nullable ObservedOperations observer = observed;
+    if (observer == null) {
+      return reply;
+    }
+    CompletableFuture<T> future = observer.one(key, true);
+    reply.completeWith(future);
+    return Reply.to(future);
   }
 
   @Override

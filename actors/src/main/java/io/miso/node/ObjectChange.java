@@ -2,6 +2,7 @@ package io.miso.node;
 
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.Reply;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.Outcome;
@@ -71,7 +72,7 @@ final class ObjectChange {
       CompletableFuture<Outcome> reply = new CompletableFuture<>();
       operations.increment();
       replies.add(reply);
-      engine.submit(key, new Operation.Apply(update, Deadline.NONE, request, reply));
+      engine.submit(key, new Operation.Apply(update, Deadline.NONE, request, Reply.to(reply)));
     }
     return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new))
         .thenRun(() -> replies.forEach(reply -> count(reply.join())));

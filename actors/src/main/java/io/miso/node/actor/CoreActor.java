@@ -136,7 +136,6 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   public Behavior<M> receiveSignal(TypedActorContext<M> same, Signal signal) {
     if (signal instanceof PreRestart) {
       cancelAll();
-      core.failed();
       return this;
     }
     if (signal instanceof PostStop) {

@@ -525,6 +525,11 @@ final class CrdtActorTest {
 
   private record Buggy(CompletableFuture<Outcome> reply) implements Operation {
     @Override
+    public void fail(RuntimeException bug) {
+      reply.completeExceptionally(bug);
+    }
+
+    @Override
     public List<Update> updates() {
       return List.of();
     }

@@ -11,10 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * shard's actor processes a batch of it.
  */
 final class Inbox {
-  private static final int BATCH = 64;
-
-  /** Smaller batches gain nothing from prefetching. */
-  private static final int MIN_PREFETCHED = 8;
+  private static final int BATCH = Prefetcher.MAX_BATCH;
 
   /** Pipelining begins with a full batch of operations, and ends with this many small ones in a row. */
   private static final int SMALL_BATCHES = 64;
@@ -22,7 +19,6 @@ final class Inbox {
   private record Addressed(ObjectKey object, Request request) {}
 
   private final Shard shard;
-  private final Prefetcher prefetcher;
   private final Runnable drain = this::drain;
 
   /** Contains {@link Request.OnCrdt}, {@link Addressed} and {@link Runnable}. */
@@ -36,7 +32,6 @@ final class Inbox {
 
   Inbox(Shard shard) {
     this.shard = shard;
-    this.prefetcher = new Prefetcher(shard);
   }
 
   /**
@@ -78,8 +73,8 @@ final class Inbox {
     } else if (batch.length < BATCH / 2) {
       smallBatchesLeft = Math.max(0, smallBatchesLeft - 1);
     }
-    if (batch.length >= MIN_PREFETCHED) {
-      prefetcher.prefetch(batch);
+    if (batch.length >= Prefetcher.MIN_BATCH) {
+      prefetch(batch);
     }
     for (Object entry : batch) {
       if (entry instanceof Request.OnCrdt request) {
@@ -93,6 +88,19 @@ final class Inbox {
     if (size.addAndGet(-batch.length) > 0) {
       shard.mailbox.tell(drain);
     }
+  }
+
+  /** Skips active objects, because their actors prefetch just before they run the requests. */
+  private void prefetch(Object[] batch) {
+    for (Object entry : batch) {
+      if (entry instanceof Request.OnCrdt request) {
+        ObjectCore object = shard.find(request.key().object());
+        if (object != null && object.actor() == null) {
+          shard.prefetcher.add(object, request);
+        }
+      }
+    }
+    shard.prefetcher.prefetch();
   }
 
   /** Refuses the queued requests of a shard that has stopped. Thread-safe. */

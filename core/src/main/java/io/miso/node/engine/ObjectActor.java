@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +42,29 @@ final class ObjectActor {
   }
 
   private void runQueued() {
-    for (Request next = queued.poll(); next != null; next = queued.poll()) {
-      next.run(object);
+    int prefetched = 0;
+    while (!queued.isEmpty()) {
+      if (prefetched == 0) {
+        prefetched = prefetch();
+      }
+      prefetched--;
+      queued.remove().run(object);
     }
+  }
+
+  /** Prefetches for the first queued requests, and returns their number. */
+  private int prefetch() {
+    int count = Math.min(queued.size(), Prefetcher.MAX_BATCH);
+    if (count >= Prefetcher.MIN_BATCH) {
+      Iterator<Request> requests = queued.iterator();
+      for (int i = 0; i < count; i++) {
+        if (requests.next() instanceof Request.OnCrdt request) {
+          shard.prefetcher.add(object, request);
+        }
+      }
+      shard.prefetcher.prefetch();
+    }
+    return count;
   }
 
   Actor startChild(CrdtCore child) {

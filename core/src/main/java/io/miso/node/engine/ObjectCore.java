@@ -116,7 +116,7 @@ final class ObjectCore {
 
   void apply(Request.OnCrdt request) {
     CrdtKey crdt = request.key();
-    Replica replica = find(crdt);
+    Replica replica = (Replica) replicas.get(crdt.name(), crdt.type(), request.hash());
     boolean writes = request.operation().mayBeThrottled();
     if (replica == null || !isReady(replica, writes)) {
       if (!backlog().admit(crdt.name(), request, writes)) {
@@ -162,7 +162,7 @@ final class ObjectCore {
       respond = operation.applyTo(replica.updater());
     } catch (RuntimeException bug) {
       failed(replica, bug);
-      operation.reply().completeExceptionally(bug);
+      operation.fail(bug);
       return;
     }
     if (scope().durability().isStrict()

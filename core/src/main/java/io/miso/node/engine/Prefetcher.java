@@ -2,8 +2,10 @@ package io.miso.node.engine;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.replica.Additions;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ObjectReplicas;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,20 +17,39 @@ final class Prefetcher {
   /** Nearly all names are within this many steps of their first slot. */
   private static final int PROBES = 3;
 
-  private final Shard shard;
+  /** Smaller batches gain nothing from prefetching. */
+  static final int MIN_BATCH = 3;
+
+  /** Larger batches would push their first replicas out of the CPU's address cache. */
+  static final int MAX_BATCH = 64;
 
   /** Receives the loaded values, so that the compiler cannot remove the loads. */
   @SuppressWarnings("UnusedVariable")
   private long sink;
 
-  Prefetcher(Shard shard) {
-    this.shard = shard;
+  private final ObjectReplicas[] objects = new ObjectReplicas[MAX_BATCH];
+  private final int[] hashes = new int[MAX_BATCH];
+  private int size;
+
+  /** Adds a request to the next batch, of at most {@link #MAX_BATCH}. */
+  void add(ObjectCore object, Request.OnCrdt request) {
+    if (size == 0 || hashes[size - 1] != request.hash()) {
+      objects[size] = object.replicas;
+      hashes[size++] = request.hash();
+    }
   }
 
-  /** Prefetches for the entries that are a {@link Request.OnCrdt}. */
-  void prefetch(Object[] batch) {
-    Replica[] replicas = new Replica[batch.length];
-    int count = find(batch, replicas);
+  /** Prefetches for the requests that were added since the last call. */
+  void prefetch() {
+    if (size >= MIN_BATCH) {
+      Replica[] replicas = new Replica[size];
+      load(replicas, find(replicas));
+    }
+    Arrays.fill(objects, 0, size, null);
+    size = 0;
+  }
+
+  private void load(Replica[] replicas, int count) {
     long sum = 0;
     for (int i = 0; i < count; i++) {
       sum += replicas[i].key().type().number() + replicas[i].published().version();
@@ -43,34 +64,23 @@ final class Prefetcher {
     }
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();
-      if (!latest.isPacked()) {
+      // The next addition does not read the state, and building it would undo the saving.
+      if (!latest.isPacked() && !(latest instanceof Additions)) {
         Crdt<?> state = latest.state();
         sum += (state.writeTimes().isEmpty() ? 0 : 1)
             + state.deadlines().lifetimes().size();
       }
     }
     for (int i = 0; i < count; i++) {
-      sum += replicas[i].published().weight();
+      Published latest = replicas[i].published();
+      sum += latest instanceof Additions ? 0 : latest.weight();
     }
     sink = sum;
   }
 
   /** Finds most of the replicas by their hashes, and returns how many. */
-  private int find(Object[] batch, Replica[] found) {
-    ObjectReplicas[] objects = new ObjectReplicas[batch.length];
-    int[] hashes = new int[batch.length];
-    int open = 0;
-    for (Object entry : batch) {
-      if (entry instanceof Request.OnCrdt request) {
-        // The caller's core wrote the future last.
-        sink += request.operation().reply().getNumberOfDependents();
-        ObjectCore object = shard.find(request.key().object());
-        if (object != null) {
-          objects[open] = object.replicas;
-          hashes[open++] = object.replicas.hash(request.key().name());
-        }
-      }
-    }
+  private int find(Replica[] found) {
+    int open = size;
     int count = 0;
     @Nullable Object[] probes = new Object[open];
     for (int step = 0; step < PROBES; step++) {

@@ -1,6 +1,7 @@
 package io.miso.node.engine;
 
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.table.ObjectReplicas;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
@@ -16,9 +17,19 @@ interface Request {
   /** Completes the request without running it. */
   void refuse(Refused refused);
 
-  /** Returns a request for the node's own work, which has no caller to refuse. */
+  /** Returns a request for the node's own work. */
   static Request internal(Consumer<ObjectCore> work) {
-    return of(new CompletableFuture<>(), work);
+    return new Request() {
+      @Override
+      public void run(ObjectCore object) {
+        work.accept(object);
+      }
+
+      @Override
+      public void refuse(Refused refused) {
+        // No caller waits for this work.
+      }
+    };
   }
 
   /** Returns a request that fails a future with the matching exception if it is refused. */
@@ -45,8 +56,14 @@ interface Request {
    * An operation on one CRDT.
    *
    * @param steps the number of the client's operations that it contains
+   * @param hash see {@link ObjectReplicas#hash}
    */
-  record OnCrdt(CrdtKey key, Operation operation, int steps) implements Request {
+  record OnCrdt(CrdtKey key, Operation operation, int steps, int hash) implements Request {
+    /** Hashes the name on the caller's thread, which relieves the event loop. */
+    OnCrdt(CrdtKey key, Operation operation, int steps) {
+      this(key, operation, steps, ObjectReplicas.hash(key));
+    }
+
     @Override
     public void run(ObjectCore object) {
       object.apply(this);

@@ -68,6 +68,7 @@ final class Shard {
   final ExpiryQueue expiries;
   final Throttle throttle;
   final Sweeper sweeper;
+  final Prefetcher prefetcher = new Prefetcher();
   final AbsentNames absent = new AbsentNames();
   final SessionIndex sessions = new SessionIndex();
   final Set<ObjectActor> active = new LinkedHashSet<>();

@@ -1,16 +1,13 @@
 package io.miso.node.runtime;
 
 /**
- * What an actor does, without the actor: it takes one message after the other, and what follows goes out through its {@link Runner}.
+ * An actor's behaviour without Akka. It handles one message at a time, and sends messages and starts timers through its {@link Runner}.
  *
- * @param <M> what it is told
+ * @param <M> the type of its messages
  */
 public interface Core<M> {
   void handle(M message);
 
-  /** It failed by a bug. Where another one takes its place, that one gets what is in the mailbox. */
-  default void failed() {}
-
-  /** It is told nothing more. */
+  /** Called after the last message. */
   default void stopped() {}
 }

@@ -148,8 +148,8 @@ final class BacklogCoreTest {
       node.together(() -> {
         node.engine.submit(KEY, new Operation() {
           @Override
-          public CompletableFuture<?> reply() {
-            return failed;
+          public void fail(RuntimeException failure) {
+            failed.completeExceptionally(failure);
           }
 
           @Override

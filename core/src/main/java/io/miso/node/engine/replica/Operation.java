@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A request to one CRDT, with the future that receives its result. */
+/** A request to one CRDT, with the receiver of its result. */
 public interface Operation {
   /**
    * The result of a change that was applied but could not be written in storage mode {@code sync}.
@@ -32,7 +32,8 @@ public interface Operation {
     return Deadline.NONE;
   }
 
-  CompletableFuture<?> reply();
+  /** Completes the operation with an exception, after a bug. */
+  void fail(RuntimeException bug);
 
   /** Returns the updates in order; empty if the operation only reads. */
   List<Update> updates();
@@ -48,7 +49,7 @@ public interface Operation {
   /**
    * Applies the operation.
    *
-   * @return the action that completes {@link #reply}. Its argument is false if the change should be
+   * @return the action that delivers the result. Its argument is false if the change should be
    *     on disk by then and is not.
    */
   Consumer<Boolean> applyTo(ReplicaUpdater replica);
@@ -59,13 +60,10 @@ public interface Operation {
    * @param request recorded with the change, so that a retry is not applied again
    */
   record Apply(
-      Update update,
-      Deadline deadline,
-      @Nullable SessionRequest request,
-      CompletableFuture<Outcome> reply)
+      Update update, Deadline deadline, @Nullable SessionRequest request, Reply<Outcome> reply)
       implements Operation {
     public Apply(Update update, Deadline deadline, CompletableFuture<Outcome> reply) {
-      this(update, deadline, null, reply);
+      this(update, deadline, null, Reply.to(reply));
     }
 
     @Override
@@ -74,33 +72,47 @@ public interface Operation {
     }
 
     @Override
+    public void fail(RuntimeException bug) {
+      reply.fail(bug);
+    }
+
+    @Override
     public void refuse(Refused refused) {
-      reply.complete(refused);
+      reply.succeed(refused);
     }
 
     @Override
     public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
       Outcome outcome = replica.apply(update, request);
-      return isSafe -> reply.complete(isSafe || outcome instanceof Refused ? outcome : UNSAVED);
+      return isSafe -> reply.succeed(isSafe || outcome instanceof Refused ? outcome : UNSAVED);
     }
   }
 
   /** Applies one update and returns its small result, such as a counter's value. */
-  record Change(Update update, CompletableFuture<StepResult> reply) implements Operation {
+  record Change(Update update, Reply<StepResult> reply) implements Operation {
+    public Change(Update update, CompletableFuture<StepResult> reply) {
+      this(update, Reply.to(reply));
+    }
+
     @Override
     public List<Update> updates() {
       return List.of(update);
     }
 
     @Override
+    public void fail(RuntimeException bug) {
+      reply.fail(bug);
+    }
+
+    @Override
     public void refuse(Refused refused) {
-      reply.complete(StepResult.of(refused));
+      reply.succeed(StepResult.of(refused));
     }
 
     @Override
     public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
       StepResult result = replica.change(update);
-      return isSafe -> reply.complete(isSafe ? result : unsaved(result));
+      return isSafe -> reply.succeed(isSafe ? result : unsaved(result));
     }
   }
 
@@ -114,6 +126,11 @@ public interface Operation {
     @Override
     public boolean mayBeThrottled() {
       return false;
+    }
+
+    @Override
+    public void fail(RuntimeException bug) {
+      reply.completeExceptionally(bug);
     }
 
     @Override
@@ -141,6 +158,11 @@ public interface Operation {
     @Override
     public boolean mayBeThrottled() {
       return !steps.areLooks();
+    }
+
+    @Override
+    public void fail(RuntimeException bug) {
+      reply.completeExceptionally(bug);
     }
 
     @Override

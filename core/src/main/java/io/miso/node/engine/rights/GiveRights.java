@@ -35,6 +35,11 @@ public record GiveRights(Update.RightsGift gift, CompletableFuture<Void> reply)
   }
 
   @Override
+  public void fail(RuntimeException bug) {
+    reply.completeExceptionally(bug);
+  }
+
+  @Override
   public void refuse(Outcome.Refused refused) {
     reply.complete(null);
   }

@@ -1,6 +1,7 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,9 +41,9 @@ public final class ObjectReplicas {
     return byName.get(name, NameTable.hash(key, name));
   }
 
-  /** Returns the {@code hashCode} of the replicas under a name. */
-  public int hash(String name) {
-    return NameTable.hash(key, name);
+  /** Returns the {@code hashCode} of the replicas under a key's name. */
+  public static int hash(CrdtKey crdt) {
+    return NameTable.hash(crdt.object(), crdt.name());
   }
 
   /** Returns what a lookup examines in one of its steps, counted from 0. For prefetching. */
@@ -51,7 +52,12 @@ public final class ObjectReplicas {
   }
 
   public @Nullable CrdtHandle get(String name, CrdtType type) {
-    CrdtHandle first = any(name);
+    return get(name, type, NameTable.hash(key, name));
+  }
+
+  /** Like {@link #get(String, CrdtType)}, for a caller that has the {@link #hash}. */
+  public @Nullable CrdtHandle get(String name, CrdtType type, int hash) {
+    CrdtHandle first = byName.get(name, hash);
     if (first == null || first.key().type() == type) {
       return first;
     }

@@ -99,11 +99,6 @@ public final class UpdateRules {
     return mutation;
   }
 
-  /** Returns the refusal of anything that needs more memory, if the heap is full. */
-  public Optional<Refused> noRoomForMore() {
-    return room.isFull() ? Optional.of(noRoom()) : Optional.empty();
-  }
-
   private Refused noRoom() {
     return new Refused(
         Reason.LIMIT,
