@@ -3,7 +3,7 @@ package io.miso.node.engine.replica;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Receives the result of one operation, on an event loop or on the commit thread. It must not block. */
+/** Receives the outcome of one operation exactly once, on an event loop or on the commit thread. It must not block. */
 public interface Reply<T> {
   void succeed(T result);
 
