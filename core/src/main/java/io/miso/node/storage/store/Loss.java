@@ -1,0 +1,70 @@
+package io.miso.node.storage.store;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What salvaging a store may have lost. Apart from this, the store has exactly what was written.
+ *
+ * @param ranges sorted and disjoint. A key in these ranges may be missing, have an earlier value, or be back after its deletion, even if the other
+ *     changes of the same batch are intact. A value that is present was once written under its key.
+ * @param recentWrites whether the store went back in time: an unknown number of the latest batches, although acknowledged, are missing completely.
+ *     A batch that was interrupted by a crash does not count.
+ */
+public record Loss(List<KeyRange> ranges, boolean recentWrites) {
+  public static final Loss NONE = new Loss(List.of(), false);
+  public static final Loss RECENT_WRITES = new Loss(List.of(), true);
+
+  public Loss {
+    ranges = merged(ranges);
+  }
+
+  public static Loss of(KeyRange range) {
+    return new Loss(List.of(range), false);
+  }
+
+  public boolean isEmpty() {
+    return ranges.isEmpty() && !recentWrites;
+  }
+
+  /** Returns whether a key is in one of the ranges. Ignores {@link #recentWrites}. */
+  public boolean covers(byte[] key) {
+    for (KeyRange range : ranges) {
+      if (range.contains(key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether any key of a range is in one of the ranges. Ignores {@link #recentWrites}. */
+  public boolean overlaps(KeyRange range) {
+    return ranges.stream().anyMatch(range::overlaps);
+  }
+
+  public Loss plus(Loss other) {
+    return new Loss(
+        Stream.concat(ranges.stream(), other.ranges.stream()).toList(),
+        recentWrites || other.recentWrites);
+  }
+
+  private static List<KeyRange> merged(List<KeyRange> ranges) {
+    List<KeyRange> sorted = new ArrayList<>(ranges);
+    sorted.removeIf(KeyRange::isEmpty);
+    sorted.sort(Comparator.comparing(KeyRange::from, Arrays::compareUnsigned));
+    List<KeyRange> merged = new ArrayList<>();
+    for (KeyRange next : sorted) {
+      int last = merged.size() - 1;
+      byte[] end = last < 0 ? null : merged.get(last).to();
+      if (last < 0 || (end != null && Arrays.compareUnsigned(end, next.from()) < 0)) {
+        merged.add(next);
+      } else if (end != null && next.endsAfter(end)) {
+        merged.set(last, KeyRange.of(merged.get(last).from(), next.to()));
+      }
+    }
+    return List.copyOf(merged);
+  }
+}
