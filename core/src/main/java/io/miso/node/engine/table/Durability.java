@@ -55,6 +55,11 @@ public interface Durability extends HybridClock.HighWater {
   /** A copy is no more. */
   void dropped(CrdtHandle handle);
 
+  /** Returns the checkpointed replicas. */
+  default StoredReplicas stored() {
+    return StoredReplicas.NONE;
+  }
+
   /** A copy that did not change since it was written leaves memory: answers where it is on disk, 0 where it has to stay. */
   default long leave(CrdtHandle handle) {
     return 0;
