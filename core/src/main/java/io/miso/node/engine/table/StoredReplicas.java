@@ -77,10 +77,10 @@ public interface StoredReplicas {
    */
   record Digest(CrdtKey key, long hash, long digest) {}
 
-  /** @param dueMs {@link Published#nextMs} of the checkpointed state */
+  /** A replica and the {@link Published#nextMs} of its checkpointed state. */
   record Due(CrdtKey key, long dueMs) {}
 
-  /** @param replicas the number of its indexed replicas; above 0 */
+  /** An object and the number of its indexed replicas, which is above 0. */
   record StoredObject(String objectId, int replicas) {}
 
   /** Returns false for tombstones, for bounded counters, whose rights peers may ask for, and for large states. */
