@@ -38,7 +38,13 @@
       <version>${jackson.version}</version>
     </dependency>
     <dependency>
-      <!-- The file in which a node keeps its records; nothing else of the database H2. -->
+      <!-- The store under the journal. Without it, a node uses the pure-Java store. -->
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+    </dependency>
+    <dependency>
+      <!-- The pure-Java store, and files of storage format 1; nothing else of the database H2. -->
       <groupId>com.h2database</groupId>
       <artifactId>h2-mvstore</artifactId>
       <version>${h2.mvstore.version}</version>

@@ -7,6 +7,7 @@ import io.miso.node.settings.NodeSettings.Storage.Mode;
 import io.miso.node.storage.MvDisk;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.Turns;
+import io.miso.node.storage.store.DataDirectory;
 import io.miso.surroundings.Address;
 import io.miso.surroundings.HostName;
 import java.io.IOException;
@@ -41,17 +42,18 @@ final class NodeStorage {
     }
     try {
       Turns.Taken taken = settings.takeOver().isZero()
-          ? new Turns.Taken(MvDisk.open(settings.directory()), false)
+          ? new Turns.Taken(DataDirectory.take(settings.directory()), false)
           : turns(settings).take(address, settings.takeOver(), clock, withheld);
+      MvDisk disk = MvDisk.open(taken.directory());
       boolean read = false;
       try {
-        Storage storage = new Storage(
-            taken.disk(), settings.mode() == Mode.SYNC, NodeId.random(), clock.millis());
+        Storage storage =
+            new Storage(disk, settings.mode() == Mode.SYNC, NodeId.random(), clock.millis());
         read = true;
         return Optional.of(new Opened(storage, taken.wasHandedOver()));
       } finally {
         if (!read) {
-          taken.disk().close();
+          disk.close();
         }
       }
     } catch (IOException e) {

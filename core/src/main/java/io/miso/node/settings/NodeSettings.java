@@ -237,8 +237,20 @@ public record NodeSettings(
    * @param directory an absolute path, or the empty path in {@link Mode#NONE}
    * @param interval in {@link Mode#ASYNC}, the maximum time until an acknowledged write is on disk
    * @param takeOver how long to wait for a running node to hand over the directory; zero to fail immediately
+   * @param memoryBytes the limit for the store's caches and write buffers, which are outside the heap
    */
-  public record Storage(Mode mode, Path directory, Duration interval, Duration takeOver) {
+  public record Storage(
+      Mode mode, Path directory, Duration interval, Duration takeOver, long memoryBytes) {
+
+    /** With the memory limit of {@code reference.conf}. */
+    public Storage(Mode mode, Path directory, Duration interval, Duration takeOver) {
+      this(
+          mode,
+          directory,
+          interval,
+          takeOver,
+          ConfigFactory.defaultReference().getBytes("miso.storage.memory"));
+    }
 
     /** Without handover: the start fails if the directory is in use. */
     public Storage(Mode mode, Path directory, Duration interval) {

@@ -13,7 +13,9 @@ final class StorageReader extends SectionReader {
   private static final String MODE = "storage.mode";
   private static final String DIRECTORY = "storage.directory";
   private static final String TAKE_OVER = "storage.take-over";
+  private static final String MEMORY = "storage.memory";
   private static final String EXPORTS = "export-dir";
+  private static final long MIN_MEMORY_BYTES = 8 << 20;
 
   private static final Path NOWHERE = Path.of("");
 
@@ -34,9 +36,19 @@ final class StorageReader extends SectionReader {
     }
     Duration interval = positive("storage.interval");
     Duration takeOver = takeOver();
+    long memory = memory();
     return mode == Mode.NONE
-        ? new Storage(mode, NOWHERE, interval)
-        : new Storage(mode, directory, interval, takeOver);
+        ? new Storage(mode, NOWHERE, interval, Duration.ZERO, memory)
+        : new Storage(mode, directory, interval, takeOver, memory);
+  }
+
+  private long memory() {
+    long bytes = bytes(MEMORY);
+    if (bytes < MIN_MEMORY_BYTES) {
+      throw new InvalidSettingsException(
+          named(MEMORY) + " must be at least 8 MiB, not " + bytes + " bytes");
+    }
+    return bytes;
   }
 
   private Duration takeOver() {

@@ -1,19 +1,13 @@
 package io.miso.node.storage;
 
-import io.miso.surroundings.OwnerAlone;
+import io.miso.node.storage.store.DataDirectory;
+import io.miso.node.storage.store.DiskException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +22,7 @@ public final class MvDisk implements Disk {
   /** All of a file up to this size is checked at a start, in a tenth of a second or two. */
   private static final long CHECKED_BYTES = 16 << 20;
 
-  private final OwnedDirectory directory;
+  private final DataDirectory directory;
   private final Path path;
 
   /** Null after a failure. */
@@ -39,14 +33,19 @@ public final class MvDisk implements Disk {
 
   private volatile boolean closed;
 
-  private MvDisk(OwnedDirectory directory) {
+  private MvDisk(DataDirectory directory) {
     this.directory = directory;
     path = directory.path().resolve("miso.store");
   }
 
   /** Takes the directory for this process, and makes it where there is none. */
   public static MvDisk open(Path directory) throws DiskException {
-    MvDisk disk = new MvDisk(OwnedDirectory.take(directory));
+    return open(DataDirectory.take(directory));
+  }
+
+  /** Opens the file in a locked directory, and takes ownership of the lock. */
+  public static MvDisk open(DataDirectory directory) throws DiskException {
+    MvDisk disk = new MvDisk(directory);
     boolean opened = false;
     try {
       disk.create();
@@ -257,132 +256,6 @@ public final class MvDisk implements Disk {
         open.close();
       }
       directory.close();
-    }
-  }
-
-  /**
-   * A directory that no other process uses, and the number of the last commit in it. The number is kept apart from the records: a file of
-   * records that lost its end is in itself a good file of an earlier time.
-   */
-  static final class OwnedDirectory implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnedDirectory.class);
-    private static final boolean POSIX =
-        FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-
-    /** POSIX frees a process's lock when the process closes any handle of the file, so a second owner must not even open it. */
-    private static final Set<Path> OWNED_BY_THIS_PROCESS = ConcurrentHashMap.newKeySet();
-
-    private final Path path;
-    /** No channel writes here: an interrupted thread would close it, and free the lock. */
-    private final RandomAccessFile lock;
-
-    private OwnedDirectory(Path path, RandomAccessFile lock) {
-      this.path = path;
-      this.lock = lock;
-    }
-
-    static OwnedDirectory take(Path directory) throws DiskException {
-      Path path;
-      try {
-        if (!Files.isDirectory(directory)) {
-          Files.createDirectories(directory, OwnerAlone.with("rwx------"));
-        }
-        path = directory.toRealPath();
-      } catch (IOException e) {
-        throw DiskException.notWritable(directory, e);
-      }
-      if (!OWNED_BY_THIS_PROCESS.add(path)) {
-        throw DiskException.inUse(path);
-      }
-      boolean taken = false;
-      try {
-        OwnedDirectory owned = new OwnedDirectory(path, locked(path));
-        taken = true;
-        return owned;
-      } finally {
-        if (!taken) {
-          OWNED_BY_THIS_PROCESS.remove(path);
-        }
-      }
-    }
-
-    private static RandomAccessFile locked(Path path) throws DiskException {
-      try {
-        RandomAccessFile file = new RandomAccessFile(path.resolve("miso.lock").toFile(), "rw");
-        boolean locked = false;
-        try {
-          locked = file.getChannel().tryLock() != null;
-        } finally {
-          if (!locked) {
-            file.close();
-          }
-        }
-        if (!locked) {
-          throw DiskException.inUse(path);
-        }
-        return file;
-      } catch (DiskException e) {
-        throw e;
-      } catch (IOException e) {
-        throw DiskException.notWritable(path, e);
-      }
-    }
-
-    Path path() {
-      return path;
-    }
-
-    /** Whether a number was ever noted: before there is a file of records. */
-    boolean isNoted() throws IOException {
-      return lock.length() >= 2 * Long.BYTES;
-    }
-
-    /** The number last noted, 0 where none is. */
-    synchronized long lastCommit() throws IOException {
-      if (!isNoted()) {
-        return 0;
-      }
-      lock.seek(0);
-      long number = lock.readLong();
-      return lock.readLong() == ~number ? number : 0;
-    }
-
-    /** Survives the process at once, and a loss of power soon; until then an earlier number stands there, which is as true. */
-    synchronized void noteCommit(long number) throws IOException {
-      lock.seek(0);
-      lock.write(
-          ByteBuffer.allocate(2 * Long.BYTES).putLong(number).putLong(~number).array());
-    }
-
-    /** Whether a record was found damaged since all were last found sound: a byte behind the number tells. */
-    boolean isDamaged() throws IOException {
-      return lock.length() > 2 * Long.BYTES;
-    }
-
-    synchronized void noteDamage(boolean isDamaged) throws IOException {
-      if (isDamaged != isDamaged()) {
-        lock.setLength(2 * Long.BYTES + (isDamaged ? 1 : 0));
-      }
-    }
-
-    /** Puts the number and the names of new files on disk. */
-    void force() throws IOException {
-      lock.getFD().sync();
-      if (POSIX) {
-        try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
-          names.force(true);
-        }
-      }
-    }
-
-    @Override
-    public void close() {
-      try {
-        lock.close();
-      } catch (IOException e) {
-        LOG.warn("{} may stay locked until this process ends", path, e);
-      }
-      OWNED_BY_THIS_PROCESS.remove(path);
     }
   }
 }

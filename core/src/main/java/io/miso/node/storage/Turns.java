@@ -1,7 +1,8 @@
 package io.miso.node.storage;
 
 import io.miso.node.identity.NodeClock;
-import io.miso.node.storage.MvDisk.OwnedDirectory;
+import io.miso.node.storage.store.DataDirectory;
+import io.miso.node.storage.store.DiskException;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -37,7 +38,7 @@ public final class Turns {
    *
    * @param wasHandedOver whether another one had it until now
    */
-  public record Taken(MvDisk disk, boolean wasHandedOver) {}
+  public record Taken(DataDirectory directory, boolean wasHandedOver) {}
 
   private final Path directory;
   private final String self;
@@ -71,12 +72,12 @@ public final class Turns {
     boolean isLate = false;
     try (Request asking = new Request(request, self + "\n" + address + "\n")) {
       while (true) {
-        Optional<MvDisk> disk = takeFree();
-        if (disk.isPresent()) {
+        Optional<DataDirectory> locked = takeFree();
+        if (locked.isPresent()) {
           if (wasInUse) {
             LOG.info("took over the data directory {}", directory);
           }
-          return new Taken(disk.get(), wasInUse);
+          return new Taken(locked.get(), wasInUse);
         }
         long waitedMs = clock.steadyMillis() - begunMs;
         if (isFollowed()) {
@@ -113,10 +114,10 @@ public final class Turns {
         .join();
   }
 
-  private Optional<MvDisk> takeFree() throws IOException {
-    MvDisk disk;
+  private Optional<DataDirectory> takeFree() throws IOException {
+    DataDirectory locked;
     try {
-      disk = MvDisk.open(directory);
+      locked = DataDirectory.take(directory);
     } catch (DiskException e) {
       if (e.reason() == DiskException.Reason.IN_USE) {
         return Optional.empty();
@@ -127,10 +128,10 @@ public final class Turns {
     try {
       note();
       noted = true;
-      return Optional.of(disk);
+      return Optional.of(locked);
     } finally {
       if (!noted) {
-        disk.close();
+        locked.close();
       }
     }
   }
@@ -159,7 +160,7 @@ public final class Turns {
       return false;
     }
     try {
-      OwnedDirectory.take(directory).close();
+      DataDirectory.take(directory).close();
       return true;
     } catch (DiskException e) {
       if (e.reason() == DiskException.Reason.IN_USE) {

@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.node.identity.NodeClock;
+import io.miso.node.storage.store.DiskException;
 import io.miso.surroundings.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -103,7 +104,7 @@ final class DiskProcess implements AutoCloseable {
     System.out.println("asks");
     Turns.Taken taken = new Turns(directory, name)
         .take(new Address(name, 5001), Duration.ofMinutes(1), NodeClock.system(), () -> {});
-    taken.disk().commit(Map.of(), List.of());
+    MvDisk.open(taken.directory()).commit(Map.of(), List.of());
     System.out.println(taken.wasHandedOver() ? "took over" : "took");
     System.in.read();
   }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.node.identity.NodeClock;
+import io.miso.node.storage.store.DataDirectory;
+import io.miso.node.storage.store.DiskException;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,17 +34,17 @@ final class TurnsTest {
     turns = new Turns(directory, "first");
   }
 
-  private MvDisk take() throws DiskException {
+  private DataDirectory take() throws DiskException {
     return take(turns);
   }
 
-  private static MvDisk take(Turns turns) throws DiskException {
-    return turns.take(HERE, Duration.ofMinutes(1), NodeClock.system(), () -> {}).disk();
+  private static DataDirectory take(Turns turns) throws DiskException {
+    return turns.take(HERE, Duration.ofMinutes(1), NodeClock.system(), () -> {}).directory();
   }
 
   @Test
   void whoHasTheDirectory_isAskedForIt_andTheOtherHasItOnceItIsFree() throws Exception {
-    MvDisk disk = take();
+    DataDirectory disk = take();
     assertThat(turns.wantedBy()).isEmpty();
     try (DiskProcess second = DiskProcess.start("second", directory)) {
       assertThat(second.line()).isEqualTo("asks");
@@ -62,7 +62,7 @@ final class TurnsTest {
 
   @Test
   void requestOfAProcessThatWasKilled_isNone() throws Exception {
-    try (MvDisk disk = take();
+    try (DataDirectory disk = take();
         DiskProcess second = DiskProcess.start("second", directory)) {
       assertThat(second.line()).isEqualTo("asks");
       wanted();
@@ -70,7 +70,7 @@ final class TurnsTest {
 
       assertThat(turns.wantedBy()).isEmpty();
       assertThat(Files.size(directory.resolve("miso.wanted"))).isZero();
-      disk.commit(Map.of(), List.of());
+      assertThatThrownBy(() -> DataDirectory.take(disk.path())).hasMessageContaining("uses");
     }
     assertThat(turns.isFree()).isTrue();
   }
@@ -80,7 +80,7 @@ final class TurnsTest {
   void whoHadTheDirectoryBefore_doesNotAskForItBack_andHasItOnceTheOtherEnds() throws Exception {
     take().close();
     Turns second = new Turns(directory, "second");
-    MvDisk disk = take(second);
+    DataDirectory disk = take(second);
     try (DiskProcess first = DiskProcess.start("first", directory)) {
       assertThat(first.line()).isEqualTo("asks");
       assertThat(second.wantedBy()).isEmpty();
@@ -98,13 +98,13 @@ final class TurnsTest {
     AtomicInteger told = new AtomicInteger();
     AtomicLong secondsMs = new AtomicLong();
     NodeClock fast = () -> secondsMs.addAndGet(1000);
-    try (MvDisk disk = take()) {
+    try (DataDirectory disk = take()) {
       assertThatThrownBy(() -> new Turns(directory, "second")
               .take(HERE, Duration.ofSeconds(30), fast, told::incrementAndGet))
           .isInstanceOf(DiskException.class)
           .hasMessageContaining("miso.storage.take-over-within");
       assertThat(told).hasValue(1);
-      disk.commit(Map.of(), List.of());
+      assertThatThrownBy(() -> DataDirectory.take(disk.path())).hasMessageContaining("uses");
     }
   }
 

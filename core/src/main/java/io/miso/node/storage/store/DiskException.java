@@ -1,22 +1,24 @@
-package io.miso.node.storage;
+package io.miso.node.storage.store;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of records cannot be used; the message is one line for whoever runs the node and says what to do. */
+/** A data directory cannot be used. The message is one line that tells the operator what to do. */
 public final class DiskException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** What has to be done about it differs. */
+  /** The cause, which determines the remedy. */
   public enum Reason {
     /** Another running node keeps its records there. */
     IN_USE,
     /** Something other than a node changed the files. Nothing was written to them since that was seen. */
     DAMAGED,
     /** Full, read-only, without permission, or broken. The same call may succeed later. */
-    NOT_WRITABLE
+    NOT_WRITABLE,
+    /** The files need native code that this process cannot load. */
+    UNSUPPORTED
   }
 
   private static final String REMEDY =
@@ -33,7 +35,7 @@ public final class DiskException extends IOException {
     return reason;
   }
 
-  static DiskException inUse(Path place) {
+  public static DiskException inUse(Path place) {
     return new DiskException(
         Reason.IN_USE,
         "another running node uses " + place
@@ -41,7 +43,7 @@ public final class DiskException extends IOException {
         null);
   }
 
-  static DiskException notHandedOver(Path place, Duration within) {
+  public static DiskException notHandedOver(Path place, Duration within) {
     return new DiskException(
         Reason.IN_USE,
         "another running node uses " + place + " and did not hand it over within "
@@ -50,18 +52,18 @@ public final class DiskException extends IOException {
         null);
   }
 
-  static DiskException damaged(Path file, String what, @Nullable Throwable cause) {
+  public static DiskException damaged(Path file, String what, @Nullable Throwable cause) {
     return new DiskException(Reason.DAMAGED, file + " is damaged (" + what + "): " + REMEDY, cause);
   }
 
-  static DiskException missing(Path file) {
+  public static DiskException missing(Path file) {
     return new DiskException(
         Reason.DAMAGED,
         file + " is missing, but the lock file shows that it held data: put it back, " + REMEDY,
         null);
   }
 
-  static DiskException notWritable(Path place, Throwable cause) {
+  public static DiskException notWritable(Path place, Throwable cause) {
     return new DiskException(
         Reason.NOT_WRITABLE,
         "cannot write to " + place + " (" + origin(cause)
@@ -69,7 +71,16 @@ public final class DiskException extends IOException {
         cause);
   }
 
-  /** The system's own words, which are in the innermost exception. */
+  static DiskException needsNativeCode(Path store, String why) {
+    return new DiskException(
+        Reason.UNSUPPORTED,
+        store + " was written by RocksDB, whose native library cannot be loaded (" + why
+            + "): run the node on the platform that wrote it, or move all miso.* files out of the"
+            + " directory to start empty and fetch the data from peers",
+        null);
+  }
+
+  /** Returns the operating system's message, which is in the innermost exception. */
   private static String origin(Throwable failure) {
     Throwable origin = failure;
     while (origin.getCause() != null) {

@@ -1,0 +1,33 @@
+package io.miso.node.storage.store;
+
+import io.miso.node.storage.store.KeyValueStore.Visitor;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open files of a {@link Backend}. The methods are those of {@link KeyValueStore}, with two differences: nothing may run during or after {@link
+ * #close}, and a database must be reopened after a failed write.
+ */
+interface Database extends AutoCloseable {
+  byte @Nullable [] get(byte[] key) throws IOException;
+
+  boolean mayContain(byte[] key);
+
+  void scan(KeyRange range, Visitor visitor) throws IOException;
+
+  void write(Batch batch) throws IOException;
+
+  /** Returns a number that increases with each batch that changes something, also across restarts. */
+  long sequence();
+
+  /** Returns how many bytes a copy of the entries would save, if that is worth the work; otherwise 0. */
+  long reclaimableBytes();
+
+  /** Creates a directory with a consistent copy, which may share its files with the database. */
+  void checkpoint(Path directory) throws IOException;
+
+  /** Closes the database, and logs any failure. */
+  @Override
+  void close();
+}

@@ -1,0 +1,373 @@
+package io.miso.node.storage.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@link KeyValueStore} in a directory. It adds to a {@link Database} what both libraries lack: detection of lost batches, salvage, recovery from a
+ * failed write, and a safe close.
+ *
+ * <p>Locks, in this order: {@code writer} serializes everything that changes files. The read lock of {@code handle} is held during every other use of
+ * the database, and its write lock to close or replace the database, because RocksDB crashes the JVM if it is used after closing.
+ */
+final class DirectoryStore implements KeyValueStore {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryStore.class);
+
+  /** Reopening blocks readers, so a store on a full disk does not try before this much is free. */
+  private static final long MIN_FREE_BYTES = 256 * 1024;
+
+  private final StoreFiles files;
+  private final Path directory;
+  private final Backend backend;
+  private final Object writer = new Object();
+  private final ReentrantReadWriteLock handle = new ReentrantReadWriteLock();
+  private volatile Loss loss = Loss.NONE;
+  private volatile boolean closed;
+
+  /** Null if the store is closed, or if even opening it read-only failed. */
+  private @Nullable Database database;
+
+  /** Null unless the database accepts writes. */
+  private @Nullable AcknowledgedSequence acknowledged;
+
+  /** After a failed compaction, the next one waits until it would save this much. */
+  private long compactAboveBytes;
+
+  private DirectoryStore(StoreFiles files, Backend backend) {
+    this.files = files;
+    this.directory = files.current();
+    this.backend = backend;
+  }
+
+  /** Opens or creates a store, and salvages it if necessary. The store owns the backend, even if this fails. */
+  static DirectoryStore open(StoreFiles files, Backend backend) throws IOException {
+    DirectoryStore store = new DirectoryStore(files, backend);
+    boolean opened = false;
+    try {
+      synchronized (store.writer) {
+        store.start();
+      }
+      opened = true;
+      return store;
+    } finally {
+      if (!opened) {
+        store.close();
+      }
+    }
+  }
+
+  private void start() throws IOException {
+    if (!files.exists()) {
+      Path created = files.newScratchDirectory();
+      backend.create(created).close();
+      files.replaceWith(created);
+    }
+    loss = LossFile.read(directory);
+    try {
+      reopen(false);
+    } catch (DamageException e) {
+      rebuild(e);
+    } catch (IOException e) {
+      // A bad sector looks like any other I/O error. Only a full check distinguishes them.
+      LOG.debug("cannot open {}; checking it", directory, e);
+      salvage();
+    }
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) throws IOException {
+    handle.readLock().lock();
+    try {
+      return database().get(key);
+    } finally {
+      handle.readLock().unlock();
+    }
+  }
+
+  @Override
+  public boolean mayContain(byte[] key) {
+    if (closed || !handle.readLock().tryLock()) {
+      return true;
+    }
+    try {
+      return database == null || database.mayContain(key);
+    } finally {
+      handle.readLock().unlock();
+    }
+  }
+
+  @Override
+  public void scan(KeyRange range, Visitor visitor) throws IOException {
+    handle.readLock().lock();
+    try {
+      Database open = database();
+      if (!range.isEmpty()) {
+        open.scan(range, visitor);
+      }
+    } finally {
+      handle.readLock().unlock();
+    }
+  }
+
+  @Override
+  public void write(Batch batch) throws IOException {
+    synchronized (writer) {
+      requireOpen();
+      try {
+        append(batch);
+      } catch (DamageException e) {
+        throw e;
+      } catch (IOException e) {
+        throw DiskException.notWritable(directory, e);
+      }
+      compactIfWorthwhile();
+    }
+  }
+
+  private void append(Batch batch) throws IOException {
+    AcknowledgedSequence sequence = acknowledged == null ? resume() : acknowledged;
+    boolean written = false;
+    try {
+      Database open = database();
+      open.write(batch);
+      sequence.set(open.sequence());
+      written = true;
+    } finally {
+      if (!written) {
+        stopWriting();
+      }
+    }
+  }
+
+  private AcknowledgedSequence resume() throws IOException {
+    files.finishReplacement();
+    if (Files.getFileStore(directory).getUsableSpace() < MIN_FREE_BYTES) {
+      throw new IOException("No space left on device");
+    }
+    return reopen(false);
+  }
+
+  private void compactIfWorthwhile() throws IOException {
+    long reclaimable = database().reclaimableBytes();
+    if (reclaimable > compactAboveBytes) {
+      try {
+        rebuild(null);
+        compactAboveBytes = 0;
+      } catch (DamageException e) {
+        throw e;
+      } catch (IOException e) {
+        compactAboveBytes = 2 * reclaimable;
+        LOG.warn("cannot compact {}: {}. Retrying later.", directory, e.getMessage());
+      }
+    }
+  }
+
+  @Override
+  public Loss salvage() throws IOException {
+    synchronized (writer) {
+      requireOpen();
+      files.finishReplacement();
+      try {
+        reopen(true);
+      } catch (DamageException e) {
+        rebuild(e);
+      }
+      return loss;
+    }
+  }
+
+  /** Opens the database for writing. If that fails, it stays readable as far as possible. */
+  private AcknowledgedSequence reopen(boolean checkAllData) throws IOException {
+    if (database != null) {
+      // Stops RocksDB's background work, which would change the files during the check.
+      switchToReadOnly();
+    }
+    long recovered = backend.check(directory, checkAllData);
+    if (recovered < AcknowledgedSequence.read(directory)) {
+      throw new DamageException("acknowledged writes are missing", null);
+    }
+    handle.writeLock().lock();
+    try {
+      closeDatabase();
+      database = backend.open(directory);
+      acknowledged = new AcknowledgedSequence(directory);
+      return acknowledged;
+    } catch (IOException e) {
+      switchToReadOnly();
+      throw e;
+    } finally {
+      handle.writeLock().unlock();
+    }
+  }
+
+  private void switchToReadOnly() {
+    handle.writeLock().lock();
+    try {
+      closeDatabase();
+      long expected = AcknowledgedSequence.read(directory);
+      Database readOnly = backend.openReadOnly(directory);
+      if (readOnly.sequence() >= expected) {
+        database = readOnly;
+      } else {
+        readOnly.close(); // It would report lost keys as absent before the loss is known.
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot open {} read-only; reads fail until it is reopened", directory, e);
+    } finally {
+      handle.writeLock().unlock();
+    }
+  }
+
+  /**
+   * Replaces the database with a copy of its readable entries.
+   *
+   * @param damage null to compact a database that is believed to be sound
+   */
+  private void rebuild(@Nullable DamageException damage) throws IOException {
+    if (damage != null) {
+      LOG.warn("{} is damaged ({}); salvaging it", directory, damage.getMessage());
+    }
+    Path copy = files.newScratchDirectory();
+    try {
+      Backend.Extracted extracted = StoreCopy.copy(backend, directory, copy, () -> closed);
+      if (damage == null && !extracted.loss().isEmpty()) {
+        // The caller expects a new loss only from salvage().
+        throw new DamageException("compaction found damage in " + directory, null);
+      }
+      Loss total = loss.plus(extracted.loss());
+      LossFile.write(copy, total);
+      if (damage != null) {
+        keepAside(extracted);
+      }
+      loss = total;
+      replaceWith(copy);
+    } finally {
+      DurableFiles.delete(copy);
+    }
+  }
+
+  private void keepAside(Backend.Extracted extracted) throws IOException {
+    List<Path> suspect = new ArrayList<>(DurableFiles.list(directory));
+    suspect.removeAll(extracted.soundFiles());
+    Path kept = files.keepAside(suspect);
+    LOG.warn(
+        "salvaged {}: {} key ranges are affected, recent writes are {}. The damaged files are in {}; delete them when they are no longer needed.",
+        directory,
+        extracted.loss().ranges().size(),
+        extracted.loss().recentWrites() ? "lost" : "intact",
+        kept);
+  }
+
+  private void replaceWith(Path copy) throws IOException {
+    handle.writeLock().lock();
+    try {
+      closeDatabase();
+      files.replaceWith(copy);
+      reopen(false);
+    } finally {
+      handle.writeLock().unlock();
+    }
+  }
+
+  @Override
+  public Loss loss() {
+    return loss;
+  }
+
+  @Override
+  public void clearLoss() throws IOException {
+    synchronized (writer) {
+      requireOpen();
+      files.finishReplacement();
+      LossFile.write(directory, Loss.NONE);
+      loss = Loss.NONE;
+    }
+  }
+
+  @Override
+  public void copyTo(Path target, Progress progress) throws IOException {
+    requireOpen();
+    Path scratch = files.newScratchDirectory();
+    try {
+      Path checkpoint = scratch.resolve("checkpoint");
+      checkpoint(checkpoint);
+      DurableFiles.createPrivateDirectory(target);
+      DurableFiles.copyFiles(checkpoint, target, (bytes, totalBytes) -> {
+        requireOpen();
+        progress.copied(bytes, totalBytes);
+      });
+    } finally {
+      DurableFiles.delete(scratch);
+    }
+    // A backend of its own: the check takes long, and must not hold up close() or evict the cache.
+    try (Backend verifier = backend.independent()) {
+      AcknowledgedSequence.create(target, verifier.check(target, true));
+    }
+  }
+
+  private void checkpoint(Path checkpoint) throws IOException {
+    synchronized (writer) {
+      requireOpen();
+      if (acknowledged == null) {
+        resume();
+      }
+      database().checkpoint(checkpoint);
+      LossFile.write(checkpoint, loss);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    synchronized (writer) {
+      handle.writeLock().lock();
+      try {
+        closeDatabase();
+        backend.close();
+      } finally {
+        handle.writeLock().unlock();
+      }
+    }
+  }
+
+  private void closeDatabase() {
+    stopWriting();
+    if (database != null) {
+      database.close();
+      database = null;
+    }
+  }
+
+  private void stopWriting() {
+    if (acknowledged != null) {
+      try {
+        acknowledged.close();
+      } catch (IOException e) {
+        LOG.warn("cannot close a file in {}", directory, e);
+      }
+      acknowledged = null;
+    }
+  }
+
+  /** The caller holds {@code writer} or {@code handle}. */
+  private Database database() throws IOException {
+    if (database == null) {
+      requireOpen();
+      throw new DamageException(directory + " could not be reopened", null);
+    }
+    return database;
+  }
+
+  private void requireOpen() throws IOException {
+    if (closed) {
+      throw new IOException("the store is closed");
+    }
+  }
+}

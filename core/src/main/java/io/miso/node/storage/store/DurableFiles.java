@@ -1,0 +1,135 @@
+package io.miso.node.storage.store;
+
+import io.miso.node.storage.store.KeyValueStore.Progress;
+import io.miso.surroundings.OwnerAlone;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** File operations that survive a power loss. None of them fails because the thread is interrupted. */
+final class DurableFiles {
+  private static final int COPY_BUFFER_BYTES = 256 * 1024;
+
+  /** Unsynced data of a copy can delay the journal's fsync on the same disk. */
+  private static final int SYNC_EVERY_BYTES = 8 << 20;
+
+  private DurableFiles() {}
+
+  static void createPrivateDirectory(Path directory) throws IOException {
+    Files.createDirectory(directory, OwnerAlone.with("rwx------"));
+  }
+
+  static void syncDirectory(Path directory) throws IOException {
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      try (AsynchronousFileChannel names =
+          AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
+        names.force(true);
+      }
+    }
+  }
+
+  /** Replaces a file atomically. */
+  static void replace(Path file, byte[] content) throws IOException {
+    Path next = file.resolveSibling("next-" + file.getFileName());
+    try (FileOutputStream out = new FileOutputStream(next.toFile())) {
+      out.write(content);
+      out.getFD().sync();
+    }
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    syncDirectory(file.resolveSibling(""));
+  }
+
+  /** Replaces a file atomically, appending a checksum. */
+  static void writeChecked(Path file, byte[] content) throws IOException {
+    replace(
+        file,
+        ByteBuffer.allocate(content.length + Integer.BYTES)
+            .put(content)
+            .putInt(checksum(content))
+            .array());
+  }
+
+  /** Returns what {@link #writeChecked} wrote, or null if the file is missing or damaged. */
+  static byte @Nullable [] readChecked(Path file) throws IOException {
+    byte[] bytes = readIfExists(file);
+    int length = bytes.length - Integer.BYTES;
+    if (length <= 0) {
+      return null;
+    }
+    byte[] content = Arrays.copyOf(bytes, length);
+    return ByteBuffer.wrap(bytes).getInt(length) == checksum(content) ? content : null;
+  }
+
+  /** Returns the content of a file, or no bytes if it is missing. */
+  static byte[] readIfExists(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      return new byte[0];
+    }
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      return in.readAllBytes();
+    }
+  }
+
+  /** Copies the files of one directory into another. */
+  static void copyFiles(Path from, Path to, Progress progress) throws IOException {
+    List<Path> files = list(from);
+    long total = 0;
+    for (Path file : files) {
+      total += Files.size(file);
+    }
+    long copied = 0;
+    byte[] buffer = new byte[COPY_BUFFER_BYTES];
+    for (Path file : files) {
+      try (InputStream in = new FileInputStream(file.toFile());
+          FileOutputStream out =
+              new FileOutputStream(to.resolve(file.getFileName()).toFile())) {
+        for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+          out.write(buffer, 0, length);
+          copied += length;
+          if (copied % SYNC_EVERY_BYTES < length) {
+            out.getFD().sync();
+          }
+          progress.copied(copied, total);
+        }
+        out.getFD().sync();
+      }
+    }
+    syncDirectory(to);
+  }
+
+  /** Returns the entries of a directory, sorted by name. */
+  static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
+    }
+  }
+
+  /** Deletes a file or a directory tree if it exists, without following links. */
+  static void delete(Path path) throws IOException {
+    if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path entry : list(path)) {
+        delete(entry);
+      }
+    }
+    Files.deleteIfExists(path);
+  }
+
+  private static int checksum(byte[] content) {
+    CRC32C crc = new CRC32C();
+    crc.update(content);
+    return (int) crc.getValue();
+  }
+}

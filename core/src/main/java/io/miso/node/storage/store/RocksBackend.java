@@ -1,0 +1,134 @@
+package io.miso.node.storage.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Databases in RocksDB. {@link RocksLibrary} must have loaded the native library. */
+final class RocksBackend implements Backend {
+  private static final long INDEPENDENT_MEMORY_BYTES = 8 << 20;
+
+  /** With any limit, a read-only database opens its tables on demand. */
+  private static final int READ_ONLY_OPEN_FILES = 500;
+
+  private static final String OBSOLETE_LOG = "000000.log";
+
+  private final RocksOptions shared;
+
+  /** @param memoryBytes the limit for the native memory of all databases together */
+  RocksBackend(long memoryBytes) {
+    shared = new RocksOptions(memoryBytes);
+  }
+
+  @Override
+  public Database create(Path directory) throws IOException {
+    return open(directory, shared.copy().setCreateIfMissing(true));
+  }
+
+  @Override
+  public Database open(Path directory) throws IOException {
+    return open(directory, shared.copy());
+  }
+
+  private static Database open(Path directory, Options options) throws IOException {
+    RocksDB db;
+    try {
+      db = RocksDB.open(options, directory.toString());
+    } catch (RocksDBException e) {
+      options.close();
+      throw RocksDatabase.writeFailure(e);
+    }
+    ManifestCopy manifestCopy = new ManifestCopy(directory);
+    Database database = new RocksDatabase(db, options, manifestCopy);
+    try {
+      manifestCopy.update();
+      return database;
+    } catch (IOException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  /** Tolerates damaged tables: only reads that need them fail. */
+  @Override
+  public RocksDatabase openReadOnly(Path directory) throws IOException {
+    repair(directory);
+    return readOnly(directory, shared.copy());
+  }
+
+  /** Turning off {@code paranoid_checks} would also tolerate damaged tables, but recovery would then skip damaged batches and apply later ones. */
+  private static RocksDatabase readOnly(Path directory, Options options) throws DamageException {
+    options
+        .setOpenFilesAsync(true)
+        .setSkipStatsUpdateOnDbOpen(true)
+        .setMaxOpenFiles(READ_ONLY_OPEN_FILES);
+    try {
+      return new RocksDatabase(RocksDB.openReadOnly(options, directory.toString()), options, null);
+    } catch (RocksDBException e) {
+      options.close();
+      throw RocksDatabase.readFailure(e);
+    }
+  }
+
+  @Override
+  public long check(Path directory, boolean allData) throws IOException {
+    try (RocksDatabase database = openReadOnly(directory)) {
+      requireSoundLog(directory);
+      if (allData) {
+        database.db().verifyChecksum();
+      }
+      return database.sequence();
+    } catch (RocksDBException e) {
+      throw RocksDatabase.readFailure(e);
+    }
+  }
+
+  /** Fails if the log has a wrong checksum. A crash or a full disk only truncates the last batch, which does not count. */
+  private void requireSoundLog(Path directory) throws DamageException {
+    readOnly(directory, shared.copyForLogCheck()).close();
+  }
+
+  private static void repair(Path directory) throws IOException {
+    ManifestCopy.repair(directory);
+    // RocksDB refuses to open without any log. The sequence number shows whether the log had data.
+    if (DurableFiles.list(directory).stream().noneMatch(file -> file.toString().endsWith(".log"))) {
+      Files.createFile(directory.resolve(OBSOLETE_LOG));
+    }
+  }
+
+  @Override
+  public Extracted extract(Path directory, Sink sink) throws IOException {
+    RocksSalvage.requireAccess(directory);
+    try (Options options = shared.copy()) {
+      RocksSalvage salvage = new RocksSalvage(directory, options, sink);
+      RocksDatabase database;
+      try {
+        database = openReadOnly(directory);
+      } catch (DamageException noManifest) {
+        return salvage.withoutManifest();
+      }
+      try (database) {
+        Extracted extracted = salvage.from(database);
+        try {
+          requireSoundLog(directory);
+          return extracted;
+        } catch (DamageException e) {
+          return extracted.withoutRecentWrites();
+        }
+      }
+    }
+  }
+
+  @Override
+  public Backend independent() {
+    return new RocksBackend(INDEPENDENT_MEMORY_BYTES);
+  }
+
+  @Override
+  public void close() {
+    shared.close();
+  }
+}

@@ -1,0 +1,137 @@
+package io.miso.node.storage.store;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBufferManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** RocksDB's options, and the native objects that they refer to. One cache accounts for blocks, indexes, filters and write buffers. */
+final class RocksOptions implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RocksOptions.class);
+  private static final long MIB = 1 << 20;
+
+  /** Recovery replays at most two write buffers, so larger ones would slow down a start after a crash. */
+  private static final long MAX_WRITE_BUFFER_BYTES = 32 * MIB;
+
+  private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
+  private final Options options;
+  private final Options logCheckOptions;
+
+  RocksOptions(long memoryBytes) {
+    long writeBufferBytes = Math.min(memoryBytes / 6, MAX_WRITE_BUFFER_BYTES);
+    // Few shards, because a shard must hold whole filters. Filters and indexes may fill most of it.
+    Cache cache = own(new LRUCache(memoryBytes, 1, false, 0.6));
+    options = own(new Options(own(verifyingWals()), own(new ColumnFamilyOptions())));
+    options
+        .setWriteBufferManager(own(new WriteBufferManager(3 * writeBufferBytes, cache)))
+        .setWriteBufferSize(writeBufferBytes)
+        .setMaxWriteBufferNumber(2)
+        .setMemtablePrefixBloomSizeRatio(0.02)
+        .setMemtableWholeKeyFiltering(true)
+        .setMemtableMaxRangeDeletions(100)
+        .setCompactionReadaheadSize(256 * 1024)
+        .setMaxFileOpeningThreads(1)
+        .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
+    configureTables(cache);
+    limitWrites();
+    logCheckOptions = own(new Options(own(new DBOptions()), own(new ColumnFamilyOptions(options))))
+        .setLogger(own(new Slf4jLogger()))
+        .setMaxFileOpeningThreads(1)
+        .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
+  }
+
+  /** Returns a copy of the options, which the caller closes. */
+  Options copy() {
+    return new Options(options);
+  }
+
+  /** Returns options with which recovery fails at a wrong checksum in a log, but not at a truncated log. The caller closes them. */
+  Options copyForLogCheck() {
+    return new Options(logCheckOptions);
+  }
+
+  /** Makes recovery stop at a missing or shortened write-ahead log, instead of applying the next one. The option has no setter in Java. */
+  private static DBOptions verifyingWals() {
+    Properties named = new Properties();
+    named.setProperty("track_and_verify_wals", "true");
+    return Objects.requireNonNull(DBOptions.getDBOptionsFromProps(named));
+  }
+
+  private void configureTables(Cache cache) {
+    options
+        .setTableFormatConfig(new BlockBasedTableConfig()
+            // Pinned, so that a newer RocksDB does not write what an older MISO takes for damage.
+            .setFormatVersion(6)
+            .setBlockCache(cache)
+            .setBlockSize(8 * 1024)
+            .setFilterPolicy(own(new BloomFilter(10)))
+            .setCacheIndexAndFilterBlocks(true)
+            .setCacheIndexAndFilterBlocksWithHighPriority(true)
+            .setPinL0FilterAndIndexBlocksInCache(true))
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        // Small files keep a damaged index local, and a compaction's need for space low.
+        .setTargetFileSizeBase(8 * MIB)
+        .setMaxBytesForLevelBase(64 * MIB)
+        .setMaxBackgroundJobs(2);
+    options.setTablePropertiesCollectorFactory(List.of(
+        own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, 0.5))));
+  }
+
+  /** Turns off preallocation, the info log file, and everything that would write while the node is idle. */
+  private void limitWrites() {
+    options
+        .setAllowFAllocate(false)
+        .setManifestPreallocationSize(0)
+        .setMaxManifestFileSize(32 * 1024)
+        .setTtl(0)
+        .setPeriodicCompactionSeconds(0)
+        .setStatsDumpPeriodSec(0)
+        .setStatsPersistPeriodSec(0)
+        .setBytesPerSync(MIB)
+        .setLogger(own(new Slf4jLogger()));
+  }
+
+  private <T extends AbstractNativeReference> T own(T object) {
+    owned.push(object);
+    return object;
+  }
+
+  @Override
+  public void close() {
+    while (!owned.isEmpty()) {
+      owned.pop().close();
+    }
+  }
+
+  /** Logs at debug level, because every error that matters also reaches a caller as an exception. */
+  private static final class Slf4jLogger extends org.rocksdb.Logger {
+    Slf4jLogger() {
+      super(LOG.isDebugEnabled() ? InfoLogLevel.INFO_LEVEL : InfoLogLevel.FATAL_LEVEL);
+    }
+
+    @Override
+    protected void log(InfoLogLevel level, String message) {
+      if (level == InfoLogLevel.FATAL_LEVEL) {
+        LOG.error("RocksDB: {}", message);
+      } else {
+        LOG.debug("RocksDB: {}", message);
+      }
+    }
+  }
+}

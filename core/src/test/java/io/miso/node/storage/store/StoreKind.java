@@ -1,0 +1,45 @@
+package io.miso.node.storage.store;
+
+import io.miso.node.storage.DiskStore;
+import io.miso.node.storage.ForwardingDisk;
+import io.miso.node.storage.MemoryDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The implementations of {@link KeyValueStore}. */
+enum StoreKind {
+  ROCKS,
+  JAVA,
+  DISK,
+  DISK_WITHOUT_SINGLE_READS;
+
+  static final long MEMORY_BYTES = 8 << 20;
+
+  /** Opens the store in a data directory; for the first two kinds only. */
+  KeyValueStore open(Path dataDirectory) throws IOException {
+    return open(dataDirectory, new MemoryDisk());
+  }
+
+  /** Opens the store in a data directory or on a disk, depending on the kind. */
+  KeyValueStore open(Path dataDirectory, MemoryDisk disk) throws IOException {
+    StoreFiles files = new StoreFiles(dataDirectory.resolve(DataDirectory.STORE));
+    files.recover();
+    return switch (this) {
+      case ROCKS -> {
+        RocksLibrary.load(dataDirectory).ifPresent(why -> {
+          throw new AssertionError(why);
+        });
+        yield DirectoryStore.open(files, new RocksBackend(MEMORY_BYTES));
+      }
+      case JAVA -> DirectoryStore.open(files, new JavaBackend());
+      case DISK -> DiskStore.open(disk.mount());
+      case DISK_WITHOUT_SINGLE_READS ->
+        DiskStore.open(new ForwardingDisk(disk.mount()) {
+          @Override
+          public boolean hasRecords() {
+            return false;
+          }
+        });
+    };
+  }
+}
