@@ -1,7 +1,5 @@
 package io.miso.node.storage;
 
-import io.miso.node.storage.store.DataDirectory;
-import io.miso.node.storage.store.DiskException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

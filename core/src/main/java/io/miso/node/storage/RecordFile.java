@@ -2,7 +2,6 @@ package io.miso.node.storage;
 
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
-import io.miso.node.storage.store.DiskException;
 import io.miso.surroundings.OwnerAlone;
 import java.io.EOFException;
 import java.io.IOException;

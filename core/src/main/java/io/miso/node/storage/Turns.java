@@ -1,8 +1,6 @@
 package io.miso.node.storage;
 
 import io.miso.node.identity.NodeClock;
-import io.miso.node.storage.store.DataDirectory;
-import io.miso.node.storage.store.DiskException;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,7 +1,6 @@
 package io.miso.node.storage;
 
 import io.miso.node.identity.NodeClock;
-import io.miso.node.storage.store.DiskException;
 import io.miso.surroundings.Address;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -3,7 +3,6 @@ package io.miso.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.Effort;
-import io.miso.node.storage.store.DiskException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

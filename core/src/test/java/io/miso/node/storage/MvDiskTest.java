@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.miso.node.RecordedLog;
 import io.miso.node.SeededCases;
-import io.miso.node.storage.store.DiskException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.node.identity.NodeClock;
-import io.miso.node.storage.store.DataDirectory;
-import io.miso.node.storage.store.DiskException;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.nio.file.Files;

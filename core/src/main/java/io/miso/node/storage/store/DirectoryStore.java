@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ final class DirectoryStore implements KeyValueStore {
   private final StoreFiles files;
   private final Path directory;
   private final Backend backend;
+  private final UnaryOperator<IOException> explained;
   private final Object writer = new Object();
   private final ReentrantReadWriteLock handle = new ReentrantReadWriteLock();
   private volatile Loss loss = Loss.NONE;
@@ -40,15 +42,17 @@ final class DirectoryStore implements KeyValueStore {
   /** After a failed compaction, the next one waits until it would save this much. */
   private long compactAboveBytes;
 
-  private DirectoryStore(StoreFiles files, Backend backend) {
+  private DirectoryStore(StoreFiles files, Backend backend, UnaryOperator<IOException> explained) {
     this.files = files;
     this.directory = files.current();
     this.backend = backend;
+    this.explained = explained;
   }
 
   /** Opens or creates a store, and salvages it if necessary. The store owns the backend, even if this fails. */
-  static DirectoryStore open(StoreFiles files, Backend backend) throws IOException {
-    DirectoryStore store = new DirectoryStore(files, backend);
+  static DirectoryStore open(
+      StoreFiles files, Backend backend, UnaryOperator<IOException> explained) throws IOException {
+    DirectoryStore store = new DirectoryStore(files, backend, explained);
     boolean opened = false;
     try {
       synchronized (store.writer) {
@@ -125,7 +129,7 @@ final class DirectoryStore implements KeyValueStore {
       } catch (DamageException e) {
         throw e;
       } catch (IOException e) {
-        throw DiskException.notWritable(directory, e);
+        throw explained.apply(e);
       }
       compactIfWorthwhile();
     }

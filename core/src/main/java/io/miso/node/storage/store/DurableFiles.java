@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** File operations that survive a power loss. None of them fails because the thread is interrupted. */
-final class DurableFiles {
+public final class DurableFiles {
   private static final int COPY_BUFFER_BYTES = 256 * 1024;
 
   /** Unsynced data of a copy can delay the journal's fsync on the same disk. */
@@ -28,11 +28,11 @@ final class DurableFiles {
 
   private DurableFiles() {}
 
-  static void createPrivateDirectory(Path directory) throws IOException {
+  public static void createPrivateDirectory(Path directory) throws IOException {
     Files.createDirectory(directory, OwnerAlone.with("rwx------"));
   }
 
-  static void syncDirectory(Path directory) throws IOException {
+  public static void syncDirectory(Path directory) throws IOException {
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       try (AsynchronousFileChannel names =
           AsynchronousFileChannel.open(directory, StandardOpenOption.READ)) {
@@ -111,14 +111,14 @@ final class DurableFiles {
   }
 
   /** Returns the entries of a directory, sorted by name. */
-  static List<Path> list(Path directory) throws IOException {
+  public static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.sorted().toList();
     }
   }
 
   /** Deletes a file or a directory tree if it exists, without following links. */
-  static void delete(Path path) throws IOException {
+  public static void delete(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       for (Path entry : list(path)) {
         delete(entry);

@@ -11,7 +11,7 @@ import org.h2.store.fs.FilePath;
 import org.h2.store.fs.FilePathWrapper;
 
 /**
- * A file system for H2 whose files stay open if a thread is interrupted, and take no lock, because the {@link DataDirectory} is locked. The class is
+ * A file system for H2 whose files stay open if a thread is interrupted, and take no lock, because the data directory is locked. The class is
  * public only because H2 instantiates it.
  */
 public final class PlainFilePath extends FilePathWrapper {

@@ -1,4 +1,4 @@
-/** The ordered key-value store under a node's journal, and the data directory that holds it. */
+/** The ordered key-value store under a node's journal. */
 @NullMarked
 package io.miso.node.storage.store;
 

@@ -75,7 +75,7 @@ final class DamageTrial {
           everWritten.addAll(content.entrySet());
         }
         if (start == 3) {
-          copy(live.resolve(DataDirectory.STORE), original);
+          copy(live.resolve("miso.db"), original);
         }
       }
     }
@@ -96,7 +96,7 @@ final class DamageTrial {
   /** Returns a new data directory with a damaged copy of the store. */
   Path damaged(Damage damage) throws IOException {
     Path directory = root.resolve("copy-" + copies++);
-    Path store = Files.createDirectories(directory.resolve(DataDirectory.STORE));
+    Path store = Files.createDirectories(directory.resolve("miso.db"));
     copy(original, store);
     damage.to(store);
     return directory;

@@ -5,6 +5,9 @@ import static io.miso.node.storage.store.StoreKind.MEMORY_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.node.storage.Backup;
+import io.miso.node.storage.DataDirectory;
+import io.miso.node.storage.DiskException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -22,16 +22,16 @@ enum StoreKind {
 
   /** Opens the store in a data directory or on a disk, depending on the kind. */
   KeyValueStore open(Path dataDirectory, MemoryDisk disk) throws IOException {
-    StoreFiles files = new StoreFiles(dataDirectory.resolve(DataDirectory.STORE));
+    StoreFiles files = new StoreFiles(dataDirectory.resolve("miso.db"));
     files.recover();
     return switch (this) {
       case ROCKS -> {
         RocksLibrary.load(dataDirectory).ifPresent(why -> {
           throw new AssertionError(why);
         });
-        yield DirectoryStore.open(files, new RocksBackend(MEMORY_BYTES));
+        yield DirectoryStore.open(files, new RocksBackend(MEMORY_BYTES), cause -> cause);
       }
-      case JAVA -> DirectoryStore.open(files, new JavaBackend());
+      case JAVA -> DirectoryStore.open(files, new JavaBackend(), cause -> cause);
       case DISK -> DiskStore.open(disk.mount());
       case DISK_WITHOUT_SINGLE_READS ->
         DiskStore.open(new ForwardingDisk(disk.mount()) {

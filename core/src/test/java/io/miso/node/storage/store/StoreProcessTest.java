@@ -4,6 +4,8 @@ import static io.miso.node.storage.store.Model.bytes;
 import static io.miso.node.storage.store.StoreKind.MEMORY_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.node.storage.DataDirectory;
+import io.miso.node.storage.DiskException;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

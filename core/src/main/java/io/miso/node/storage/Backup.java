@@ -1,5 +1,6 @@
-package io.miso.node.storage.store;
+package io.miso.node.storage;
 
+import io.miso.node.storage.store.DurableFiles;
 import io.miso.node.storage.store.KeyValueStore.Progress;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,12 +1,15 @@
-package io.miso.node.storage.store;
+package io.miso.node.storage;
 
+import io.miso.node.storage.store.DamageException;
+import io.miso.node.storage.store.DurableFiles;
+import io.miso.node.storage.store.KeyValueStore;
+import io.miso.node.storage.store.Stores;
 import io.miso.surroundings.OwnerAlone;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -95,23 +98,21 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Returns whether {@link #openStore} has created a store here. */
   public boolean hasStore() {
-    return files().exists();
+    return Stores.exists(path.resolve(STORE));
   }
 
   /**
-   * Opens the store, or creates it: RocksDB if its native library loads, otherwise the pure-Java store. An existing store keeps its kind. Close the
-   * store before this directory.
+   * Opens the store, or creates it. Close the store before this directory.
    *
    * @param memoryBytes the limit for RocksDB's native memory
    */
   public KeyValueStore openStore(long memoryBytes) throws DiskException {
     try {
-      StoreFiles files = files();
-      if (!files.exists() && lastCommit() > 0 && !Files.exists(path.resolve(FORMAT_ONE_FILE))) {
-        throw DiskException.missing(files.current());
+      if (!hasStore() && lastCommit() > 0 && !Files.exists(path.resolve(FORMAT_ONE_FILE))) {
+        throw DiskException.missing(path.resolve(STORE));
       }
-      files.recover();
-      KeyValueStore store = DirectoryStore.open(files, backend(files, memoryBytes));
+      KeyValueStore store = Stores.open(
+          path.resolve(STORE), memoryBytes, cause -> DiskException.notWritable(path, cause));
       boolean noted = false;
       try {
         noteThatDataExists();
@@ -124,6 +125,8 @@ public final class DataDirectory implements AutoCloseable {
       }
     } catch (DiskException e) {
       throw e;
+    } catch (Stores.NoNativeLibraryException e) {
+      throw DiskException.needsNativeCode(path.resolve(STORE), String.valueOf(e.getMessage()));
     } catch (DamageException e) {
       throw DiskException.damaged(path.resolve(STORE), String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
@@ -131,26 +134,9 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private Backend backend(StoreFiles files, long memoryBytes) throws DiskException {
-    if (JavaBackend.isIn(files.current())) {
-      return new JavaBackend();
-    }
-    Optional<String> failure = RocksLibrary.load(path);
-    if (failure.isEmpty()) {
-      return new RocksBackend(memoryBytes);
-    }
-    if (files.exists()) {
-      throw DiskException.needsNativeCode(files.current(), failure.get());
-    }
-    LOG.warn(
-        "cannot load RocksDB's native library ({}); creating a pure-Java store, which is slower and writes more to the disk",
-        failure.get());
-    return new JavaBackend();
-  }
-
   /** Deletes the store, which must be closed. For a migration that did not finish. */
   public void discardStore() throws IOException {
-    files().discard();
+    Stores.discard(path.resolve(STORE));
   }
 
   /** Returns whether this directory is a {@link Backup} that no node has adopted yet. */
@@ -162,10 +148,6 @@ public final class DataDirectory implements AutoCloseable {
   public void clearRestored() throws IOException {
     Files.deleteIfExists(path.resolve(RESTORED));
     DurableFiles.syncDirectory(path);
-  }
-
-  private StoreFiles files() {
-    return new StoreFiles(path.resolve(STORE));
   }
 
   void noteThatDataExists() throws IOException {

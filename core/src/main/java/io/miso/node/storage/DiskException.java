@@ -1,4 +1,4 @@
-package io.miso.node.storage.store;
+package io.miso.node.storage;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public final class DiskException extends IOException {
     return reason;
   }
 
-  public static DiskException inUse(Path place) {
+  static DiskException inUse(Path place) {
     return new DiskException(
         Reason.IN_USE,
         "another running node uses " + place
@@ -43,7 +43,7 @@ public final class DiskException extends IOException {
         null);
   }
 
-  public static DiskException notHandedOver(Path place, Duration within) {
+  static DiskException notHandedOver(Path place, Duration within) {
     return new DiskException(
         Reason.IN_USE,
         "another running node uses " + place + " and did not hand it over within "
@@ -52,18 +52,18 @@ public final class DiskException extends IOException {
         null);
   }
 
-  public static DiskException damaged(Path file, String what, @Nullable Throwable cause) {
+  static DiskException damaged(Path file, String what, @Nullable Throwable cause) {
     return new DiskException(Reason.DAMAGED, file + " is damaged (" + what + "): " + REMEDY, cause);
   }
 
-  public static DiskException missing(Path file) {
+  static DiskException missing(Path file) {
     return new DiskException(
         Reason.DAMAGED,
         file + " is missing, but the lock file shows that it held data: put it back, " + REMEDY,
         null);
   }
 
-  public static DiskException notWritable(Path place, Throwable cause) {
+  static DiskException notWritable(Path place, Throwable cause) {
     return new DiskException(
         Reason.NOT_WRITABLE,
         "cannot write to " + place + " (" + origin(cause)
