@@ -15,6 +15,7 @@
     <archive>${project.build.directory}/miso-${project.version}.tar.gz</archive>
     <completions>${project.build.directory}/completions</completions>
     <licences>${project.build.directory}/licences</licences>
+    <rocksdb>${project.build.directory}/rocksdb</rocksdb>
   </properties>
 
   <dependencies>
@@ -50,6 +51,7 @@
                   <includes>
                     <include>*.tar.gz</include>
                     <include>*.deb</include>
+                    <include>rocksdb/*.jar</include>
                   </includes>
                 </fileset>
               </filesets>
@@ -96,6 +98,23 @@
                 <classpath/>
                 <argument>io.miso.app.Main</argument>
                 <argument>generate-completion</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>rocksdb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-cp</argument>
+                <classpath/>
+                <argument>${project.basedir}/src/main/rocksdb/SplitRocksDb.java</argument>
+                <argument>${rocksdb}</argument>
               </arguments>
             </configuration>
           </execution>

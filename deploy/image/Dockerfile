@@ -4,7 +4,7 @@
 
 # Must provide Maven, a JDK 25 and glibc.
 ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-25
-# By default, the C library and chown are copied from BUILD_IMAGE. Your own base image must provide both; set SYSTEM=none with it.
+# By default, glibc, libstdc++ and chown are copied from BUILD_IMAGE. Your own base image must provide them; set SYSTEM=none with it.
 ARG BASE_IMAGE=scratch
 
 FROM ${BUILD_IMAGE} AS build

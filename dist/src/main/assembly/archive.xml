@@ -11,6 +11,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.miso:miso-tools</exclude>
+        <exclude>org.rocksdb:rocksdbjni</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -23,6 +24,12 @@
     </dependencySet>
   </dependencySets>
   <fileSets>
+    <fileSet>
+      <directory>${rocksdb}</directory>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <fileSet>
       <directory>src/main/systemd</directory>
       <outputDirectory>systemd</outputDirectory>
@@ -62,6 +69,11 @@
     </file>
     <file>
       <source>../LICENSE</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>src/main/rocksdb/NOTICE.txt</source>
+      <outputDirectory>lib/native</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
   </files>
