@@ -5,78 +5,142 @@ import io.miso.node.engine.Engine;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
+import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes CRDTs of an object, once peers were asked what they have of them; answers how many carried content. The deadline counts until it
- * begins, so that it is done as a whole or not at all.
- *
- * @param request which may have deleted some before this node was restarted; null where nobody asks again
+ * One deletion of a name or an object, after its initial fetch. The deadline applies only until the
+ * deletion begins. Its steps run on different threads, but one after the other.
  */
-record Deletion(
-    Life life,
-    ObjectKey object,
-    Deadline deadline,
-    @Nullable SessionRequest request,
-    LongAdder operations) {
+final class Deletion {
+  private static final String IN_PART = "the object was only partly deleted; repeat the deletion";
 
-  /** Deletes all types under a name, or the whole object if the name is empty. */
-  CompletionStage<Integer> of(String name) {
-    Engine engine = life.objects();
-    return engine.ensureRestored(object, name).thenCompose(restored -> {
-      if (name.isEmpty()
-          || (engine.table().here(object, name).isEmpty()
-              && engine.table().countEvicted(object) > 0)) {
-        return engine.scan(() -> delete(name)).thenCompose(deleted -> deleted);
-      }
-      return delete(name);
-    });
+  /** Each evicted CRDT leaves a tombstone in memory. This many may be deleted although the heap is full. */
+  private static final int MIN_EVICTED = 10_000;
+
+  private final Life life;
+  private final Engine engine;
+  private final ObjectKey object;
+  private final Deadline deadline;
+  private final @Nullable SessionRequest request;
+  private final ObjectChange change;
+  private final List<CompletableFuture<Boolean>> damaged = new ArrayList<>();
+  private int withContent;
+  private int evicted;
+
+  /** @param request may have deleted some CRDTs before this node restarted; null if no client will retry */
+  Deletion(
+      Life life,
+      ObjectKey object,
+      Deadline deadline,
+      @Nullable SessionRequest request,
+      LongAdder operations) {
+    this.life = life;
+    this.engine = life.objects();
+    this.object = object;
+    this.deadline = deadline;
+    this.request = request;
+    this.change = new ObjectChange(engine, new Update.Delete(), request, operations);
   }
 
-  private CompletionStage<Integer> delete(String name) {
-    if (deadline.isPast(life.node().clock())) {
-      return CompletableFuture.failedStage(new DeadlinePassedException());
-    }
-    Set<CrdtKey> withContent = new HashSet<>();
-    Set<CrdtKey> toDelete = new LinkedHashSet<>();
-    Consumer<CrdtHandle> select = handle -> {
-      SessionRecords records = handle.sessions();
-      if (request != null && records != null && records.answerTo(request) != null) {
-        withContent.add(handle.key());
-        return;
-      }
-      Published now = handle.published().asOf(life.node().clock().millis());
-      if (now.isLive()) {
-        withContent.add(handle.key());
-      }
-      if (now.isLive() || now.isEmptyWithDeadline()) {
-        toDelete.add(handle.key());
-      }
-    };
-    CrdtTable table = life.objects().table();
+  /** Deletes all types under a name, or the whole object if the name is empty. Returns the number of CRDTs that had content. */
+  CompletionStage<Integer> of(String name) {
+    return engine
+        .ensureRestored(object, name)
+        .handle((restored, failure) -> failure == null || isDamage(failure)
+            ? delete(name, failure != null)
+            : CompletableFuture.<Void>failedStage(failure))
+        .thenCompose(deleted -> deleted)
+        .thenCompose(done -> CompletableFuture.allOf(damaged.toArray(CompletableFuture[]::new)))
+        .thenApply(done -> withContent);
+  }
+
+  /** A fetch is unavailable only if the name is damaged or the node stops. */
+  private static boolean isDamage(Throwable failure) {
+    return failure instanceof UnavailableException && !(failure instanceof NodeLeftException);
+  }
+
+  private CompletionStage<Void> delete(String name, boolean isDamaged) {
     if (name.isEmpty()) {
-      table.forEach(object, select);
-    } else {
-      table.ofName(object, name).forEach(select);
+      return onScanner(
+          () -> change.applyTo(engine.table().scans().names(object), this::select, IN_PART));
     }
-    int deleted = withContent.size();
-    return new ObjectChange(life.objects(), new Update.Delete(), request, operations)
-        .applyTo(List.copyOf(toDelete), "the object was only partly deleted; repeat the deletion")
-        .thenApply(done -> deleted);
+    // This may be an event loop, which must not read the disk.
+    List<CrdtHandle> inMemory = engine.table().here(object, name);
+    if (isDamaged) {
+      return unlessLate(() -> {
+        deleteDamaged(name);
+        return CompletableFuture.completedStage(null);
+      });
+    }
+    return inMemory.isEmpty() && engine.table().mayHaveStored(object)
+        ? onScanner(() -> change.applyTo(select(name), IN_PART))
+        : unlessLate(() -> change.applyTo(select(inMemory), IN_PART));
+  }
+
+  private CompletionStage<Void> onScanner(Supplier<CompletionStage<Void>> deletion) {
+    return engine.scan(() -> unlessLate(deletion)).thenCompose(deleted -> deleted);
+  }
+
+  private CompletionStage<Void> unlessLate(Supplier<CompletionStage<Void>> deletion) {
+    return deadline.isPast(life.node().clock())
+        ? CompletableFuture.failedStage(new DeadlinePassedException())
+        : deletion.get();
+  }
+
+  private List<CrdtKey> select(String name) {
+    if (engine.table().here(object, name).isEmpty()
+        && ++evicted > MIN_EVICTED
+        && engine.isHeapFull()) {
+      throw new UnsavedException(IN_PART + " in a minute: its tombstones fill this node's heap");
+    }
+    try {
+      return select(engine.table().ofName(object, name));
+    } catch (DamagedReplicaException damage) {
+      deleteDamaged(name);
+      return List.of();
+    }
+  }
+
+  /** If a peer has repaired the name meanwhile, it is deleted like any other. */
+  private void deleteDamaged(String name) {
+    withContent++;
+    damaged.add(engine
+        .deleteDamaged(object, name)
+        .thenCompose(deleted -> deleted
+            ? CompletableFuture.completedStage(true)
+            : new Deletion(life, object, Deadline.NONE, request, new LongAdder())
+                .of(name)
+                .thenApply(count -> true)));
+  }
+
+  private List<CrdtKey> select(List<CrdtHandle> replicas) {
+    List<CrdtKey> keys = new ArrayList<>(1);
+    for (CrdtHandle replica : replicas) {
+      SessionRecords records = replica.sessions();
+      Published now = replica.published().asOf(life.node().clock().millis());
+      if (request != null && records != null && records.answerTo(request) != null) {
+        withContent++;
+      } else if (now.isLive() || now.isEmptyWithDeadline()) {
+        withContent += now.isLive() ? 1 : 0;
+        keys.add(replica.key());
+      }
+    }
+    return keys;
   }
 }

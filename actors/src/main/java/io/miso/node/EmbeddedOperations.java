@@ -22,6 +22,7 @@ import io.miso.node.operation.WatchedNames;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -139,6 +140,11 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public SortedMap<String, Integer> objects(String function) {
     return node.objects(function);
+  }
+
+  @Override
+  public List<Map.Entry<String, Integer>> objects(String function, String after, int limit) {
+    return node.objects(function, after, limit);
   }
 
   @Override

@@ -3,13 +3,17 @@ package io.miso.node;
 import io.miso.node.actor.Life;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.TableScans;
 import io.miso.node.engine.types.DataTypes;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -24,17 +28,27 @@ record Expiration(
     Engine engine = life.objects();
     return engine
         .ensureRestored(object, "")
-        .thenCompose(restored -> engine.scan(() -> {
-          long nowMs = life.node().clock().millis();
-          return engine.table().keys(object, handle -> mayExpire(handle, nowMs));
-        }))
-        .thenCompose(keys -> deadline.isPast(life.node().clock())
-            ? CompletableFuture.failedStage(new DeadlinePassedException())
-            : new ObjectChange(engine, end, null, operations)
-                .applyTo(
-                    keys,
-                    "the expiry time was set on only some CRDTs of the object; repeat the call")
-                .thenApply(done -> keys.size()));
+        .thenCompose(restored -> engine.scan(() -> applyToAll(engine)))
+        .thenCompose(changed -> changed);
+  }
+
+  private CompletionStage<Integer> applyToAll(Engine engine) {
+    if (deadline.isPast(life.node().clock())) {
+      return CompletableFuture.failedStage(new DeadlinePassedException());
+    }
+    TableScans scans = engine.table().scans();
+    AtomicInteger selected = new AtomicInteger();
+    return new ObjectChange(engine, end, null, operations)
+        .applyTo(
+            scans.names(object),
+            name -> {
+              long nowMs = life.node().clock().millis();
+              List<CrdtKey> keys = scans.keys(object, name, handle -> mayExpire(handle, nowMs));
+              selected.addAndGet(keys.size());
+              return keys;
+            },
+            "the expiry time was set on only some CRDTs of the object; repeat the call")
+        .thenApply(done -> selected.get());
   }
 
   private static boolean mayExpire(CrdtHandle handle, long nowMs) {

@@ -5,10 +5,8 @@ import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.actor.Life;
 import io.miso.node.actor.Lives;
 import io.miso.node.engine.Engine;
-import io.miso.node.engine.LifeCycle;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.function.FunctionUse;
 import io.miso.node.operation.BatchOutcome;
@@ -36,6 +34,7 @@ import io.miso.node.operation.WatchedNames;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.state.Inventory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +142,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public @Nullable Object way(CrdtKey key) {
-    return lives.objects().lifeCycle(key) == LifeCycle.ACTIVE ? lives.table().here(key) : null;
+    return lives.objects().active(key);
   }
 
   BatchCalls batches() {
@@ -277,13 +276,19 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     renew(object.function());
-    Life life = lives.current();
-    return life.objects()
-        .ensureRestored(object, "")
-        .thenCompose(restored -> life.objects().scan(() -> {
-          long nowMs = life.node().clock().millis();
-          return life.objects().table().keys(object, handle -> CrdtTable.isListed(handle, nowMs));
-        }));
+    Engine engine = lives.objects();
+    return engine.ensureRestored(object, "").thenCompose(restored -> engine.list(object));
+  }
+
+  @Override
+  public List<Map.Entry<String, Integer>> objects(String function, String after, int limit) {
+    List<Map.Entry<String, Integer>> page = new ArrayList<>();
+    lives
+        .table()
+        .scans()
+        .objects(
+            function, after, (id, crdts) -> page.size() < limit && page.add(Map.entry(id, crdts)));
+    return page;
   }
 
   @Override

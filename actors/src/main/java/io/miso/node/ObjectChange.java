@@ -12,10 +12,12 @@ import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one update to many CRDTs of an object, a window at a time. It is not atomic: some may be refused while others change. */
@@ -46,28 +48,54 @@ final class ObjectChange {
    * @param inPart the message for the case that only some were changed
    */
   CompletionStage<Void> applyTo(List<CrdtKey> keys, String inPart) {
-    CompletionStage<Void> all = applyToWindow(keys, 0);
-    for (int next = WINDOW; next < keys.size(); next += WINDOW) {
-      int from = next;
-      all = all.thenCompose(done -> engine.scan(() -> applyToWindow(keys, from)))
-          .thenCompose(window -> window);
-    }
-    return all.thenRun(() -> {
-      // The disk may fail between two CRDTs. The result must not claim then that nothing changed.
-      if (refusal != null) {
-        throw anyApplied || unsaved != null
-            ? new UnsavedException(inPart + ": " + refusal.message())
-            : new UnavailableException(refusal.message());
-      }
-      if (unsaved != null) {
-        throw new UnsavedException(unsaved.message());
-      }
-    });
+    return applyToWindow(keys).thenRun(() -> check(inPart));
   }
 
-  private CompletionStage<Void> applyToWindow(List<CrdtKey> keys, int from) {
+  /**
+   * Like {@link #applyTo}, for the CRDTs under some names. Call it on the engine's scanner.
+   *
+   * @param select returns the CRDTs to change under a name; runs on the scanner
+   */
+  CompletionStage<Void> applyTo(
+      Iterator<String> names, Function<String, List<CrdtKey>> select, String inPart) {
+    CompletableFuture<Void> all = new CompletableFuture<>();
+    nextWindow(names, select, all);
+    return all.thenRun(() -> check(inPart));
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // a failure completes the given future
+  private void nextWindow(
+      Iterator<String> names, Function<String, List<CrdtKey>> select, CompletableFuture<Void> all) {
+    List<CrdtKey> keys = new ArrayList<>();
+    for (int i = 0; i < WINDOW && names.hasNext(); i++) {
+      keys.addAll(select.apply(names.next()));
+    }
+    boolean isLast = !names.hasNext();
+    applyToWindow(keys)
+        .thenCompose(done -> isLast
+            ? CompletableFuture.completedFuture(all.complete(null))
+            : engine.scan(() -> {
+              nextWindow(names, select, all);
+              return true;
+            }))
+        .exceptionally(all::completeExceptionally);
+  }
+
+  private void check(String inPart) {
+    // The disk may fail between two CRDTs. The result must not claim then that nothing changed.
+    if (refusal != null) {
+      throw anyApplied || unsaved != null
+          ? new UnsavedException(inPart + ": " + refusal.message())
+          : new UnavailableException(refusal.message());
+    }
+    if (unsaved != null) {
+      throw new UnsavedException(unsaved.message());
+    }
+  }
+
+  private CompletionStage<Void> applyToWindow(List<CrdtKey> keys) {
     List<CompletableFuture<Outcome>> replies = new ArrayList<>();
-    for (CrdtKey key : keys.subList(from, Math.min(keys.size(), from + WINDOW))) {
+    for (CrdtKey key : keys) {
       CompletableFuture<Outcome> reply = new CompletableFuture<>();
       operations.increment();
       replies.add(reply);

@@ -144,7 +144,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             + " in the meantime, so they are exported to {} instead.",
         old.node().id(),
         node.id(),
-        old.held().size(),
+        old.node().crdts().functions().stream()
+            .mapToInt(old.node().crdts()::count)
+            .sum(),
         node.settings().exportDirectory());
     ending.add(old);
     timers.startSingleTimer(old.node().id(), new Quiet(old), QUIET_AFTER);

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.EvictedReplicas.Stored;
+import io.miso.node.engine.table.StoredName;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.runtime.Mailbox;
@@ -45,6 +45,11 @@ final class Backlog {
     /** The requests have waited long enough for memory. */
     private boolean overdue;
 
+    /** Set if the name's stored state cannot be read. Requests are refused unless their fetch repairs it. */
+    private @Nullable StoredName damaged;
+
+    private boolean keepsDamage;
+
     /** While above 0, the name's replicas stay in memory. */
     private int pins;
 
@@ -52,6 +57,9 @@ final class Backlog {
       return loading || fetching || throttled;
     }
   }
+
+  /** @param evicted the number of the object's evicted replicas, if it was not known */
+  private record Loaded(int evicted, StoredName name) {}
 
   private final ObjectCore object;
   private final Shard shard;
@@ -107,6 +115,12 @@ final class Backlog {
           return false;
         }
         entry = fetch(name);
+      } else if (entry != null && entry.damaged != null) {
+        request.refuse(new Refused(
+            Reason.UNAVAILABLE,
+            "",
+            String.valueOf(requireNonNull(entry.damaged.damage()).getMessage())));
+        return false;
       } else if (writes
           && (entry == null || !entry.overdue)
           && shard.throttle.holds(object, name)) {
@@ -202,6 +216,29 @@ final class Backlog {
     next.run();
   }
 
+  /** Returns null unless the name was just found to be damaged. */
+  @Nullable
+  StoredName damaged(String name) {
+    Name entry = names.get(name);
+    return entry == null ? null : entry.damaged;
+  }
+
+  /** Remembers damage under a name that has other replicas in memory, and therefore will not be read again. */
+  void keepDamaged(String name, StoredName damaged) {
+    Name entry = entry(name);
+    entry.damaged = damaged;
+    entry.keepsDamage = true;
+    entry.pins++;
+  }
+
+  /** Admits requests again. The caller has pinned the name. */
+  void repaired(String name) {
+    Name entry = requireNonNull(names.get(name));
+    entry.damaged = null;
+    entry.pins -= entry.keepsDamage ? 1 : 0;
+    entry.keepsDamage = false;
+  }
+
   /** Keeps a name in memory until the returned action runs. */
   Runnable pin(String name) {
     entry(name).pins++;
@@ -217,7 +254,7 @@ final class Backlog {
   static boolean isOffHeap(ObjectCore object, String name) {
     CrdtHandle replica = object.replicas.any(name);
     return replica == null
-        ? !name.equals(WHOLE_OBJECT) && object.scope().table().hasEvicted(object.replicas, name)
+        ? !name.equals(WHOLE_OBJECT) && object.scope().table().needsDisk(object.replicas, name)
         : isSlowToUnpack(replica.published());
   }
 
@@ -230,19 +267,25 @@ final class Backlog {
     if (!entry.loading) {
       entry.loading = true;
       CrdtHandle packed = object.replicas.any(name);
-      int era = object.function.era;
-      long steadyMs = shard.clock.steadyMillis();
+      boolean needsCount = !object.replicas.knowsEvicted();
       shard.offload(
           worker,
           () -> {
-            if (packed == null) {
-              return shard.scope.table().readEvicted(object.replicas, name, steadyMs);
+            if (packed != null) {
+              var unused = packed.published().state();
+              return new Loaded(0, StoredName.NONE);
             }
-            var unused = packed.published().state();
-            return List.<Stored>of();
+            return new Loaded(
+                needsCount ? shard.scope.durability().stored().count(object.key()) : 0,
+                shard.scope.table().read(object.key(), name));
           },
-          stored -> {
-            object.install(stored, era == object.function.era);
+          loaded -> {
+            object.countEvicted(loaded.evicted());
+            if (loaded.name().damage() == null) {
+              object.install(loaded.name());
+            } else {
+              entry.damaged = loaded.name();
+            }
             entry.loading = false;
             entry.loaded = true;
             resume(name, entry);
@@ -316,7 +359,8 @@ final class Backlog {
       if (names.isEmpty()) {
         shard.waiting.remove(this);
       }
-      object.noLongerWaiting(name, entry.fetched);
+      // An absent replica would remember the fetch, and hide the damage.
+      object.noLongerWaiting(name, entry.fetched && entry.damaged == null);
     }
   }
 }

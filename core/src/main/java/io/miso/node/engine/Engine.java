@@ -1,5 +1,7 @@
 package io.miso.node.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.SessionRecords;
@@ -10,6 +12,8 @@ import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.SavedCopies;
 import io.miso.node.engine.table.SavedCrdt;
+import io.miso.node.engine.table.StoredName;
+import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.NodeId;
@@ -22,6 +26,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Transaction;
+import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
@@ -31,10 +36,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,12 +60,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Futures complete on an event loop or on the commit thread, so their callbacks must not block.
  */
 public final class Engine {
-  /** The heap per evicted replica that the first anti-entropy round allocates and keeps. */
-  private static final long DIGEST_BYTES = 30;
 
   /** A watch may always load this many evicted CRDTs. */
   private static final long MIN_WATCHED = 10_000;
 
+  /** A list may always have this many evicted CRDTs. */
+  private static final long MIN_LISTED = 100_000;
+
+  /** A replica takes about as much heap as this many entries of a list. */
+  private static final int LISTED_PER_REPLICA = 10;
+
+  private static final int MAX_REPAIRS = 1_000;
+  private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(5);
   private static final int MAX_EXPIRED_LOADS = 5_000;
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration NAME_INDEX_IDLE = Duration.ofMinutes(1);
@@ -105,27 +118,45 @@ public final class Engine {
     Arrays.setAll(shards, index -> new Shard(index, scope, uses, host, workers));
   }
 
-  /** Adds what an earlier process left on disk. Call this before any operation. */
+  /** Adds what an earlier process left on disk. Call this before any operation. Reads the disk. */
   public void load(SavedCopies saved) {
-    saved.aside().forEach((function, evicted) -> {
-      table.start(function, evicted, scope.durability(), scope.versions().next());
-      scope.replication().held(function);
-    });
+    StoredReplicas stored = scope.durability().stored();
+    table.start(stored).forEach(scope.replication()::held);
+    Map<ObjectKey, Map<String, List<SavedCrdt>>> objects = new LinkedHashMap<>();
     for (SavedCrdt each : saved.copies()) {
-      Shard shard = shard(each.key().object());
-      shard.tell(() -> shard.open(each.key().object()).installAtStartup(each));
+      objects
+          .computeIfAbsent(each.key().object(), object -> new LinkedHashMap<>())
+          .computeIfAbsent(each.key().name(), name -> new ArrayList<>(1))
+          .add(each);
     }
+    // All reads come first, because storage may checkpoint a replica as soon as it is installed.
+    List<Runnable> installs = new ArrayList<>();
+    objects.forEach((key, names) -> {
+      int evicted = table.mayHaveStored(key) ? stored.count(key) : 0;
+      Map<String, StoredName> indexed = new HashMap<>();
+      if (evicted > 0) {
+        names.keySet().forEach(name -> indexed.put(name, table.read(key, name)));
+      }
+      installs.add(() -> onObject(key, object -> {
+        object.countEvicted(evicted);
+        names.forEach((name, replicas) ->
+            object.installAtStartup(replicas, indexed.getOrDefault(name, StoredName.NONE)));
+      }));
+    });
+    installs.forEach(Runnable::run);
   }
 
   private Core<Runnable> startHousekeeping(Runner<Runnable> runner, FunctionUses uses) {
     runner.tellEvery("expire", EXPIRY_INTERVAL, () -> {
-      scope.heap().reserve(DIGEST_BYTES * table.undigested());
       table.trimDigests();
       for (CrdtKey key : table.expiredEvicted(scope.clock().millis(), MAX_EXPIRED_LOADS)) {
         // Loading a replica hides its expired data.
         onObject(key.object(), object -> object.whenLoaded(List.of(key.name()), () -> {}));
       }
     });
+    if (scope.durability().keeps()) {
+      runner.tellEvery("repair", REPAIR_INTERVAL, this::repairDamaged);
+    }
     runner.tellEvery("trim", scope.sweepInterval(), () -> {
       table.trimEras();
       scope.intervals().evictUnused(uses::isKnown, table::hasContent);
@@ -150,7 +181,59 @@ public final class Engine {
     };
   }
 
+  /** Fetches damaged replicas from peers, as a read would. */
+  private void repairDamaged() {
+    for (CrdtKey key : scope.durability().stored().damaged(MAX_REPAIRS)) {
+      if (!scope.replication().holders(key.object().function()).holding().isEmpty()) {
+        onObject(key.object(), object -> {
+          object.backlog().whenAdmitted(List.of(key.name()), Request.internal(same -> {}), false);
+          object.release();
+        });
+      }
+    }
+  }
+
+  /** Deletes the replicas under a name if they are damaged. Completes with false if they are not. */
+  public CompletableFuture<Boolean> deleteDamaged(ObjectKey key, String name) {
+    CompletableFuture<Boolean> reply = new CompletableFuture<>();
+    shard(key).enqueue(key, Request.of(reply, object -> {
+      object.backlog().whenLoaded(List.of(name), () -> {
+        boolean deleted = object.replaceDamaged(name, () -> {});
+        scope.durability().whenSafe(isSafe -> {
+          if (isSafe || !deleted) {
+            reply.complete(deleted);
+          } else {
+            reply.completeExceptionally(new UnsavedException(Operation.UNSAVED.message()));
+          }
+        });
+      });
+      object.release();
+    }));
+    return reply;
+  }
+
+  /** Returns true if replicas enter memory faster than they are evicted, so that peers' states should wait. */
+  public boolean isEvictionBehind() {
+    return Arrays.stream(shards).anyMatch(shard -> shard.evictor.isBehind());
+  }
+
+  public boolean isHeapFull() {
+    return scope.heap().isFull();
+  }
+
+  /** Lists the CRDTs of an object that have content. Fails with a {@link LimitException} if the list would not fit into the heap. */
+  public CompletableFuture<List<CrdtKey>> list(ObjectKey object) {
+    return scan(() -> {
+      long nowMs = scope.clock().millis();
+      long max = LISTED_PER_REPLICA * Math.min(Integer.MAX_VALUE, scope.heap().spareReplicas());
+      return table
+          .scans()
+          .keys(object, replica -> CrdtTable.isListed(replica, nowMs), Math.max(MIN_LISTED, max));
+    });
+  }
+
   public CrdtTable table() {
+
     return table;
   }
 
@@ -232,19 +315,27 @@ public final class Engine {
       // The pin of the whole object stops evictions from it.
       Runnable unpin = core.backlog().pin(Backlog.WHOLE_OBJECT);
       Consumer<List<String>> load = evicted -> core.whenLoaded(evicted, () -> {
-        loaded.complete(null);
+        evicted.stream()
+            .map(core.backlog()::damaged)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .ifPresentOrElse(
+                damaged -> loaded.completeExceptionally(requireNonNull(damaged.damage())),
+                () -> loaded.complete(null));
         unpin.run();
       });
       if (names instanceof WatchedNames.One one) {
         load.accept(List.of(one.name()));
-      } else if (table.countEvicted(object) == 0) {
+      } else if (core.replicas.evicted() == 0) {
         load.accept(List.of());
       } else {
         String prefix = names instanceof WatchedNames.Prefix some ? some.prefix() : "";
         long max =
             Math.min(Integer.MAX_VALUE, Math.max(MIN_WATCHED, scope.heap().spareReplicas()));
         shard.offload(
-            workers.scanner(), () -> table.evictedNames(object, prefix, max + 1), evicted -> {
+            workers.scanner(),
+            () -> table.scans().evictedNames(object, prefix, max + 1),
+            evicted -> {
               if (evicted.size() <= max) {
                 load.accept(evicted);
               } else {
@@ -287,7 +378,8 @@ public final class Engine {
 
   /** Gives rights of a bounded counter to a peer. Without content there is nothing to give. */
   public void give(CrdtKey key, GiveRights gift) {
-    if (table.hasContent(key)) {
+    CrdtHandle counter = table.here(key);
+    if (counter != null && counter.hasContent()) {
       onObject(key.object(), object -> object.apply(new Request.OnCrdt(key, gift, 1)));
     } else {
       gift.reply().complete(null);
@@ -432,7 +524,14 @@ public final class Engine {
     flush(key.object(), key, () -> {});
   }
 
-  /** Returns the state of a replica, as an event loop last left it. For diagnostics and tests. */
+  /** Returns the replica if it has an actor, and otherwise null. */
+  public @Nullable CrdtHandle active(CrdtKey key) {
+    return table.here(key) instanceof Replica replica && replica.state() == LifeCycle.ACTIVE
+        ? replica
+        : null;
+  }
+
+  /** Returns the state of a replica, as an event loop last left it. For diagnostics and tests; may read the disk. */
   public LifeCycle lifeCycle(CrdtKey key) {
     if (table.here(key) instanceof Replica replica) {
       return replica.state();

@@ -6,10 +6,11 @@ import io.miso.node.engine.LifeCycle.Event;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.EvictedReplicas.Stored;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.ObjectReplicas;
 import io.miso.node.engine.table.SavedCrdt;
+import io.miso.node.engine.table.StoredName;
+import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -47,7 +48,7 @@ final class ObjectCore {
   /** The number of replicas with pending changes. */
   int unsent;
 
-  /** The number of CRDTs with content, including evicted ones. */
+  /** The number of CRDTs with content, including evicted ones once their number is known. */
   private int crdts;
 
   /** True while the function counts this object as occupied. */
@@ -65,8 +66,6 @@ final class ObjectCore {
   ObjectCore(Shard.Function function, ObjectKey key) {
     this.function = function;
     this.replicas = scope().table().open(key);
-    this.crdts = scope().table().countEvicted(key);
-    this.occupied = crdts > 0;
   }
 
   ObjectKey key() {
@@ -195,6 +194,50 @@ final class ObjectCore {
   }
 
   private boolean joinNow(Incoming theirs) {
+    StoredName damaged = backlog == null ? null : backlog.damaged(theirs.key().name());
+    if (damaged == null) {
+      return joinIntact(theirs);
+    }
+    // A delta is no value. The full state that repairs the replica, or anti-entropy, includes it.
+    boolean[] joined = {true};
+    if (theirs.isFull() && damaged.keys().contains(theirs.key())) {
+      replaceDamaged(theirs.key().name(), () -> joined[0] = joinIntact(theirs));
+    }
+    return joined[0];
+  }
+
+  /**
+   * Removes the damaged replicas of a pinned name, in one commit with the changes of an action. A
+   * successor writes under a new replica id. Returns false if the name is not damaged.
+   */
+  boolean replaceDamaged(String name, Runnable successor) {
+    StoredName damaged = backlog().damaged(name);
+    if (damaged == null) {
+      return false;
+    }
+    backlog().repaired(name);
+    scope().durability().atOnce(() -> {
+      for (CrdtKey crdt : damaged.keys()) {
+        replicas.hide(crdt);
+        scope().durability().stored().discard(crdt);
+      }
+      successor.run();
+    });
+    for (Digest each : damaged.digests()) {
+      forgetEvicted(each);
+      shard().dropped.add(this, each.key());
+    }
+    return true;
+  }
+
+  private void forgetEvicted(Digest replica) {
+    crdts--;
+    if (scope().table().forgetEvicted(replicas, replica)) {
+      scope().replication().released(key().function());
+    }
+  }
+
+  private boolean joinIntact(Incoming theirs) {
     CrdtKey crdt = theirs.key();
     Replica known = find(crdt);
     if ((known == null || known.state() == LifeCycle.ABSENT) && isObsolete(theirs)) {
@@ -229,41 +272,73 @@ final class ObjectCore {
     release();
   }
 
-  /**
-   * Takes over replicas that were read from disk.
-   *
-   * @param sameEra false if the function stopped running here while they were read
-   */
-  void install(List<Stored> stored, boolean sameEra) {
-    List<Replica> loaded = new ArrayList<>(stored.size());
-    for (Stored each : stored) {
-      Published state = sameEra ? each.state() : each.state().restored(false);
-      Replica replica = new Replica(this, each.key(), state, LifeCycle.EVICTED);
-      // Peers may have received it before it was evicted.
-      replica.share();
-      replica.on(Event.LOAD);
-      loaded.add(replica);
+  /** Sets the number of evicted replicas that was read from disk, unless it is known already. */
+  void countEvicted(int evicted) {
+    if (!replicas.knowsEvicted()) {
+      replicas.setEvicted(evicted);
+      crdts = evicted;
+      occupied = evicted > 0;
     }
-    scope().table().loaded(replicas, loaded);
-    for (int i = 0; i < loaded.size(); i++) {
-      stored.get(i).loaded().accept(loaded.get(i));
-      if (loaded.get(i).published().expires()) {
-        loaded.get(i).updater().expire();
+  }
+
+  /** Takes over the replicas of a name that were read from disk. */
+  void install(StoredName stored) {
+    if (stored.replicas().isEmpty()) {
+      return;
+    }
+    List<Replica> loaded = new ArrayList<>(stored.replicas().size());
+    for (int i = 0; i < stored.replicas().size(); i++) {
+      SavedCrdt saved = stored.replicas().get(i);
+      boolean isFetched =
+          scope().table().wasFetched(replicas, stored.digests().get(i), function.era);
+      Replica replica =
+          new Replica(this, saved.key(), withNewVersion(saved, isFetched), LifeCycle.EVICTED);
+      replica.on(Event.LOAD);
+      saved.loaded().accept(replica);
+      loaded.add(replica);
+      shard().evictor.entered();
+    }
+    scope().table().loaded(replicas, loaded, stored.digests());
+    for (Replica replica : loaded) {
+      if (replica.published().expires()) {
+        replica.updater().expire();
       }
     }
   }
 
-  /** Takes over a replica that storage read at startup. It still needs its initial fetch. */
-  void installAtStartup(SavedCrdt saved) {
-    String name = saved.key().name();
-    long steadyMs = shard().clock.steadyMillis();
-    if (Backlog.isOffHeap(this, name)) {
-      install(scope().table().readEvicted(replicas, name, steadyMs), true);
-    }
+  /** The disk does not say what peers have sent or received, so the state counts as joined from a peer. */
+  private Published withNewVersion(SavedCrdt saved, boolean isFetched) {
     long version = scope().versions().next();
-    Published state = new Published(
-            saved.state(), false, version, version, saved.replica(), steadyMs)
-        .asOf(shard().clock.millis());
+    return new Published(
+        saved.state(),
+        isFetched,
+        version,
+        version,
+        saved.replica(),
+        shard().clock.steadyMillis());
+  }
+
+  /**
+   * Takes over the replicas of a name that storage read at startup. They still need their initial fetch.
+   *
+   * @param stored the indexed checkpoints under the name; older states of these replicas, or other types
+   */
+  void installAtStartup(List<SavedCrdt> saved, StoredName stored) {
+    if (stored.damage() == null) {
+      List<CrdtKey> keys = saved.stream().map(SavedCrdt::key).toList();
+      install(stored.without(keys));
+      saved.forEach(this::installAtStartup);
+      stored.digests().stream()
+          .filter(each -> keys.contains(each.key()))
+          .forEach(this::forgetEvicted);
+    } else {
+      saved.forEach(this::installAtStartup);
+      backlog().keepDamaged(saved.get(0).key().name(), stored);
+    }
+  }
+
+  private void installAtStartup(SavedCrdt saved) {
+    Published state = withNewVersion(saved, false).asOf(shard().clock.millis());
     Replica replica = new Replica(this, saved.key(), state, LifeCycle.ABSENT);
     replica.on(state.isLive() ? Event.FILL : Event.EMPTY);
     saved.loaded().accept(replica);
@@ -463,6 +538,7 @@ final class ObjectCore {
     }
     if (before.version() == 0) {
       shard().absent.remove(replica);
+      shard().evictor.entered();
       if (scope().table().created(replicas, replica)) {
         scope().replication().held(key().function());
       }
@@ -509,6 +585,10 @@ final class ObjectCore {
     CrdtKey crdt = replica.key();
     Published last = replica.published();
     crdts -= last.isLive() ? 1 : 0;
+    boolean mayBeStored = scope().durability().keeps();
+    if (mayBeStored) {
+      replicas.hide(crdt);
+    }
     boolean wasLast = scope().table().drop(replicas, replica);
     shard().expiries.remove(replica);
     if (backlog != null) {
@@ -520,6 +600,9 @@ final class ObjectCore {
       shard().sessions.forget(replica);
     }
     scope().dropped(replica);
+    if (mayBeStored) {
+      shard().dropped.add(this, crdt);
+    }
     if (wasLast) {
       scope().replication().released(crdt.object().function());
     }
@@ -528,12 +611,12 @@ final class ObjectCore {
   /** Moves a passivated replica without pending changes to disk. Returns false if it has to stay. */
   boolean evict(Replica replica) {
     int era = replica.published().restored() ? function.era : function.era - 1;
-    if (isPinned(Backlog.WHOLE_OBJECT)
-        || !scope().table().evict(replicas, replica, scope().durability(), era)) {
+    if (isPinned(Backlog.WHOLE_OBJECT) || !scope().table().evict(replicas, replica, era)) {
       return false;
     }
     shard().expiries.remove(replica);
     shard().sessions.forget(replica);
+    scope().versions().dropped(replica.published().version());
     replica.on(Event.EVICT);
     return true;
   }
@@ -547,7 +630,11 @@ final class ObjectCore {
     if (backlog != null && backlog.isEmpty()) {
       backlog = null;
     }
-    if (backlog == null && actor == null && !fetched && replicas.isEmpty()) {
+    if (backlog == null
+        && actor == null
+        && !fetched
+        && replicas.isEmpty()
+        && !replicas.hidesAny()) {
       shard().remove(this);
     }
   }

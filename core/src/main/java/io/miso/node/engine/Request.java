@@ -6,6 +6,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.UnavailableException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -35,7 +36,10 @@ interface Request {
             switch (refused.reason()) {
               case BUSY -> new BusyException(refused.message());
               case LIMIT -> new LimitException(refused.message());
-              default -> new NodeLeftException();
+              default ->
+                refused.equals(Shard.STOPPED)
+                    ? new NodeLeftException()
+                    : new UnavailableException(refused.message());
             });
       }
     };

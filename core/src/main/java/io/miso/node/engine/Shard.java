@@ -68,6 +68,8 @@ final class Shard {
   final ExpiryQueue expiries;
   final Throttle throttle;
   final Sweeper sweeper;
+  final Evictor evictor;
+  final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
   final SessionIndex sessions = new SessionIndex();
   final Set<ObjectActor> active = new LinkedHashSet<>();
@@ -99,6 +101,7 @@ final class Shard {
     this.actor = new Actor(clock, null, this::onStop);
     this.expiries = new ExpiryQueue(clock);
     this.throttle = new Throttle(this);
+    this.evictor = new Evictor(this);
     this.sweeper = new Sweeper(this);
     startTimers();
     this.loop = host.loop(index);

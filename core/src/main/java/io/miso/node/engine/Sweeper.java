@@ -1,18 +1,14 @@
 package io.miso.node.engine;
 
-import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.engine.tombstone.PeersWithCopy;
 import io.miso.node.engine.tombstone.Unwanted;
 import io.miso.node.identity.NodeId;
-import io.miso.node.operation.ObjectKey;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +26,6 @@ final class Sweeper {
   /** Per pass and function, this many replicas are loaded, and confirmed with peers, to be handed over. */
   private static final int MAX_HANDED_OVER = 1_000;
 
-  /** A larger state is encoded on a worker. */
-  private static final long MAX_PACKED_ON_LOOP = 4 * 1024;
-
   /** A peer's confirmation is valid for this many heartbeats. */
   private static final int FRESH_HEARTBEATS = 2;
 
@@ -49,11 +42,34 @@ final class Sweeper {
   private int confirming;
   private int visitsLeft;
   private boolean running;
+  private boolean startRequested;
+
+  /** True while the pass waits for checkpoints. */
+  private boolean paused;
 
   Sweeper(Shard shard) {
     this.shard = shard;
     this.scope = shard.scope;
     this.unwanted = new Unwanted(scope.settings().functions().dropAfter());
+  }
+
+  /** Starts a pass after the current message, unless one is running. */
+  void startSoon() {
+    if (!running && !startRequested) {
+      startRequested = true;
+      shard.actor.tell(() -> {
+        startRequested = false;
+        start();
+      });
+    }
+  }
+
+  /** Continues a pass that waits for checkpoints. */
+  void resume() {
+    if (paused) {
+      paused = false;
+      nextSlice();
+    }
   }
 
   /** Starts a pass, unless one is running. */
@@ -87,25 +103,17 @@ final class Sweeper {
   private void loadSome(String function) {
     shard.offload(
         shard.workers.scanner(),
-        () -> {
-          Map<ObjectKey, List<String>> some = new LinkedHashMap<>();
-          int left = MAX_HANDED_OVER;
-          for (ObjectKey key : scope.table().aside(function).keySet()) {
-            if (left > 0 && shard.owns(key)) {
-              List<String> evicted = scope.table().evictedNames(key, "", left);
-              some.put(key, evicted);
-              left -= evicted.size();
-            }
-          }
-          return some;
-        },
+        () -> scope.table().scans().someEvicted(function, shard::owns, MAX_HANDED_OVER),
         some -> some.forEach((key, evicted) -> shard.open(key).whenLoaded(evicted, () -> {})));
   }
 
   private void slice() {
     for (visitsLeft = SLICE; visitsLeft > 0; visitsLeft--) {
       ObjectCore current = object;
-      if (current != null && names.hasNext()) {
+      if (shard.evictor.isSaturated()) {
+        paused = true;
+        return;
+      } else if (current != null && names.hasNext()) {
         current
             .replicas
             .ofName(names.next().key().name())
@@ -123,10 +131,24 @@ final class Sweeper {
         confirming = 0;
       } else {
         object = null;
-        running = false;
+        end();
         return;
       }
     }
+    nextSlice();
+  }
+
+  /** Ends the pass once its last evictions are done. */
+  private void end() {
+    shard.evictor.flush();
+    paused = !shard.evictor.isIdle();
+    if (!paused) {
+      running = false;
+      shard.evictor.sweepEnded();
+    }
+  }
+
+  private void nextSlice() {
     // The holders may change before the next slice, and a tombstone must not be dropped without a
     // new holder's acknowledgement.
     shard.actor.tell(() -> {
@@ -171,22 +193,8 @@ final class Sweeper {
       }
     } else if ((unchanged && replica.published().endsUse())
         || ((tight || replica.published().isPacked()) && replica.mayLeave())) {
-      shrink(replica);
-    }
-  }
-
-  private void shrink(Replica replica) {
-    visitsLeft -= SHRINK_COST;
-    if (scope.durability().keeps() && replica.object.evict(replica)) {
-      scope.heap().left();
-    } else if (replica.mayPack()) {
-      Published state = replica.published();
-      if (state.weight() <= MAX_PACKED_ON_LOOP) {
-        state.pack();
-      } else {
-        shard.workers.scanner().tell(state::pack);
-      }
-      scope.heap().left();
+      visitsLeft -= SHRINK_COST;
+      shard.evictor.shrink(replica);
     }
   }
 

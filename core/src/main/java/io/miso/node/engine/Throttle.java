@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Delays writes while memory is short and relief is near: a commit of the unsaved replicas, or evictions from a full heap. */
+/** Delays writes while memory is short and relief is near: a commit of the unsaved replicas, or evictions. */
 final class Throttle {
   /** Bounds the size and duration of one commit, whatever the heap. */
   private static final long MAX_UNSAVED = 100_000;
@@ -32,7 +32,7 @@ final class Throttle {
 
   /** Returns false if no write has to wait. */
   boolean mayHold() {
-    return hasTooManyUnsaved() || heap.isFull();
+    return isStorageBehind() || heap.isFull();
   }
 
   boolean holds(ObjectCore object, String name) {
@@ -45,12 +45,13 @@ final class Throttle {
       return WAIT_FOR_HEAP_MS;
     }
     // A replica that is unsaved already needs no more memory for another change.
-    return hasTooManyUnsaved() && (replica == null || replica.isSaved()) ? WAIT_FOR_COMMIT_MS : 0;
+    return isStorageBehind() && (replica == null || replica.isSaved()) ? WAIT_FOR_COMMIT_MS : 0;
   }
 
-  private boolean hasTooManyUnsaved() {
+  private boolean isStorageBehind() {
     Durability durability = shard.scope.durability();
-    return durability.unsaved() > Math.min(MAX_UNSAVED, heap.spareReplicas())
+    return (durability.unsaved() > Math.min(MAX_UNSAVED, heap.spareReplicas())
+            || shard.evictor.isBehind())
         && durability.refusal().isEmpty();
   }
 

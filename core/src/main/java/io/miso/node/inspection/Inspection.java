@@ -28,20 +28,32 @@ public final class Inspection {
 
   /** The default object of the function comes first, the others by their ids. */
   public Page<ShownObject> objects(String function, String search, int from, int most) {
-    String usual = ObjectKey.defaultOf(function).objectId();
-    List<ShownObject> all = inventory.objects(function).entrySet().stream()
-        .map(each -> new ShownObject(each.getKey(), each.getKey().equals(usual), each.getValue()))
-        .sorted((one, other) -> Boolean.compare(other.isDefault(), one.isDefault()))
-        .toList();
-    return Page.of(all, ShownObject::id, search, from, most);
+    ObjectKey usual = ObjectKey.defaultOf(function);
+    PageBuilder<ShownObject> page = new PageBuilder<>(search, from, most);
+    int inDefault = inventory.count(usual);
+    if (inDefault > 0) {
+      page.add(usual.objectId(), () -> List.of(new ShownObject(usual.objectId(), true, inDefault)));
+    }
+    inventory.forEachObject(function, "", (id, crdts) -> {
+      if (!id.equals(usual.objectId())) {
+        page.add(id, () -> List.of(new ShownObject(id, false, crdts)));
+      }
+      return true;
+    });
+    return page.build();
   }
 
   /** By name. */
   public Page<ShownCrdt> crdts(ObjectKey object, String search, int from, int most) {
-    Page<CrdtKey> page = Page.of(inventory.crdts(object), CrdtKey::name, search, from, most);
-    return new Page<>(
-        page.rows().stream().map(key -> new ShownCrdt(key, key.type().label())).toList(),
-        page.found());
+    PageBuilder<ShownCrdt> page = new PageBuilder<>(search, from, most);
+    inventory.forEachName(
+        object,
+        name -> page.add(
+            name,
+            () -> inventory.crdts(object, name).stream()
+                .map(key -> new ShownCrdt(key, key.type().label()))
+                .toList()));
+    return page.build();
   }
 
   /** The CRDT of a name, by the name of its type; empty where there is no such type. */

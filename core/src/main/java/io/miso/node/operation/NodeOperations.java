@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.StatusResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -152,6 +153,17 @@ public interface NodeOperations {
 
   /** The ids of a function's objects that have content on this node, each with the number of its CRDTs; asks no other node. */
   SortedMap<String, Integer> objects(String function);
+
+  /**
+   * Returns one page of {@link #objects(String)}, for functions with more objects than fit into memory.
+   *
+   * @param after the last id of the previous page, or empty for the first page
+   */
+  default List<Map.Entry<String, Integer>> objects(String function, String after, int limit) {
+    return objects(function).tailMap(after.isEmpty() ? "" : after + '\0').entrySet().stream()
+        .limit(limit)
+        .toList();
+  }
 
   /**
    * Watches CRDTs of an object: what there is once peers were asked about it, and then all that changes or comes into being.

@@ -26,6 +26,7 @@ import io.miso.node.security.Guard.Right;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -191,6 +192,12 @@ final class GuardedOperations implements NodeOperations {
   public SortedMap<String, Integer> objects(String function) {
     require(Right.READ, function);
     return node.objects(function);
+  }
+
+  @Override
+  public List<Map.Entry<String, Integer>> objects(String function, String after, int limit) {
+    require(Right.READ, function);
+    return node.objects(function, after, limit);
   }
 
   @Override

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,24 +38,50 @@ public final class Inventory {
     return table.get().functions().stream().sorted().toList();
   }
 
-  /** The ids of a function's objects, each with the number of its CRDTs. */
+  /** Returns the ids of all objects of a function, each with the number of its CRDTs. They must fit into memory. */
   public SortedMap<String, Integer> objects(String function) {
     SortedMap<String, Integer> objects = new TreeMap<>();
-    table.get().forEachHere(function, handle -> {
-      if (handle.hasContent()) {
-        objects.merge(handle.key().object().objectId(), 1, Integer::sum);
-      }
+    forEachObject(function, "", (id, crdts) -> {
+      objects.put(id, crdts);
+      return true;
     });
-    table
-        .get()
-        .aside(function)
-        .forEach((object, crdts) -> objects.merge(object.objectId(), crdts, Integer::sum));
     return objects;
   }
 
-  /** The CRDTs of an object, by name. */
+  /**
+   * Visits the ids of a function's objects, with the number of their CRDTs, in the order of their
+   * UTF-8 bytes and until the visitor returns false.
+   *
+   * @param after an id, or empty to start with the first object
+   */
+  public void forEachObject(String function, String after, BiPredicate<String, Integer> visitor) {
+    table.get().scans().objects(function, after, visitor);
+  }
+
+  /** Returns the number of an object's CRDTs. */
+  public int count(ObjectKey object) {
+    return table.get().scans().count(object);
+  }
+
+  /** Visits the names of an object's CRDTs in the order of their UTF-8 bytes. It reads no evicted state, so it may include a CRDT that has just expired. */
+  public void forEachName(ObjectKey object, Consumer<String> action) {
+    CrdtTable current = table.get();
+    current.scans().names(object).forEachRemaining(name -> {
+      List<CrdtHandle> inMemory = current.here(object, name);
+      if (inMemory.isEmpty() || inMemory.stream().anyMatch(this::hasContent)) {
+        action.accept(name);
+      }
+    });
+  }
+
+  /** Returns the CRDTs under a name. There are several only if their types conflict. */
+  public List<CrdtKey> crdts(ObjectKey object, String name) {
+    return table.get().scans().keys(object, name, this::hasContent);
+  }
+
+  /** Returns all CRDTs of an object, sorted by name. Their keys must fit into memory. */
   public List<CrdtKey> crdts(ObjectKey object) {
-    return table.get().keys(object, this::hasContent);
+    return table.get().scans().keys(object, this::hasContent, Long.MAX_VALUE);
   }
 
   private boolean hasContent(CrdtHandle handle) {

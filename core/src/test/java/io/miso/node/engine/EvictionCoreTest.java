@@ -188,7 +188,7 @@ final class EvictionCoreTest {
 
     assertThat(replication.held).endsWith("f");
     assertThat(objects.table().here(COUNTER)).isNull();
-    assertThat(objects.table().digests("f").live().count())
+    assertThat(objects.table().digests("f").evicted().count())
         .as("peers compare it")
         .isEqualTo(1);
     update(key("second", CrdtType.PNCOUNTER), new Update.CounterAdd(1));

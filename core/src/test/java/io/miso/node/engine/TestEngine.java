@@ -11,8 +11,10 @@ import io.miso.node.TestNodes;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.ForwardingDurability;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.RecordedReplication;
+import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.ObjectKey;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One engine with manual time, recorded peers and, optionally, a disk. */
@@ -48,10 +51,20 @@ final class TestEngine {
 
   /** Starts a node without peers, from what is on the disk. */
   TestEngine(String settings, @Nullable Storage storage) {
+    this(settings, storage, UnaryOperator.identity());
+  }
+
+  /** @param stored wraps the checkpoints, to observe or damage them */
+  TestEngine(String settings, @Nullable Storage storage, UnaryOperator<StoredReplicas> stored) {
     this.storage = storage;
     replication.isAlone = true;
-    objects =
-        time.start(settings, storage == null ? Durability.NONE : storage.node().durability());
+    objects = time.start(
+        settings,
+        storage == null
+            ? Durability.NONE
+            : ForwardingDurability.withStored(
+                storage.node().durability(),
+                stored.apply(storage.node().durability().stored())));
     engine = objects.way();
     idleActors = objects.runner().cores();
     if (storage != null) {

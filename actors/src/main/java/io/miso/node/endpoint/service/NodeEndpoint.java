@@ -23,7 +23,8 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import java.time.Duration;
-import java.util.SortedMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -63,13 +64,11 @@ record NodeEndpoint(NodeOperations operations, Requests requests, Duration defau
   public CompletionStage<ListObjectsResponse> listObjects(ListObjectsRequest request) {
     String function = requests.checked("function", request.getFunction());
     String defaultId = ObjectKey.defaultOf(function).objectId();
-    // The smallest id that comes after another one is that one and a character 0.
-    SortedMap<String, Integer> objects = operations
-        .objects(function)
-        .tailMap(request.getAfter().isEmpty() ? "" : request.getAfter() + '\0');
+    List<Map.Entry<String, Integer>> objects =
+        operations.objects(function, request.getAfter(), MOST_OBJECTS + 1);
     ListObjectsResponse.Builder response =
         ListObjectsResponse.newBuilder().setMore(objects.size() > MOST_OBJECTS);
-    objects.entrySet().stream()
+    objects.stream()
         .limit(MOST_OBJECTS)
         .forEach(object -> response.addObjects(ObjectEntry.newBuilder()
             .setObjectId(object.getKey())

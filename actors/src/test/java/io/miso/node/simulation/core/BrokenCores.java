@@ -14,6 +14,8 @@ import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.ForwardingDurability;
+import io.miso.node.engine.table.ForwardingStoredReplicas;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.tombstone.Holders;
@@ -126,16 +128,16 @@ final class BrokenCores {
     }
   }
 
-  /** A copy that left memory is taken for gone. */
-  static final class GoneWhenAside implements CoreVariant {
+  /** An evicted replica is taken for absent. */
+  static final class AbsentWhenEvicted implements CoreVariant {
     @Override
     public Durability durability(Durability sound) {
-      return new ForwardingDurability(sound) {
+      return ForwardingDurability.withStored(sound, new ForwardingStoredReplicas(sound.stored()) {
         @Override
-        public @Nullable SavedCrdt read(long place) {
-          return null;
+        public List<SavedCrdt> read(ObjectKey object, String name) {
+          return List.of();
         }
-      };
+      });
     }
   }
 

@@ -276,7 +276,7 @@ final class CoreSimTest {
 
   @Test
   void coreThatTakesACopyOnDisk_forGone_isCaught() {
-    assertCaught(new BrokenCores.GoneWhenAside(), FORGETFUL, "is lost");
+    assertCaught(new BrokenCores.AbsentWhenEvicted(), FORGETFUL, "is lost");
   }
 
   @Test
@@ -456,7 +456,7 @@ final class CoreSimTest {
     assertThat(report.leasesEnded).as("leases ended").isPositive();
     assertThat(report.leasesRenewed).as("leases begun again").isPositive();
     assertThat(report.dropped).as("copies dropped").isPositive();
-    assertThat(report.putAside).as("copies that left memory").isPositive();
+    assertThat(report.evicted).as("copies that left memory").isPositive();
     assertThat(report.cameBack).as("copies that came back from disk").isPositive();
     assertThat(report.restoresChecked).as("restores checked").isPositive();
     assertThat(report.syncsChecked).as("syncs checked").isPositive();

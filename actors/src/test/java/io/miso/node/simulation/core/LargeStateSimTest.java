@@ -107,6 +107,24 @@ final class LargeStateSimTest {
     assertThat(sums(other)).containsOnly(1L);
   }
 
+  @Test
+  void syncOfEvictedCounters_sendsThemAPageAtATime_andNothingOnceTheyWereCompared() {
+    start(one, other);
+    addWhileCut(one);
+    List<Boolean> results = new ArrayList<>();
+
+    life(one).sync(OBJECT, (peer, has) -> results.add(has && !sums(other).contains(0L)));
+    run(60);
+    assertThat(results).containsExactly(true);
+    assertThat(mostWaiting).isBetween(1, MOST_WAITING);
+
+    long bytes = world.report().bytes;
+    life(one).sync(OBJECT, (peer, has) -> results.add(has));
+    run(1);
+    assertThat(results).containsExactly(true, true);
+    assertThat(world.report().bytes - bytes).isLessThan(COUNTERS);
+  }
+
   private boolean drains() {
     boolean[] drained = {false};
     life(one).peers().way().tell(peers -> peers.drain(key -> true, () -> drained[0] = true));

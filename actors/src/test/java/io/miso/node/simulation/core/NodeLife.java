@@ -91,7 +91,7 @@ final class NodeLife {
     this.storage = storage;
     this.durability = world
         .variant()
-        .durability(ForwardingDurability.counting(storage.node().durability(), world.report()));
+        .durability(CountedEvictions.in(storage.node().durability(), world.report()));
     this.incarnation = storage.node().incarnation();
     NodeSettings settings = world.coreSettings();
     clock =

@@ -17,7 +17,7 @@ final class RunReport {
   long dropped;
 
   /** Copies that left memory. */
-  long putAside;
+  long evicted;
 
   /** Those of them that came back. */
   long cameBack;
@@ -70,7 +70,7 @@ final class RunReport {
     syncsChecked += other.syncsChecked;
     valuesChecked += other.valuesChecked;
     dropped += other.dropped;
-    putAside += other.putAside;
+    evicted += other.evicted;
     cameBack += other.cameBack;
     endsChecked += other.endsChecked;
     outdated += other.outdated;
@@ -97,7 +97,7 @@ final class RunReport {
   @Override
   public String toString() {
     return String.format(
-        "%d runs, %d operations, %d updates in batches, %d frames, %d MB, %d summaries, %d refusals; %d copies dropped, %d put aside, %d of them back; %d leases ended, %d of them begun again; checked %d restores, %d syncs, %d values, %d sales; %d strikes, faults %s",
+        "%d runs, %d operations, %d updates in batches, %d frames, %d MB, %d summaries, %d refusals; %d copies dropped, %d evicted, %d of them back; %d leases ended, %d of them begun again; checked %d restores, %d syncs, %d values, %d sales; %d strikes, faults %s",
         runs,
         operations,
         joint,
@@ -106,7 +106,7 @@ final class RunReport {
         summaries,
         refusals,
         dropped,
-        putAside,
+        evicted,
         cameBack,
         leasesEnded,
         leasesRenewed,

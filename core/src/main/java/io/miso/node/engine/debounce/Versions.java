@@ -12,8 +12,14 @@ public record Versions(long from, long to) {
   public static final Versions UNKNOWN = new Versions(-1, -1);
 
   /**
+   * The version of a replica that is read while it stays evicted. Its real version is not stored, so
+   * no peer is ever known to have it.
+   */
+  public static final long EVICTED = Long.MAX_VALUE;
+
+  /**
    * The low bits of a version count the changes of a replica, and the other 43 number its range.
-   * That lasts for 28 years at 10,000 new replicas a second. A replica that outgrows its range
+   * That lasts for 28 years at 10,000 new or loaded replicas a second. A replica that outgrows its range
    * continues in the next one, which costs one transfer of its full state.
    */
   private static final int CHANGE_BITS = 20;

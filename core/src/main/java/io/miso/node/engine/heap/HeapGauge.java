@@ -21,7 +21,6 @@ final class HeapGauge {
 
   private final double mostPart;
   private final boolean keepsSmall;
-  private long reserved;
   private boolean full;
   private HeapUse last = new HeapUse(0, 0, 0, 0);
 
@@ -42,11 +41,6 @@ final class HeapGauge {
     this.keepsSmall = keepsSmall;
   }
 
-  /** From now on it is full so many bytes sooner. */
-  void reserve(long bytes) {
-    reserved = bytes;
-  }
-
   boolean isFull() {
     return full;
   }
@@ -65,7 +59,7 @@ final class HeapGauge {
     if (use.most() <= 0) {
       return false;
     }
-    long stop = (long) (mostPart * use.most()) - reserved;
+    long stop = (long) (mostPart * use.most());
     boolean isCollected = use.collections() != last.collections() || use.live() != last.live();
     last = use;
     if (isCollected || asked) {

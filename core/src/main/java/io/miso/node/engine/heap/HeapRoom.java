@@ -13,7 +13,6 @@ public final class HeapRoom {
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
 
-  private volatile long reserved;
   private volatile long spareReplicas = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
 
@@ -33,15 +32,6 @@ public final class HeapRoom {
 
   public void tighten(boolean isTight) {
     tight = isTight;
-  }
-
-  /** So many bytes will be needed at once, and count as being in use when it is judged whether the heap is full. */
-  public void reserve(long bytes) {
-    reserved = bytes;
-  }
-
-  long reserved() {
-    return reserved;
   }
 
   /** Returns how many small replicas that cannot be evicted, such as unsaved ones, fit into the heap. */

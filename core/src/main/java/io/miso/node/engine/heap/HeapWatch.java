@@ -74,7 +74,6 @@ public final class HeapWatch implements Runnable {
   @Override
   public void run() {
     lookForLeaving();
-    gauge.reserve(room.reserved());
     HeapUse use = use();
     if (gauge.look(use, clock.steadyMillis(), room.isEmptying())) {
       System.gc();
@@ -93,7 +92,7 @@ public final class HeapWatch implements Runnable {
       LOG.warn(
           "heap limit exceeded: {} MB live after GC, limit is {}% of {} MB (miso.limits.heap). Rejecting writes that need more memory;"
               + " reads and removals continue. Delete data or raise -Xmx.",
-          (use.live() + room.reserved()) >> 20, percent, use.most() >> 20);
+          use.live() >> 20, percent, use.most() >> 20);
     } else if (!gauge.isFull() && wasFull) {
       LOG.info("heap usage is below the limit again; accepting all writes");
     }

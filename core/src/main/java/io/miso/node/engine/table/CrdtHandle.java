@@ -192,7 +192,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     return latest == durable
         && !isWatched()
         && !hasUnconfirmedResults()
-        && EvictedReplicas.mayHave(key.type(), latest);
+        && StoredReplicas.isEvictable(key.type(), latest);
   }
 
   /** Returns true if the state may be replaced by its encoding. Watches compare states by identity, so theirs may not. */
@@ -201,7 +201,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     return !latest.isPacked()
         && latest == durable()
         && !isWatched()
-        && latest.weight() <= EvictedReplicas.MOST_BYTES;
+        && latest.weight() <= StoredReplicas.MAX_BYTES;
   }
 
   /** Returns the replicas of all types under this name by type number, or nothing if this is the only one. */

@@ -5,26 +5,24 @@ import static java.util.Objects.requireNonNull;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.engine.watch.Watches;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.WatchedNames;
-import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.digest.FunctionDigests;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +30,20 @@ import org.jspecify.annotations.Nullable;
  * only by its event loop. Methods that can return evicted replicas read the disk, so an event loop
  * must not call them.
  *
- * <p>Invariant: a replica is in memory, evicted, or both. Eviction and loading each add it before
- * they remove it. A reader must therefore check memory, then the evicted replicas, then memory again.
+ * <p>Invariant: a replica that is not in memory has a checkpoint with its latest state. A reader
+ * therefore checks memory first and the disk second; see {@link StoredReplicas}.
  */
 public final class CrdtTable {
-  /** How often a lookup is repeated if the replica moves between memory and disk meanwhile. */
-  private static final int MAX_ATTEMPTS = 10;
-
   private final ConcurrentHashMap<String, FunctionReplicas> functions = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, Integer> eras = new ConcurrentHashMap<>();
   private final Watches watches = new Watches(this::watchedBy);
   private final NameIndex names = new NameIndex(this);
+  private final TableScans scans = new TableScans(this);
+
+  /** No evicted replica has an expiry event before this time. */
+  private final AtomicLong nextEvictedDueMs = new AtomicLong(Deadlines.NEVER);
+
+  private volatile StoredReplicas stored = StoredReplicas.NONE;
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
   public @Nullable CrdtHandle here(CrdtKey key) {
@@ -50,27 +51,25 @@ public final class CrdtTable {
     return function == null ? null : function.get(key);
   }
 
-  /** Returns the replica. An evicted one is read for this call and stays evicted. */
+  /**
+   * Returns the replica. An evicted one is read for this call and stays evicted.
+   *
+   * @throws DamagedReplicaException if its stored state is damaged
+   */
   public @Nullable CrdtHandle get(CrdtKey key) {
     CrdtHandle here = here(key);
-    for (int attempt = 0; here == null && attempt < MAX_ATTEMPTS; attempt++) {
-      FunctionReplicas function = functions.get(key.object().function());
-      EvictedReplicas.Aside evicted = function == null ? null : function.evicted.get(key);
-      if (evicted == null) {
-        return here(key);
-      }
-      CrdtHandle read = evicted.look();
-      if (read != null) {
-        return read.key().equals(key) ? read : null;
-      }
-      here = here(key);
+    if (here != null || !evictedTypes(key.object().function()).contains(key.type())) {
+      return here;
     }
-    return here;
+    return ofName(key.object(), key.name()).stream()
+        .filter(replica -> replica.key().type() == key.type())
+        .findFirst()
+        .orElse(null);
   }
 
+  /** Returns true if the replica is only on disk, even if it is damaged. */
   public boolean isEvicted(CrdtKey key) {
-    FunctionReplicas function = functions.get(key.object().function());
-    return function != null && function.evicted.get(key) != null;
+    return here(key) == null && read(key.object(), key.name()).keys().contains(key);
   }
 
   /** Returns true if this node has a replica with content, in memory or evicted. */
@@ -87,19 +86,27 @@ public final class CrdtTable {
         : replicas.ofName(name).stream().filter(CrdtTable::isWritten).toList();
   }
 
-  /** Returns the written replicas of all types under a name, including evicted ones. */
+  /**
+   * Returns the written replicas of all types under a name, including evicted ones.
+   *
+   * @throws DamagedReplicaException if a stored state is damaged
+   */
   public List<CrdtHandle> ofName(ObjectKey object, String name) {
     List<CrdtHandle> here = here(object, name);
-    if (!here.isEmpty()) {
+    FunctionReplicas function = functions.get(object.function());
+    if (!here.isEmpty() || function == null) {
       return here;
     }
-    if (countEvicted(object) == 0) {
-      return here(object, name);
-    }
-    return Arrays.stream(CrdtType.values())
-        .map(type -> get(new CrdtKey(object, name, type)))
-        .filter(replica -> replica != null && isWritten(replica))
-        .toList();
+    StoredName evicted = function.reader.read(object, name);
+    // One that entered memory meanwhile is preferred, so that a peer's actor marks it as shared.
+    here = here(object, name);
+    return here.isEmpty() ? function.reader.detached(evicted, era(object.function())) : here;
+  }
+
+  /** Reads the evicted replicas of a name that is not in memory. They stay evicted until {@link #loaded}. */
+  public StoredName read(ObjectKey object, String name) {
+    FunctionReplicas function = functions.get(object.function());
+    return function == null ? StoredName.NONE : function.reader.read(object, name);
   }
 
   /** Returns the written replicas of an object that are in memory. */
@@ -109,30 +116,14 @@ public final class CrdtTable {
     return all;
   }
 
-  /** Returns the written replicas of an object, including evicted ones. */
+  /** Returns the written replicas of an object, including evicted ones. They must all fit into memory. */
   public List<CrdtHandle> ofObject(ObjectKey object) {
-    Map<CrdtKey, CrdtHandle> all = new LinkedHashMap<>();
-    forEach(object, replica -> all.put(replica.key(), replica));
-    return new ArrayList<>(all.values());
+    List<CrdtHandle> all = new ArrayList<>();
+    scans.names(object).forEachRemaining(name -> all.addAll(ofName(object, name)));
+    return all;
   }
 
-  /** Visits every written replica of an object at least once, and holds one evicted state at a time. */
-  public void forEach(ObjectKey object, Consumer<CrdtHandle> action) {
-    boolean mayLoad = countEvicted(object) > 0;
-    forEachHere(object, action);
-    List<EvictedReplicas.Aside> evicted = evictedOf(object);
-    for (EvictedReplicas.Aside each : evicted) {
-      CrdtHandle read = each.look();
-      if (read != null) {
-        action.accept(read);
-      }
-    }
-    if (mayLoad || !evicted.isEmpty()) {
-      forEachHere(object, action);
-    }
-  }
-
-  private void forEachHere(ObjectKey object, Consumer<CrdtHandle> action) {
+  void forEachHere(ObjectKey object, Consumer<CrdtHandle> action) {
     ObjectReplicas replicas = replicasOf(object);
     if (replicas != null) {
       replicas.forEach(replica -> {
@@ -141,18 +132,6 @@ public final class CrdtTable {
         }
       });
     }
-  }
-
-  /** Returns the keys of an object's replicas that pass a test, sorted by name and type. */
-  public List<CrdtKey> keys(ObjectKey object, Predicate<CrdtHandle> test) {
-    Set<CrdtKey> keys =
-        new TreeSet<>(Comparator.comparing(CrdtKey::name).thenComparing(CrdtKey::type));
-    forEach(object, replica -> {
-      if (test.test(replica)) {
-        keys.add(replica.key());
-      }
-    });
-    return List.copyOf(keys);
   }
 
   /** Returns true if a list of names includes the replica. */
@@ -167,6 +146,20 @@ public final class CrdtTable {
     return names;
   }
 
+  public TableScans scans() {
+    return scans;
+  }
+
+  StoredReplicas stored() {
+    return stored;
+  }
+
+  /** Returns the ids of a function's objects that are in memory. */
+  List<String> objectsHere(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas == null ? List.of() : List.copyOf(replicas.objects.keySet());
+  }
+
   /** Visits the written replicas of a function that are in memory. */
   public void forEachHere(String function, Consumer<CrdtHandle> action) {
     FunctionReplicas replicas = functions.get(function);
@@ -175,13 +168,18 @@ public final class CrdtTable {
     }
   }
 
-  /** Returns the written replicas of a function, including evicted ones. */
+  /** Returns the written replicas of a function, including evicted ones unless they are damaged. They must all fit into memory. */
   public Collection<CrdtHandle> ofFunction(String function) {
-    Set<ObjectKey> objects = new LinkedHashSet<>(aside(function).keySet());
-    forEachHere(function, replica -> objects.add(replica.key().object()));
-    objects.addAll(aside(function).keySet());
+    Set<String> objects = new LinkedHashSet<>(objectsHere(function));
+    scans.objects(function, "", (id, crdts) -> {
+      objects.add(id);
+      return true;
+    });
     List<CrdtHandle> all = new ArrayList<>();
-    objects.forEach(object -> all.addAll(ofObject(object)));
+    for (String id : objects) {
+      ObjectKey object = new ObjectKey(function, id);
+      scans.names(object).forEachRemaining(name -> scans.keys(object, name, all::add));
+    }
     return all;
   }
 
@@ -213,60 +211,43 @@ public final class CrdtTable {
     return replicas == null ? 0 : replicas.occupiedObjects();
   }
 
-  /** Returns the number of evicted replicas of each object of a function. */
-  public Map<ObjectKey, Integer> aside(String function) {
-    Map<ObjectKey, Integer> counts = new LinkedHashMap<>();
+  /** Returns the types of which the function has ever had an evicted replica. */
+  public List<CrdtType> evictedTypes(String function) {
     FunctionReplicas replicas = functions.get(function);
-    if (replicas != null) {
-      replicas.evicted.counts(counts::put);
-    }
-    return counts;
+    return replicas == null ? List.of() : replicas.evicted.types();
   }
 
-  /** Returns the digests of an object's evicted replicas. */
-  public List<? extends DigestEntry> aside(ObjectKey object) {
-    return evictedOf(object);
-  }
-
-  private List<EvictedReplicas.Aside> evictedOf(ObjectKey object) {
-    FunctionReplicas function = functions.get(object.function());
-    return function == null ? List.of() : function.evicted.of(object);
-  }
-
-  public int countEvicted(ObjectKey object) {
-    FunctionReplicas function = functions.get(object.function());
-    return function == null ? 0 : function.evicted.count(object);
+  /** Returns false if no replica of the object is evicted, or was at any time since its caller last checked memory. Does not read the disk. */
+  public boolean mayHaveStored(ObjectKey object) {
+    return !evictedTypes(object.function()).isEmpty() && stored.mayContain(object);
   }
 
   /** Adds the numbers of a function's evicted replicas by type. */
   public void countEvicted(String function, Map<CrdtType, Integer> counts) {
     FunctionReplicas replicas = functions.get(function);
     if (replicas != null) {
-      replicas.evicted.countTypes(counts);
+      replicas.evicted.addCountsTo(counts);
     }
   }
 
-  /** Returns the first names of an object's evicted replicas that start with a prefix. */
-  public List<String> evictedNames(ObjectKey object, String prefix, long max) {
-    return aside(object).stream()
-        .flatMap(each -> each.copies().stream())
-        .map(copy -> copy.key().name())
-        .filter(name -> name.startsWith(prefix))
-        .limit(max)
-        .toList();
-  }
-
-  /** Returns the keys of evicted replicas with expired data, at most the given number. */
+  /** Returns the keys of evicted replicas with an expiry event, at most the given number. The caller must load them. */
   public List<CrdtKey> expiredEvicted(long nowMs, int max) {
     List<CrdtKey> expired = new ArrayList<>();
-    for (FunctionReplicas function : functions.values()) {
-      // Reset first: a concurrent eviction is either found below, or lowers the time afterwards.
-      if (function.nextEvictedExpiryMs.get() <= nowMs) {
-        function.nextEvictedExpiryMs.set(Deadlines.NEVER);
-        function.evicted.addExpired(nowMs, max, expired);
-        function.nextEvictedExpiryMs.accumulateAndGet(function.evicted.nextMs(), Math::min);
-      }
+    if (nextEvictedDueMs.get() > nowMs) {
+      return expired;
     }
+    // Reset first: a concurrent eviction is either found below, or lowers the time afterwards.
+    long fromMs = nextEvictedDueMs.getAndSet(Deadlines.NEVER);
+    stored.scanDue(Math.max(0, fromMs), due -> {
+      if (due.dueMs() > nowMs || expired.size() == max) {
+        nextEvictedDueMs.accumulateAndGet(due.dueMs(), Math::min);
+        return false;
+      }
+      if (here(due.key()) == null) {
+        expired.add(due.key());
+      }
+      return true;
+    });
     return expired;
   }
 
@@ -274,14 +255,6 @@ public final class CrdtTable {
   public FunctionDigests digests(String function) {
     FunctionReplicas replicas = functions.get(function);
     return replicas == null ? FunctionDigests.empty() : replicas.digests.look();
-  }
-
-  /** Returns the number of replicas whose {@link #digests} will be allocated when the first peer connects. */
-  public long undigested() {
-    return functions.values().stream()
-        .filter(function -> !function.digests.isMade())
-        .mapToLong(function -> function.evicted.count())
-        .sum();
   }
 
   /** Applies the changes that digests have queued while no peer asked for them. */
@@ -314,22 +287,27 @@ public final class CrdtTable {
     eras.keySet().retainAll(functions.keySet());
   }
 
-  /**
-   * Adds the evicted replicas that a function had at startup. Call this before any other change.
-   *
-   * @param version the version of all these replicas
-   */
-  public void start(String function, EvictedReplicas evicted, Durability disk, long version) {
-    evicted.startedWith(disk, version);
-    functions.put(function, new FunctionReplicas(evicted, () -> era(function)));
+  /** Adds the indexed replicas as evicted ones, and returns their functions. Call this before any other change. */
+  public Set<String> start(StoredReplicas disk) {
+    stored = disk;
+    Map<String, StoredReplicas.Totals> all = new TreeMap<>(disk.totals());
+    all.forEach((name, totals) -> {
+      FunctionReplicas function = new FunctionReplicas(name, disk);
+      function.evicted.addAll(totals);
+      function.count.set(function.evicted.count());
+      function.addOccupied(totals.objects());
+      functions.put(name, function);
+      nextEvictedDueMs.set(0);
+    });
+    return all.keySet();
   }
 
   /** Adds an object without replicas in memory. */
   public ObjectReplicas open(ObjectKey key) {
     FunctionReplicas function = functions.compute(key.function(), (name, known) -> {
-      FunctionReplicas replicas =
-          known == null ? new FunctionReplicas(new EvictedReplicas(), () -> era(name)) : known;
-      replicas.objects.put(key.objectId(), new ObjectReplicas(key, replicas));
+      FunctionReplicas replicas = known == null ? new FunctionReplicas(name, stored) : known;
+      boolean mayHaveEvicted = replicas.evicted.count() > 0 && stored.mayContain(key);
+      replicas.objects.put(key.objectId(), new ObjectReplicas(key, replicas, mayHaveEvicted));
       return replicas;
     });
     return requireNonNull(function.objects.get(key.objectId()));
@@ -346,14 +324,10 @@ public final class CrdtTable {
   /** Counts a replica after its first state was published. Returns true if it is the function's first. */
   public boolean created(ObjectReplicas object, CrdtHandle replica) {
     boolean isFirst = object.function().count.getAndIncrement() == 0;
-    announce(object, replica);
-    return isFirst;
-  }
-
-  private void announce(ObjectReplicas object, CrdtHandle replica) {
     object.function().digests.note(replica.key());
     names.add(replica.key());
     watches.came(replica);
+    return isFirst;
   }
 
   /** Removes a written replica. Returns true if it was the function's last. */
@@ -371,39 +345,61 @@ public final class CrdtTable {
    *
    * @param fetchedInEra the {@link #era} of its last initial fetch
    */
-  public boolean evict(
-      ObjectReplicas object, CrdtHandle replica, Durability disk, int fetchedInEra) {
-    FunctionReplicas function = object.function();
+  public boolean evict(ObjectReplicas object, CrdtHandle replica, int fetchedInEra) {
+    CrdtKey key = replica.key();
     if (!replica.namesakes().isEmpty()
         || !replica.mayLeave()
-        || !function.evicted.put(replica, disk, fetchedInEra)) {
+        || object.isHidden(key)
+        || !stored.release(replica)) {
       return false;
     }
-    object.remove(replica);
-    function.digests.note(replica.key());
-    function.nextEvictedExpiryMs.accumulateAndGet(replica.published().nextMs(), Math::min);
+    FunctionReplicas function = object.function();
+    Digest digest = new Digest(key, KeyHash.of(key), StoredReplicas.digestOf(replica.published()));
+    synchronized (function.evicted) {
+      function.evicted.add(digest, fetchedInEra);
+      object.setEvicted(object.evicted() + 1);
+      object.remove(replica);
+      function.digests.note(key);
+    }
+    names.remove(key);
+    if (replica.published().nextMs() < nextEvictedDueMs.get()) {
+      nextEvictedDueMs.accumulateAndGet(replica.published().nextMs(), Math::min);
+    }
     return true;
   }
 
-  /** Returns true if a replica of any type under the name is evicted. Does not read the disk. */
-  public boolean hasEvicted(ObjectReplicas object, String name) {
-    EvictedReplicas evicted = object.function().evicted;
-    return !evicted.isEmpty() && evicted.hasName(object.key(), name);
+  /** Returns false if a name that is not in memory can be used without reading the disk. Does not read the disk. */
+  public boolean needsDisk(ObjectReplicas object, String name) {
+    return !object.knowsEvicted()
+        || (object.evicted() > 0 && stored.mayContain(object.key(), name));
   }
 
-  /** Reads the evicted replicas under a name from disk. They stay evicted until {@link #loaded}. */
-  public List<EvictedReplicas.Stored> readEvicted(
-      ObjectReplicas object, String name, long steadyMs) {
-    return object.function().evicted.read(object.key(), name, steadyMs);
+  /** Returns true if an evicted replica had its initial fetch in an era. It may return false although it had. */
+  public boolean wasFetched(ObjectReplicas object, Digest replica, int era) {
+    return object.function().evicted.wereFetched(replica.hash(), era);
   }
 
-  /** Moves the replicas of one name from the evicted ones into memory. */
-  public void loaded(ObjectReplicas object, List<? extends CrdtHandle> replicas) {
-    replicas.forEach(object::add);
-    for (CrdtHandle replica : replicas) {
-      object.function().evicted.takeOut(replica.key());
-      announce(object, replica);
+  /** Moves the replicas of one name from disk into memory. */
+  public void loaded(
+      ObjectReplicas object, List<? extends CrdtHandle> replicas, List<Digest> digests) {
+    FunctionReplicas function = object.function();
+    synchronized (function.evicted) {
+      object.addAll(replicas);
+      digests.forEach(function.evicted::remove);
+      object.setEvicted(object.evicted() - digests.size());
+      replicas.forEach(replica -> function.digests.note(replica.key()));
     }
+    for (CrdtHandle replica : replicas) {
+      names.add(replica.key());
+      watches.came(replica);
+    }
+  }
+
+  /** Stops counting an evicted replica that was replaced or deleted without being loaded. Returns true if it was the function's last. */
+  public boolean forgetEvicted(ObjectReplicas object, Digest replica) {
+    object.function().evicted.remove(replica);
+    object.setEvicted(object.evicted() - 1);
+    return object.function().count.decrementAndGet() == 0;
   }
 
   /**
@@ -427,7 +423,8 @@ public final class CrdtTable {
         .stream().filter(replica -> watch.names().contains(replica.key())).toList();
   }
 
-  private @Nullable ObjectReplicas replicasOf(ObjectKey object) {
+  @Nullable
+  ObjectReplicas replicasOf(ObjectKey object) {
     FunctionReplicas function = functions.get(object.function());
     return function == null ? null : function.objects.get(object.objectId());
   }

@@ -1,36 +1,37 @@
 package io.miso.node.engine.table;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Trie;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.digest.DigestIndex;
+import io.miso.node.replication.digest.EvictedDigests;
+import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of one function, in memory and evicted. Thread-safe. */
 public final class FunctionReplicas {
   final ConcurrentHashMap<String, ObjectReplicas> objects = new ConcurrentHashMap<>();
-  final EvictedReplicas evicted;
-  final DigestIndex digests;
+  final EvictedReplicas evicted = new EvictedReplicas();
+  final EvictedReader reader;
+  final DigestIndex digests = new DigestIndex(new InMemory(), new OnDisk());
 
   /** Written replicas, including tombstones and evicted ones. */
-  final AtomicInteger count;
+  final AtomicInteger count = new AtomicInteger();
 
-  /** No evicted replica expires before this time. */
-  final AtomicLong nextEvictedExpiryMs;
+  private final String name;
+  private final AtomicInteger occupiedObjects = new AtomicInteger();
 
-  private final AtomicInteger occupiedObjects;
-
-  /** @param era see {@link CrdtTable#era} */
-  FunctionReplicas(EvictedReplicas evicted, IntSupplier era) {
-    this.evicted = evicted;
-    this.digests = new DigestIndex(new InMemory(), evicted);
-    this.count = new AtomicInteger(evicted.count());
-    this.nextEvictedExpiryMs = new AtomicLong(evicted.nextMs());
-    this.occupiedObjects = new AtomicInteger(evicted.objectCount());
-    evicted.in(era);
+  FunctionReplicas(String name, StoredReplicas stored) {
+    this.name = name;
+    this.reader = new EvictedReader(stored, this);
   }
 
   /** Returns the number of objects that contain a CRDT. */
@@ -52,6 +53,21 @@ public final class FunctionReplicas {
   CrdtHandle get(CrdtKey key) {
     ObjectReplicas object = objects.get(key.object().objectId());
     return object == null ? null : object.get(key.name(), key.type());
+  }
+
+  /** Returns the types under a name whose checkpoints must be ignored, because they were dropped. */
+  Set<CrdtType> droppedTypes(ObjectKey key, String crdt) {
+    ObjectReplicas object = objects.get(key.objectId());
+    return object == null || !object.hidesAny()
+        ? Set.of()
+        : Arrays.stream(CrdtType.values())
+            .filter(type -> object.isHidden(new CrdtKey(key, crdt, type)))
+            .collect(Collectors.toSet());
+  }
+
+  boolean isDropped(CrdtKey key) {
+    ObjectReplicas object = objects.get(key.object().objectId());
+    return object != null && object.isHidden(key);
   }
 
   int countInMemory() {
@@ -84,6 +100,31 @@ public final class FunctionReplicas {
     @Override
     public void forEach(Consumer<DigestIndex.Source> action) {
       FunctionReplicas.this.forEach(action::accept);
+    }
+  }
+
+  private final class OnDisk implements DigestIndex.Evicted {
+    @Override
+    public Trie<EvictedDigests.Range> ranges() {
+      return evicted.ranges();
+    }
+
+    @Override
+    public void withoutMoves(Runnable action) {
+      synchronized (evicted) {
+        action.run();
+      }
+    }
+
+    @Override
+    public void scan(long first, long last, Predicate<DigestEntry> visitor) {
+      reader.stored().scanDigests(name, first, last, each -> {
+        // The index itself skips the replicas with content that are in memory.
+        CrdtHandle replica = get(each.key());
+        boolean isGone = replica == null ? isDropped(each.key()) : !replica.hasContent();
+        return isGone
+            || visitor.test(new DigestEntry.Evicted(each.key(), each.hash(), each.digest()));
+      });
     }
   }
 }

@@ -16,8 +16,16 @@ import org.jspecify.annotations.Nullable;
 /** What of the states that peers send is taken: all while there is room on the heap, else what does not make it grow. Thread-safe. */
 public final class Intake {
 
-  /** A state or delta that a peer sent. */
-  public record Incoming(CrdtKey key, Crdt<?> state) {}
+  /**
+   * A state or delta that a peer sent.
+   *
+   * @param isFull true if it is the peer's full state, or part of a transfer of that state
+   */
+  public record Incoming(CrdtKey key, Crdt<?> state, boolean isFull) {
+    public Incoming(CrdtKey key, Crdt<?> state) {
+      this(key, state, false);
+    }
+  }
 
   /**
    * What of a batch is to be joined.
@@ -51,7 +59,14 @@ public final class Intake {
     BatchRefusal.Builder untaken = BatchRefusal.newBuilder();
     for (int i = 0; i < states.size(); i++) {
       Incoming theirs = states.get(i);
-      @Nullable CrdtHandle here = table.get(theirs.key());
+      @Nullable CrdtHandle here;
+      try {
+        here = table.get(theirs.key());
+      } catch (DamagedReplicaException damage) {
+        // The peer's state may repair it.
+        taken.add(theirs);
+        continue;
+      }
       @Nullable
       Published mine = here == null || here.published().version() == 0 ? null : here.published();
       // What a deletion left has to be everywhere before it can go.

@@ -5,29 +5,22 @@ import io.miso.node.operation.NamePage;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Sorted names of the objects that are being scanned. The first page of a scan builds an object's
- * index, and later pages cost only their own size. An unused index is discarded. Thread-safe, but
+ * The sorted names in memory of the objects that are being scanned. The first page of a scan builds an
+ * object's index, and each page merges it with the names on disk. An unused index is discarded. Thread-safe, but
  * {@link #page} and {@link #discardUnused} must be called by one thread at a time.
  */
 public final class NameIndex {
-  /** Code point order, which is also the order of UTF-8 bytes. */
-  private static final Comparator<String> ORDER = (one, other) -> {
-    int length = Math.min(one.length(), other.length());
-    for (int i = 0; i < length; i++) {
-      if (one.charAt(i) != other.charAt(i)) {
-        return Integer.compare(one.codePointAt(i), other.codePointAt(i));
-      }
-    }
-    return one.length() - other.length();
-  };
+  private static final Comparator<String> ORDER = MergedCursor.ORDER;
 
   private static final class Index {
     private final NavigableSet<String> names = new ConcurrentSkipListSet<>(ORDER);
@@ -46,26 +39,35 @@ public final class NameIndex {
     NavigableSet<String> names = indexOf(object).names;
     List<CrdtKey> found = new ArrayList<>();
     String last = after;
-    for (String name : ORDER.compare(after, prefix) < 0
-        ? names.tailSet(prefix, true)
-        : names.tailSet(after, false)) {
-      if (!name.startsWith(prefix)) {
-        break;
+    String from = ORDER.compare(after, prefix) < 0 ? prefix : MergedCursor.after(after);
+    while (true) {
+      // Memory first, so that a name that is being evicted is in one of the two.
+      NavigableSet<String> merged = new TreeSet<>(ORDER);
+      for (Iterator<String> rest = names.tailSet(from, true).iterator();
+          rest.hasNext() && merged.size() <= limit; ) {
+        merged.add(rest.next());
       }
-      if (found.size() == limit) {
-        return new NamePage(found, Optional.of(last));
-      }
-      last = name;
-      for (CrdtHandle replica : table.ofName(object, name)) {
-        if (CrdtTable.isListed(replica, nowMs)) {
-          found.add(replica.key());
+      merged.addAll(table.scans().storedNames(object, from, limit + 1));
+      for (String name : merged.stream().limit(limit + 1L).toList()) {
+        if (!name.startsWith(prefix)) {
+          return new NamePage(found, Optional.empty());
         }
+        if (found.size() == limit) {
+          return new NamePage(found, Optional.of(last));
+        }
+        last = name;
+        table.scans().keys(object, name, replica -> CrdtTable.isListed(replica, nowMs)).stream()
+            .limit(1)
+            .forEach(found::add);
       }
+      if (merged.size() <= limit) {
+        if (names.isEmpty()) {
+          indexes.remove(object);
+        }
+        return new NamePage(found, Optional.empty());
+      }
+      from = MergedCursor.after(last);
     }
-    if (names.isEmpty()) {
-      indexes.remove(object);
-    }
-    return new NamePage(found, Optional.empty());
   }
 
   private Index indexOf(ObjectKey object) {
@@ -74,12 +76,7 @@ public final class NameIndex {
       Index built = new Index();
       // Registered first, so that it also receives the names that are created meanwhile.
       indexes.put(object, built);
-      try {
-        table.forEach(object, replica -> built.names.add(replica.key().name()));
-      } catch (RuntimeException e) {
-        indexes.remove(object);
-        throw e;
-      }
+      table.forEachHere(object, replica -> built.names.add(replica.key().name()));
       index = built;
     }
     index.used = true;

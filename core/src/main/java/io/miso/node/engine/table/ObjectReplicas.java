@@ -1,11 +1,16 @@
 package io.miso.node.engine.table;
 
+import static java.util.Objects.requireNonNull;
+
 import io.miso.crdt.CrdtType;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +22,54 @@ public final class ObjectReplicas {
   /** One replica of each name. The others are its {@link CrdtHandle#namesakes}. */
   private final NameTable byName = new NameTable();
 
-  ObjectReplicas(ObjectKey key, FunctionReplicas function) {
+  /** The number of evicted replicas; negative until it has been read from disk. No replica is in memory before that. */
+  private volatile int evicted;
+
+  /** The dropped replicas whose checkpoints may still be on disk, each with its number of drops; null if there are none. */
+  private volatile @Nullable Map<CrdtKey, Integer> hidden;
+
+  ObjectReplicas(ObjectKey key, FunctionReplicas function, boolean mayHaveEvicted) {
     this.key = key;
     this.function = function;
+    this.evicted = mayHaveEvicted ? -1 : 0;
+  }
+
+  /** Returns false if the number of evicted replicas has yet to be read from disk. */
+  public boolean knowsEvicted() {
+    return evicted >= 0;
+  }
+
+  /** Returns the number of evicted replicas, or a negative number if it is not known. */
+  public int evicted() {
+    return evicted;
+  }
+
+  public void setEvicted(int count) {
+    evicted = count;
+  }
+
+  /** Makes readers ignore the checkpoint of a replica that is being dropped, until {@link #unhide}. */
+  public void hide(CrdtKey crdt) {
+    Map<CrdtKey, Integer> all = hidden == null ? new ConcurrentHashMap<>() : hidden;
+    all.merge(crdt, 1, Integer::sum);
+    hidden = all;
+  }
+
+  public void unhide(CrdtKey crdt) {
+    Map<CrdtKey, Integer> all = requireNonNull(hidden);
+    all.computeIfPresent(crdt, (same, drops) -> drops == 1 ? null : drops - 1);
+    if (all.isEmpty()) {
+      hidden = null;
+    }
+  }
+
+  boolean isHidden(CrdtKey crdt) {
+    Map<CrdtKey, Integer> all = hidden;
+    return all != null && all.containsKey(crdt);
+  }
+
+  public boolean hidesAny() {
+    return hidden != null;
   }
 
   public ObjectKey key() {
@@ -95,6 +145,14 @@ public final class ObjectReplicas {
       all.add(replica);
       link(all);
     }
+  }
+
+  /** Adds the replicas of a name that is not present, so that a reader finds all of them or none. */
+  void addAll(List<? extends CrdtHandle> namesakes) {
+    if (namesakes.size() > 1) {
+      link(List.copyOf(namesakes));
+    }
+    byName.add(namesakes.get(0));
   }
 
   public void remove(CrdtHandle replica) {

@@ -1,37 +1,34 @@
 package io.miso.node.engine.table;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
  * What an earlier process left on disk.
  *
- * @param copies those that have to be in memory; modifiable
- * @param aside the others, by function; modifiable
+ * @param copies the replicas that must be in memory; modifiable
+ * @param storedFunctions the functions that have {@link StoredReplicas}; modifiable
  */
-public record SavedCopies(List<SavedCrdt> copies, Map<String, EvictedReplicas> aside) {
+public record SavedCopies(List<SavedCrdt> copies, Set<String> storedFunctions) {
 
-  /** Nothing. */
   public static SavedCopies none() {
-    return new SavedCopies(new ArrayList<>(), new LinkedHashMap<>());
+    return new SavedCopies(new ArrayList<>(), new LinkedHashSet<>());
   }
 
-  /** Functions of which there is something. */
+  /** Returns the functions that have a replica. */
   public Set<String> functions() {
-    Set<String> functions = new LinkedHashSet<>(aside.keySet());
+    Set<String> functions = new LinkedHashSet<>(storedFunctions);
     copies.forEach(copy -> functions.add(copy.key().object().function()));
     return functions;
   }
 
-  /** All of it, to be loaded: it does not stay here, where it would take as much memory again. */
+  /** Returns the contents and empties this instance, so that it does not retain the states. */
   public SavedCopies take() {
-    SavedCopies taken = new SavedCopies(List.copyOf(copies), new LinkedHashMap<>(aside));
+    SavedCopies taken = new SavedCopies(List.copyOf(copies), new LinkedHashSet<>(storedFunctions));
     copies.clear();
-    aside.clear();
+    storedFunctions.clear();
     return taken;
   }
 }

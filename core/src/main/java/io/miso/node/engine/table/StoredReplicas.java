@@ -4,12 +4,13 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.digest.EvictedDigests;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The checkpointed replicas that need not be in memory (docs/adr/0031-copies-on-disk-alone.md).
+ * The checkpointed replicas that need not be in memory (docs/adr/0031-eviction.md).
  * Thread-safe. Methods that read the disk say so; an event loop may call only the others. Reads
  * throw {@link io.miso.node.operation.NodeLeftException} once storage is closed.
  *
@@ -45,7 +46,7 @@ import java.util.function.Predicate;
  */
 public interface StoredReplicas {
   /** Digests are summed per range of key hashes. The hashes of a range share this many leading bits. */
-  int RANGE_BITS = 12;
+  int RANGE_BITS = EvictedDigests.RANGE_BITS;
 
   /** A larger state takes so long to read or unpack that its caller would notice. */
   long MAX_BYTES = 1 << 20;

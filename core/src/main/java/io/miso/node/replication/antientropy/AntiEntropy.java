@@ -6,6 +6,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.CopyDigest;
 import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.digest.FunctionDigests;
@@ -20,10 +21,12 @@ import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -54,6 +57,8 @@ public final class AntiEntropy {
 
   /** What of the copies that are compared the peer was not seen to have. */
   private final Unsettled differing = new Unsettled();
+
+  private final SettledRanges settled = new SettledRanges();
 
   private Set<CrdtKey> onTheirWay = Set.of();
   private boolean takesLeftovers;
@@ -91,7 +96,8 @@ public final class AntiEntropy {
     this.copies = copies;
     this.withheld = new Withheld(settings.repairInterval());
     this.offers = new Offers(outbox, copies, sharing, withheld);
-    this.reconciliation = new Reconciliation(new PeerView(), (outbox.bounds().mostAside() + 1) / 2);
+    this.reconciliation =
+        new Reconciliation(new PeerView(), (outbox.bounds().maxEvicted() + 1) / 2);
     this.random = random;
     this.peer = peer;
     this.acknowledged = acknowledged;
@@ -150,14 +156,13 @@ public final class AntiEntropy {
     public void same(DigestTable table, long first, long last) {
       table.functions().forEach((function, digests) -> {
         differing.settle(function, digests.live(), first, last, this::learned);
+        settled.settle(function, digests.evicted(), first, last);
         digests.leftovers().iterator(first, last).forEachRemaining(this::learned);
       });
     }
 
     private boolean learned(DigestEntry entry) {
-      if (!entry.isEvicted()) {
-        entry.copies().forEach(this::same);
-      }
+      entry.copies().forEach(this::same);
       return true;
     }
   }
@@ -211,6 +216,7 @@ public final class AntiEntropy {
 
   private void forgetUnshared() {
     differing.retain(sharing.compared());
+    settled.retain(sharing.compared());
     leftovers.retain(union(sharing.compared(), broughtTo()));
     offers.forgetUnshared();
   }
@@ -246,15 +252,15 @@ public final class AntiEntropy {
     if (!sharing.isPeerKnown()) {
       return;
     }
-    long mostAside = outbox.bounds().mostAside();
+    long maxEvicted = outbox.bounds().maxEvicted();
     boolean goesOn = reconciliation.mayHaveLeftSome()
         && !isFull
         && !withheld.isFull()
-        && outbox.waiting() <= mostAside / 8;
+        && outbox.waiting() <= maxEvicted / 8;
     if (goesOn || now >= nextRoundMs || nextRoundMs - now > 2 * interval) {
       startRound(now);
     }
-    if (outbox.waiting() >= mostAside) {
+    if (outbox.waiting() >= maxEvicted) {
       reconciliation.mayFindMore();
     }
     outbox
@@ -263,7 +269,7 @@ public final class AntiEntropy {
             ? reconciliation.findsNoMore()
             : !sharing.offers(function));
     differing.letGo(function -> copies.digests(function).live());
-    if (outbox.known().size() + withheld.size() > remembered + mostAside) {
+    if (outbox.known().size() + withheld.size() > remembered + maxEvicted) {
       forgetDropped();
     }
     // Rounds that the peer begins put off those of this node, for ever where it is always first.
@@ -276,9 +282,9 @@ public final class AntiEntropy {
     }
   }
 
-  /** Whether the peer was seen to have the same of a copy that is on disk alone. */
-  public boolean isSame(String function, DigestEntry aside) {
-    return differing.isSettled(function, aside);
+  /** Returns a test for the key hashes of the evicted replicas that the peer may lack; empty if it has all of the object's. */
+  public Optional<LongPredicate> unsettled(ObjectKey object) {
+    return settled.unsettled(object.function(), copies.evicted(object));
   }
 
   /** Of copies that were dropped here, or left memory, something would be known for ever. */

@@ -46,7 +46,7 @@ public final class Leftovers {
   FunctionDigests compared(String function) {
     FunctionDigests digests = copies.digests(function);
     open.settle(function, digests.leftovers(), 0, -1, this::isKnown);
-    return new FunctionDigests(digests.live(), unknown(open.open(function)));
+    return new FunctionDigests(digests.live(), unknown(open.open(function)), digests.evicted());
   }
 
   /** Has the peer sent what it is not known to have of functions that it only holds: what it has of them is not compared. */

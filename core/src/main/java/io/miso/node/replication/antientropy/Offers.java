@@ -9,7 +9,7 @@ import io.miso.node.replication.exchange.Withheld;
 import io.miso.node.replication.outbox.Outbox;
 import java.util.Set;
 
-/** What this node holds and does not want itself: a peer that wants it is sent it until it is known to have it all. Pure. */
+/** What this node holds and does not want itself: a peer that wants it is sent it until it is known to have it all. Evicted replicas are offered once the engine has loaded them. Pure. */
 final class Offers {
   private final Outbox outbox;
   private final Copies copies;
@@ -48,9 +48,6 @@ final class Offers {
 
   /** Whether the peer has it. */
   private boolean offer(DigestEntry entry, Set<CrdtKey> queued) {
-    if (entry.isEvicted()) {
-      return false; // until its object has it in memory
-    }
     boolean all = true;
     for (CopyDigest copy : entry.copies()) {
       boolean known = outbox.known().has(copy.key(), copy.version());

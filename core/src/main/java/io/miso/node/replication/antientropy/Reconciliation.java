@@ -58,13 +58,16 @@ public final class Reconciliation {
   /** Of one frame; the rest waits for the next round. */
   private static final int MOST_RANGES = 4096;
 
+  /** The digests that one frame may read from disk, which takes about a tenth of a second. */
+  private static final long MAX_DISK_COST = 200_000;
+
   /** The fractions of its multiples spread evenly, whichever of them are taken in step. */
   private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
   private static final long LAST = -1;
 
   private final View view;
-  private final long mostAside;
+  private final long maxEvicted;
 
   /** Hashes that are left out, and until when. */
   private final Map<Long, Long> leftOut = new HashMap<>();
@@ -74,11 +77,11 @@ public final class Reconciliation {
   /** How many frames were followed in part. */
   private long partial;
 
-  /** How many more copies that are on disk alone this frame may list or repair. */
-  private long asideLeft;
+  /** The number of evicted replicas that this frame may still list or repair. */
+  private long evictedLeft;
 
   /** How many of them this round has repaired. */
-  private long asideRepaired;
+  private long evictedRepaired;
 
   /** How many rounds began since one did. */
   private long fruitless;
@@ -87,20 +90,20 @@ public final class Reconciliation {
     this(view, Long.MAX_VALUE);
   }
 
-  /** @param mostAside about so many copies that are on disk alone are listed, or read to be repaired, for one frame */
-  Reconciliation(View view, long mostAside) {
+  /** @param maxEvicted about this many evicted replicas are listed or repaired per frame */
+  Reconciliation(View view, long maxEvicted) {
     this.view = view;
-    this.mostAside = mostAside;
+    this.maxEvicted = maxEvicted;
   }
 
-  /** Whether this round repaired so much of what is on disk alone that it may have left some. */
+  /** Returns true if this round repaired so many evicted replicas that it may have left some out. */
   boolean mayHaveLeftSome() {
-    return asideRepaired > mostAside / LISTED;
+    return evictedRepaired > maxEvicted / LISTED;
   }
 
-  /** Whether the last two rounds and this one found nothing on disk alone that the peer lacks. */
+  /** Returns true if this round and the previous two found no evicted replica that the peer lacks. */
   boolean findsNoMore() {
-    return fruitless > 2 && asideRepaired == 0;
+    return fruitless > 2 && evictedRepaired == 0;
   }
 
   /** What rounds found so far says nothing of what the peer lacks now. */
@@ -109,14 +112,14 @@ public final class Reconciliation {
   }
 
   private void begin() {
-    fruitless = asideRepaired == 0 ? fruitless + 1 : 1;
-    asideRepaired = 0;
+    fruitless = evictedRepaired == 0 ? fruitless + 1 : 1;
+    evictedRepaired = 0;
   }
 
   /** The first frame of a round. */
   public Digests start(DigestTable table) {
     begin();
-    leftOut.keySet().removeIf(hash -> table.get(hash) == null);
+    leftOut.keySet().removeIf(hash -> !table.hasInMemory(hash));
     return Digests.newBuilder().addRanges(fingerprint(table, 0, LAST)).build();
   }
 
@@ -132,14 +135,16 @@ public final class Reconciliation {
   Optional<Digests> take(Digests frame, DigestTable table, long now) {
     nowMs = now;
     Digests.Builder answer = Digests.newBuilder();
-    asideLeft = mostAside;
+    evictedLeft = maxEvicted;
     if (isStart(frame)) {
       begin();
     }
     int count = frame.getRangesCount();
     int from = (int) (partial * GOLDEN_RATIO % 1 * count);
     for (int i = 0; i < count; i++) {
-      if (Math.max(i, answer.getRangesCount()) >= MOST_RANGES || asideLeft <= 0) {
+      if (Math.max(i, answer.getRangesCount()) >= MOST_RANGES
+          || evictedLeft <= 0
+          || table.diskCost() >= MAX_DISK_COST) {
         partial++;
         break;
       }
@@ -170,9 +175,9 @@ public final class Reconciliation {
       same(table, first, last);
       answer.addRanges(of(range).setEqual(mine));
     } else if (theirs.getCount() == 0) {
-      table.within(first, last).forEach(this::lacking);
+      table.within(first, last, evictedLeft).forEach(this::lacking);
     } else if (mine.getCount() <= LISTED) {
-      answer.addRanges(of(range).setAll(list(table.within(first, last))));
+      answer.addRanges(of(range).setAll(list(table.within(first, last, 2 * LISTED))));
     } else if (theirs.getCount() <= LISTED) {
       // It is the peer that lists what it has.
       answer.addRanges(fingerprint(table, first, last));
@@ -220,7 +225,8 @@ public final class Reconciliation {
         repair(mine, busy.contains(i));
       }
     }
-    for (DigestEntry mine : table.within(range.getFirst(), range.getLast())) {
+    for (DigestEntry mine : table.within(
+        range.getFirst(), range.getLast(), Math.max(evictedLeft, evictedLeft + count))) {
       if (!listed.containsKey(mine.hash())) {
         lacking(mine);
       }
@@ -259,15 +265,15 @@ public final class Reconciliation {
   /** Where the peer has nothing at all, no change that is on its way is enough. */
   private void lacking(DigestEntry entry) {
     leftOut.remove(entry.hash());
-    if (!entry.isEvicted() || asideLeft > 0) {
+    if (!entry.isEvicted() || evictedLeft > 0) {
       toRepair(entry).forEach(view::repairAll);
     }
   }
 
   private List<CopyDigest> toRepair(DigestEntry entry) {
     if (entry.isEvicted()) {
-      asideLeft--;
-      asideRepaired++;
+      evictedLeft--;
+      evictedRepaired++;
     }
     return entry.copies();
   }
@@ -286,7 +292,7 @@ public final class Reconciliation {
     }
   }
 
-  /** What is on disk alone has not changed for long. */
+  /** An evicted replica is never excused, because its version is not known. */
   private boolean isExcused(DigestEntry entry) {
     return !entry.isEvicted()
         && (entry.copies().stream().anyMatch(view::isOnItsWay)
@@ -311,7 +317,7 @@ public final class Reconciliation {
       if (isOnItsWay(entry)) {
         list.addBusy(list.getHashesCount());
       }
-      asideLeft -= entry.isEvicted() ? 1 : 0;
+      evictedLeft -= entry.isEvicted() ? 1 : 0;
       list.addHashes(entry.hash()).addDigests(entry.digest());
     }
     return list.build();

@@ -79,15 +79,6 @@ final class Unsettled {
     });
   }
 
-  /** Whether this is what was looked at last, and nothing has to be done of it. */
-  @SuppressWarnings("ReferenceEquality") // as below
-  boolean isSettled(String function, DigestEntry entry) {
-    Copies copies = functions.get(function);
-    return copies != null
-        && copies.looked.get(entry.hash()) == entry
-        && copies.open.get(entry.hash()) != entry;
-  }
-
   /** What was not settled of a function. */
   Trie<DigestEntry> open(String function) {
     Copies copies = functions.get(function);

@@ -1,6 +1,7 @@
 package io.miso.node.replication.digest;
 
 import io.miso.crdt.Trie;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import java.util.ArrayList;
@@ -11,13 +12,11 @@ import org.jspecify.annotations.Nullable;
 public interface DigestEntry extends Trie.Entry {
   long hash();
 
-  /** The copies; read from the disk where {@link #isEvicted}. */
   List<CopyDigest> copies();
 
   /** One digest for all of it; never 0, which stands for nothing. */
   long digest();
 
-  /** Whether this is a copy that is on disk alone. */
   default boolean isEvicted() {
     return false;
   }
@@ -38,7 +37,7 @@ public interface DigestEntry extends Trie.Entry {
   }
 
   /**
-   * A trie in which a copy is as it is now. What is on disk alone has a hash for itself: where another copy comes under that, peers find out that it is missing, and send it.
+   * Returns a trie in which one replica has its current digest.
    *
    * @param now null where the copy is none of those of the trie
    */
@@ -46,7 +45,7 @@ public interface DigestEntry extends Trie.Entry {
       Trie<DigestEntry> trie, long hash, CrdtKey key, @Nullable CopyDigest now) {
     DigestEntry before = trie.get(hash);
     List<CopyDigest> copies = new ArrayList<>(1);
-    if (before != null && !before.isEvicted()) {
+    if (before != null) {
       copies.addAll(before.copies());
       copies.removeIf(copy -> copy.key().equals(key));
     }
@@ -74,6 +73,24 @@ public interface DigestEntry extends Trie.Entry {
         digest += copy.digest();
       }
       return digest == 0 ? 1 : digest;
+    }
+  }
+
+  /** An evicted replica. Its entry exists only while it is being compared. */
+  record Evicted(CrdtKey crdt, long hash, long digest) implements DigestEntry {
+    @Override
+    public List<CopyDigest> copies() {
+      return List.of(new CopyDigest(crdt, hash, Versions.EVICTED, digest, true, 0));
+    }
+
+    @Override
+    public long sum() {
+      return KeyHash.with(hash, digest);
+    }
+
+    @Override
+    public boolean isEvicted() {
+      return true;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.replication.digest;
 
+import io.miso.crdt.Trie;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import java.util.ArrayList;
@@ -29,26 +30,18 @@ public final class DigestIndex {
     CopyDigest digest(Consumer<CrdtKey> whenChanged);
   }
 
-  /** Copies that are on disk alone. One is there before it leaves the others, and among them again before it leaves there. */
-  public interface Aside {
-    /** None, ever. */
-    Aside NONE = new Aside() {
-      @Override
-      public @Nullable DigestEntry get(CrdtKey key) {
-        return null;
-      }
+  /** The evicted replicas of the function. */
+  public interface Evicted extends EvictedDigests.Scanner {
+    Trie<EvictedDigests.Range> ranges();
 
-      @Override
-      public List<DigestEntry> all() {
-        return List.of();
-      }
-    };
-
-    @Nullable
-    DigestEntry get(CrdtKey key);
-
-    List<DigestEntry> all();
+    /** Runs an action during which no replica is evicted or loaded. Each of those moves has been {@link #note noted} before it ends. */
+    void withoutMoves(Runnable action);
   }
+
+  /** Event loops wait while the last changes are applied, so there should be no more than this. */
+  private static final int MAX_LAST_CHANGES = 256;
+
+  private static final int MAX_CATCH_UPS = 4;
 
   /** The replicas of the function that are in memory. */
   public interface Sources {
@@ -61,7 +54,7 @@ public final class DigestIndex {
   }
 
   private final Sources copies;
-  private final Aside aside;
+  private final @Nullable Evicted evicted;
   private final Queue<CrdtKey> changed = new ConcurrentLinkedQueue<>();
 
   /** At least as many as there are keys that changed. */
@@ -74,12 +67,12 @@ public final class DigestIndex {
 
   /** @param copies those of the function; others change it, at any time, and note each key after that */
   public DigestIndex(Sources copies) {
-    this(copies, Aside.NONE);
+    this(copies, null);
   }
 
-  public DigestIndex(Sources copies, Aside aside) {
+  public DigestIndex(Sources copies, @Nullable Evicted evicted) {
     this.copies = copies;
-    this.aside = aside;
+    this.evicted = evicted;
   }
 
   /** The copy of a key came, went or changed. */
@@ -94,6 +87,7 @@ public final class DigestIndex {
   /** The copies as they are now: at least all changes that were over when this was called. Who looks at the same time waits for one work. */
   public synchronized FunctionDigests look() {
     // Not what is noted meanwhile as well: a copy that never rests would keep this busy for ever.
+    FunctionDigests before = latest;
     int many = noted.get();
     if (many > latest.count() || !looked) {
       looked = true;
@@ -101,12 +95,38 @@ public final class DigestIndex {
     } else {
       update(many);
     }
+    if (evicted != null && !evicted.ranges().isEmpty()) {
+      addEvicted(evicted, before);
+    }
     return latest;
   }
 
-  /** Whether somebody has looked: before, the digests take no memory. */
-  public boolean isMade() {
-    return looked;
+  /** Completes a snapshot in which each replica is either in memory or evicted. If one were missing, a peer without it would seem equal. */
+  @SuppressWarnings("ReferenceEquality") // the same instance if nothing changed
+  private void addEvicted(Evicted source, FunctionDigests before) {
+    for (int i = 0; i < MAX_CATCH_UPS && noted.get() > MAX_LAST_CHANGES; i++) {
+      update(noted.get());
+    }
+    source.withoutMoves(() -> {
+      update(noted.get());
+      if (latest != before || source.ranges() != latest.evicted().ranges()) {
+        FunctionDigests inMemory = new FunctionDigests(latest.live(), latest.leftovers());
+        latest = new FunctionDigests(
+            latest.live(),
+            latest.leftovers(),
+            new EvictedDigests(source.ranges(), without(inMemory, source)));
+      }
+    });
+  }
+
+  /** Skips the checkpoints of the replicas that a snapshot has in memory. */
+  private static EvictedDigests.Scanner without(FunctionDigests inMemory, Evicted source) {
+    return (first, last, visitor) -> source.scan(
+        first,
+        last,
+        entry -> (entry instanceof DigestEntry.Evicted stored
+                && inMemory.contains(stored.hash(), stored.crdt()))
+            || visitor.test(entry));
   }
 
   /** Where nobody looks any more, keys of copies that are long gone must not add up. */
@@ -127,9 +147,7 @@ public final class DigestIndex {
     for (CrdtKey key = take(left); key != null; key = take(left)) {
       left--;
       Source copy = copies.get(key);
-      DigestEntry onDisk = copy == null ? aside.get(key) : null;
       latest = latest.with(KeyHash.of(key), key, copy == null ? null : copy.digest(this::note));
-      latest = onDisk == null ? latest : latest.with(onDisk);
     }
   }
 
@@ -142,7 +160,7 @@ public final class DigestIndex {
         digests.add(digest);
       }
     });
-    latest = FunctionDigests.of(digests, aside.all());
+    latest = FunctionDigests.of(digests);
   }
 
   private @Nullable CrdtKey take(int left) {

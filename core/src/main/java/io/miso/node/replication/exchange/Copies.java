@@ -1,15 +1,17 @@
 package io.miso.node.replication.exchange;
 
 import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
-import io.miso.node.replication.digest.DigestEntry;
+import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.replication.outbox.Outbox;
 import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The copies that this node holds, as they are when asked for. */
@@ -21,14 +23,10 @@ public interface Copies {
   @Nullable
   Copy of(CrdtKey key);
 
+  /** Returns an object's replicas that are in memory. */
   List<Copy> ofObject(ObjectKey object);
 
-  /** Those in memory. */
-  default List<Copy> here(ObjectKey object) {
-    return ofObject(object);
-  }
-
-  /** Of a name, or of the whole object where there is none. */
+  /** Returns the replicas under a name, or those of the object that are in memory if the name is empty. */
   default List<Copy> asked(CrdtAddress address) {
     String name = address.getName();
     return ofObject(Frames.object(address)).stream()
@@ -39,15 +37,33 @@ public interface Copies {
   default List<Copy> covered(Covered covered) {
     CrdtKey crdt = covered.crdt();
     if (crdt == null) {
-      return here(covered.object());
+      return ofObject(covered.object());
     }
     Copy copy = of(crdt);
     return copy == null ? List.of() : List.of(copy);
   }
 
-  /** Copies of an object that are on disk alone, as they are compared. */
-  default List<? extends DigestEntry> aside(ObjectKey object) {
-    return List.of();
+  /**
+   * A page of an object's replicas that have a checkpoint.
+   *
+   * @param versions the version of each that a peer must have
+   * @param next the first name of the next page; null if this is the last one
+   */
+  record Page(Map<CrdtKey, Long> versions, @Nullable String next) {}
+
+  /** Returns the sums of the function's evicted replicas, or none if the object is known to have no checkpoint. */
+  default EvictedDigests evicted(ObjectKey object) {
+    return EvictedDigests.NONE;
+  }
+
+  /**
+   * Reads a page from disk.
+   *
+   * @param limit the number of names to examine
+   * @param keyHash selects among the evicted replicas
+   */
+  default Page stored(ObjectKey object, String from, int limit, LongPredicate keyHash) {
+    return new Page(Map.of(), null);
   }
 
   /** Whether there is a copy in memory: of others nothing is remembered for one peer. */
@@ -79,77 +95,16 @@ public interface Copies {
   /** The whole state to send; null where this node has no copy, or has dropped it. */
   default Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
     Copy copy = of(key);
-    return copy == null
-        ? null
-        : new Outbox.Snapshot(
-            copy.latest().state(), copy.latest().version(), copy.latest().isLive());
+    if (copy == null) {
+      return null;
+    }
+    // The acknowledgement of version 0 implies nothing about later states.
+    long version =
+        copy.latest().version() == Versions.EVICTED ? 0 : copy.latest().version();
+    return new Outbox.Snapshot(copy.latest().state(), version, copy.latest().isLive());
   }
 
   static Copies in(CrdtTable table) {
-    return new Copies() {
-      @Override
-      public @Nullable Copy of(CrdtKey key) {
-        CrdtHandle handle = table.get(key);
-        return handle == null ? null : copy(handle);
-      }
-
-      @Override
-      public List<Copy> ofObject(ObjectKey object) {
-        return table.ofObject(object).stream().map(this::copy).toList();
-      }
-
-      @Override
-      public List<Copy> here(ObjectKey object) {
-        return table.here(object).stream().map(this::copy).toList();
-      }
-
-      @Override
-      public List<? extends DigestEntry> aside(ObjectKey object) {
-        return table.aside(object);
-      }
-
-      @Override
-      public boolean isHere(CrdtKey key) {
-        CrdtHandle handle = table.here(key);
-        return handle != null && handle.durable().version() > 0;
-      }
-
-      @Override
-      public int here(String function) {
-        return table.countHere(function);
-      }
-
-      @Override
-      public List<Copy> asked(CrdtAddress address) {
-        return handles(address).stream().map(this::copy).toList();
-      }
-
-      @Override
-      public boolean areSaved(CrdtAddress asked) {
-        return handles(asked).stream().allMatch(CrdtHandle::isSaved);
-      }
-
-      private List<CrdtHandle> handles(CrdtAddress address) {
-        ObjectKey object = Frames.object(address);
-        String name = address.getName();
-        return name.isEmpty() ? table.ofObject(object) : table.ofName(object, name);
-      }
-
-      @Override
-      public boolean isTombstone(CrdtKey key) {
-        CrdtHandle handle = table.here(key);
-        return handle != null && handle.isTombstone();
-      }
-
-      @Override
-      public FunctionDigests digests(String function) {
-        return table.digests(function);
-      }
-
-      private Copy copy(CrdtHandle handle) {
-        handle.share();
-        return new Copy(handle.key(), handle.durable());
-      }
-    };
+    return new TableCopies(table);
   }
 }

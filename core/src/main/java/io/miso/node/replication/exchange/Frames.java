@@ -146,7 +146,7 @@ public final class Frames {
     return new CrdtKey(object(address), address.getName(), type);
   }
 
-  static ObjectKey object(CrdtAddress address) {
+  public static ObjectKey object(CrdtAddress address) {
     return new ObjectKey(address.getFunction(), address.getObjectId());
   }
 

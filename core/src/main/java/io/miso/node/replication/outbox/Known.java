@@ -58,7 +58,9 @@ public final class Known {
 
   /** The peer has the same as this node in a version. */
   public void same(CrdtKey key, long version) {
-    known.merge(key, new Has(key, version, SOMETIME), Has::and);
+    if (version != Versions.EVICTED) {
+      known.merge(key, new Has(key, version, SOMETIME), Has::and);
+    }
   }
 
   /**

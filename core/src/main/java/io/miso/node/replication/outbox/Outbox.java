@@ -61,8 +61,8 @@ public final class Outbox {
     /** What a small delta that waits takes of the heap, with its names and all that is known of it. */
     private static final int BYTES_OF_ENTRY = 1024;
 
-    /** Of how many copies that are not in memory something may wait. */
-    public long mostAside() {
+    /** Returns the number of evicted replicas that may be queued for the peer. */
+    public long maxEvicted() {
       return Math.max(1, pendingBytes / BYTES_OF_ENTRY);
     }
 
@@ -121,12 +121,12 @@ public final class Outbox {
   }
 
   /**
-   * Leaves to comparisons what waits of copies that are not in memory, beyond the oldest {@link Bounds#mostAside}: else a peer that is away or slow would
+   * Leaves to comparisons what waits of copies that are not in memory, beyond the oldest {@link Bounds#maxEvicted}: else a peer that is away or slow would
    * cost memory for each CRDT that ever changed. The peer is then known to have nothing of them, so a sync sends them whole.
    */
   public void shed(Predicate<CrdtKey> isHere) {
     fewest = Math.min(fewest, pending.size());
-    if (pending.size() <= Math.max(bounds.mostAside(), fewest + fewest / 4)) {
+    if (pending.size() <= Math.max(bounds.maxEvicted(), fewest + fewest / 4)) {
       return;
     }
     // The acknowledgement of an earlier change must not pass for that of all.
@@ -135,7 +135,7 @@ public final class Outbox {
     List<CrdtKey> beyond = pending.entries().stream()
         .map(Map.Entry::getKey)
         .filter(key -> !isHere.test(key) && !underWay.contains(key) && !waits.isUnsent(key))
-        .skip(bounds.mostAside())
+        .skip(bounds.maxEvicted())
         .toList();
     for (CrdtKey key : beyond) {
       pending.remove(key);

@@ -18,7 +18,6 @@ import io.miso.node.function.RowExchange;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.antientropy.AntiEntropy;
-import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
@@ -37,6 +36,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -92,6 +92,7 @@ public final class Peer {
   private final Effects effects;
   private final Outbox outbox;
   private final Shipping shipping;
+  private final EvictedTransfers evicted;
   private final BatchRateLimiter pace;
   private final StreamInUse stream;
   private final AntiEntropy antiEntropy;
@@ -118,7 +119,8 @@ public final class Peer {
     this.traffic = traffic;
     this.effects = effects;
     this.outbox = new Outbox(Outbox.Bounds.of(replication, identity.maxFrameBytes()));
-    this.shipping = new Shipping(identity, outbox, copies, traffic, this::isUnwanted);
+    this.evicted = new EvictedTransfers(outbox, copies);
+    this.shipping = new Shipping(identity, outbox, copies, evicted, traffic, this::isUnwanted);
     this.pace = new BatchRateLimiter(replication.batchesPerSecond());
     this.stream = new StreamInUse(liveness, traffic);
     // By ids, which are random: no two pairs keep step, and a simulation stays repeatable.
@@ -154,6 +156,7 @@ public final class Peer {
     }
     if (who.incarnation() != identity.incarnation()) {
       outbox.peerRestarted();
+      evicted.fail();
     }
     identity = who;
     shipping.attached(who);
@@ -239,16 +242,14 @@ public final class Peer {
         joined.put(copy.key(), copy.latest().joinedVersion());
       }
     }
-    if (covered.crdt() == null) {
-      for (DigestEntry aside : copies.aside(covered.object())) {
-        if (!antiEntropy.isSame(covered.object().function(), aside)) {
-          aside.copies().forEach(copy -> joined.put(copy.key(), copy.version()));
-        }
-      }
-    }
+    // After the replicas in memory, so that one that is being evicted is not missed.
+    Optional<LongPredicate> unsettled =
+        covered.crdt() == null ? antiEntropy.unsettled(covered.object()) : Optional.empty();
     outbox.bring(joined);
     if (inVain) {
       over.accept(false);
+    } else if (unsettled.isPresent()) {
+      evicted.start(covered.object(), unsettled.get(), over);
     } else {
       outbox.whenAcknowledged(covered, over);
     }
@@ -271,6 +272,7 @@ public final class Peer {
   /** Ends a wait of {@link #sync} without telling. */
   public void stopWaiting(Consumer<Boolean> over) {
     outbox.stopWaiting(over);
+    evicted.stop(over);
   }
 
   /** Runs the action once what waits and is covered is acknowledged, or nobody waits for this peer any more. Never where some was left to comparisons: the caller has a timeout. */
@@ -383,11 +385,11 @@ public final class Peer {
   /** What a function was answered here just now may be what it looks for there: that is waited for, and nothing else. */
   private void answer(RestoreRequest request, long nowMs) {
     if (copies.areSaved(request.getAddress())) {
-      shipping.answer(request, this::send);
+      shipping.answer(request, antiEntropy::unsettled, this::send);
       return;
     }
     whenSafe(isSaved -> {
-      shipping.answer(request, this::send);
+      shipping.answer(request, antiEntropy::unsettled, this::send);
       ship(nowMs);
     });
   }
@@ -466,6 +468,9 @@ public final class Peer {
 
   /** Nothing is sent before it is known what the peer wants: it may have changed since the last stream. */
   private void ship(long nowMs) {
+    if (evicted.advance()) {
+      effects.wakeAfter(1);
+    }
     while (stream.isOpen()
         && antiEntropy.isPeerKnown()
         && (outbox.isAwaited() || !pace.waits(nowMs, effects))) {
@@ -488,6 +493,7 @@ public final class Peer {
 
   private void lost() {
     outbox.streamLost();
+    evicted.fail();
     antiEntropy.streamLost();
     restores.streamLost();
     rights.streamLost();

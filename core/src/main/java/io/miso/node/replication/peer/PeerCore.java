@@ -332,9 +332,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Reads from a peer no faster than storage writes its states. */
+  /** Reads from a peer no faster than storage writes and evicts its states. */
   private void readOn(Runnable next, long sinceMs) {
-    if (scope.durability().unsaved() > scope.heap().spareReplicas()
+    if ((scope.durability().unsaved() > scope.heap().spareReplicas()
+            || scope.objects().isEvictionBehind())
         && now() - sinceMs < MAX_READ_PAUSE_MS) {
       runner.tellAfter(next, READ_POLL, core -> core.readOn(next, sinceMs));
     } else {
@@ -362,7 +363,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     List<Incoming> incoming = new ArrayList<>(updates.size());
     for (CrdtUpdate update : updates) {
       Crdt<?> state = StateCodec.decode(update.getState());
-      incoming.add(new Incoming(Frames.key(update.getAddress(), state.type()), state));
+      incoming.add(
+          new Incoming(Frames.key(update.getAddress(), state.type()), state, update.getFull()));
     }
     for (int i = 0; i < updates.size(); i++) {
       traffic.stateReceived(

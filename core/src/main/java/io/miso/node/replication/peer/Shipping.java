@@ -27,12 +27,15 @@ import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.Undelivered;
 import io.miso.node.replication.stream.PeerIdentity;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,11 +56,15 @@ final class Shipping {
   private boolean isShort;
   private final Outbox outbox;
   private final Copies copies;
+  private final EvictedTransfers evicted;
   private final PeerTraffic traffic;
   private final Predicate<String> unwanted;
 
   /** Large states that the peer asked for. */
   private final Set<CrdtKey> asked = new HashSet<>();
+
+  /** The objects whose evicted replicas the peer asked for, once per request. */
+  private final List<ObjectKey> askedObjects = new ArrayList<>();
 
   private int answersUnderWay;
 
@@ -66,11 +73,13 @@ final class Shipping {
       PeerIdentity to,
       Outbox outbox,
       Copies copies,
+      EvictedTransfers evicted,
       PeerTraffic traffic,
       Predicate<String> unwanted) {
     attached(to);
     this.outbox = outbox;
     this.copies = copies;
+    this.evicted = evicted;
     this.traffic = traffic;
     this.unwanted = unwanted;
   }
@@ -87,7 +96,7 @@ final class Shipping {
     boolean isForThem = latest == null
         || !latest.isLive()
         || !unwanted.test(key.object().function())
-        || asked.contains(key);
+        || isAsked(key);
     return isForThem ? latest : Outbox.Snapshot.nothing(key);
   }
 
@@ -147,7 +156,7 @@ final class Shipping {
 
   /** Whether a large state is on its way because the peer asked for it. */
   boolean isAsked(CrdtKey key) {
-    return asked.contains(key);
+    return asked.contains(key) || askedObjects.contains(key.object());
   }
 
   /**
@@ -160,14 +169,24 @@ final class Shipping {
     countDelivered(nowMs);
   }
 
-  /** Answers what the peer asks for. What is too large for an answer is brought to the peer before it. */
-  void answer(RestoreRequest request, Consumer<PeerFrame> peer) {
+  /**
+   * Answers an initial fetch. Large states and the evicted replicas of a whole object are sent before the answer.
+   *
+   * @param unsettled see {@link io.miso.node.replication.antientropy.AntiEntropy#unsettled}
+   */
+  void answer(
+      RestoreRequest request,
+      Function<ObjectKey, Optional<LongPredicate>> unsettled,
+      Consumer<PeerFrame> peer) {
     RestoreExchange.Reply reply = RestoreExchange.reply(request, copies, to.maxFrameBytes());
+    ObjectKey object = Frames.object(request.getAddress());
+    Optional<LongPredicate> mayLack =
+        request.getAddress().getName().isEmpty() ? unsettled.apply(object) : Optional.empty();
     for (CrdtUpdate update : reply.answer().getUpdatesList()) {
       String function = update.getAddress().getFunction();
       traffic.stateSent(function, Kind.FULL, false, update.getSerializedSize());
     }
-    if (reply.left().isEmpty()) {
+    if (reply.left().isEmpty() && mayLack.isEmpty()) {
       peer.accept(Frames.restoreAnswer(reply.answer()));
     } else if (answersUnderWay >= MOST_ANSWERS) {
       peer.accept(incomplete(reply.answer()));
@@ -175,11 +194,18 @@ final class Shipping {
       answersUnderWay++;
       reply.left().forEach(outbox::addFull);
       asked.addAll(reply.left());
-      outbox.whenAcknowledged(reply.left()::contains, brought -> {
+      Consumer<Boolean> respond = brought -> {
         answersUnderWay--;
         asked.removeAll(reply.left());
         peer.accept(brought ? Frames.restoreAnswer(reply.answer()) : incomplete(reply.answer()));
-      });
+      };
+      if (mayLack.isEmpty()) {
+        outbox.whenAcknowledged(reply.left()::contains, respond);
+      } else {
+        askedObjects.add(object);
+        evicted.start(
+            object, mayLack.get(), respond.andThen(brought -> askedObjects.remove(object)));
+      }
     }
   }
 

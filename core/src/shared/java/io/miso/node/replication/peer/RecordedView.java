@@ -38,6 +38,6 @@ public final class RecordedView implements Reconciliation.View {
 
   @Override
   public void same(DigestTable table, long first, long last) {
-    table.within(first, last).forEach(entry -> entry.copies().forEach(this::same));
+    table.within(first, last, Long.MAX_VALUE).forEach(entry -> entry.copies().forEach(this::same));
   }
 }

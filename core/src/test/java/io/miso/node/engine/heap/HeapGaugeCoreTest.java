@@ -73,15 +73,6 @@ final class HeapGaugeCoreTest {
     assertThat(small.look(new HeapUse(60, 40, 100, 1), 3, true)).isTrue();
   }
 
-  @Test
-  void whatIsReserved_countsAsInUse() {
-    gauge.reserve(20);
-    look(59, 59, 1, 0);
-    assertThat(gauge.isFull()).isFalse();
-    look(61, 61, 2, 1);
-    assertThat(gauge.isFull()).isTrue();
-  }
-
   private boolean look(long used, long live, long collections, long nowMs) {
     return gauge.look(new HeapUse(used, live, 100, collections), nowMs);
   }

@@ -88,7 +88,7 @@ final class DigestTableCoreTest {
     Map<Long, Set<CopyDigest>> byHash = new TreeMap<>(Long::compareUnsigned);
     expected.forEach(
         copy -> byHash.computeIfAbsent(copy.hash(), h -> new HashSet<>()).add(copy));
-    List<DigestEntry> entries = table.within(first, last);
+    List<DigestEntry> entries = table.within(first, last, Long.MAX_VALUE);
     assertThat(entries).extracting(DigestEntry::hash).containsExactlyElementsOf(byHash.keySet());
     assertThat(entries)
         .extracting(entry -> Set.copyOf(entry.copies()))

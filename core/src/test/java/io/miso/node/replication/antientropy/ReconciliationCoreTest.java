@@ -55,7 +55,7 @@ final class ReconciliationCoreTest {
     DigestTable table = mine.table();
     Digests.Builder lacking = Digests.newBuilder();
     table
-        .within(0, -1)
+        .within(0, -1, 0)
         .forEach(entry -> lacking
             .addRangesBuilder()
             .setFirst(entry.hash())

@@ -1,5 +1,7 @@
 package io.miso.node.replication.peer;
 
+import java.util.Optional;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CounterEntry;
@@ -47,7 +49,7 @@ final class ShippingCoreTest {
   private final List<RestoreAnswer> answers = new ArrayList<>();
   private final PeerTraffic traffic = new PeerTraffic(100, new PeerTraffic.PeerEvents());
   private final Shipping shipping =
-      new Shipping(NARROW, outbox, copies, traffic, function -> false);
+      new Shipping(NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> false);
 
   @Test
   void fullState_isTheOneHeldWhenItsTurnComes() {
@@ -195,7 +197,7 @@ final class ShippingCoreTest {
   @Test
   void whatLivesAgain_sinceThePeerWasAskedWhatItHas_isNotForAPeerThatDoesNotWantIt()
       throws Exception {
-    Shipping toHolder = new Shipping(NARROW, outbox, copies, traffic, function -> true);
+    Shipping toHolder = new Shipping(NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> true);
     PNCounter left = PNCounter.of(
         LongStream.rangeClosed(1, 100)
             .mapToObj(birth -> new CounterEntry(new ReplicaId(9, 9, birth), 1, 1))
@@ -246,7 +248,7 @@ final class ShippingCoreTest {
   private void ask() {
     RestoreRequest request =
         RestoreRequest.newBuilder().setAddress(Frames.address(OBJECT, "")).build();
-    shipping.answer(request, frame -> answers.add(frame.getRestoreAnswer()));
+    shipping.answer(request, object -> Optional.empty(), frame -> answers.add(frame.getRestoreAnswer()));
   }
 
   private CrdtUpdate onlyUpdate(long nowMs) {

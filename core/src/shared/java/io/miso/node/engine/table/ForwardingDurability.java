@@ -1,46 +1,28 @@
-package io.miso.node.simulation.core;
+package io.miso.node.engine.table;
 
-import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.table.Durability;
-import io.miso.node.engine.table.SavedCrdt;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Refused;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Durability as it is, for one in which a part is watched or wrong. */
-class ForwardingDurability implements Durability {
+public class ForwardingDurability implements Durability {
   private final Durability sound;
 
-  ForwardingDurability(Durability sound) {
+  public ForwardingDurability(Durability sound) {
     this.sound = sound;
   }
 
-  /** Counts the copies that leave memory, and those of them that come back. */
-  static Durability counting(Durability sound, RunReport report) {
-    Set<Long> aside = new HashSet<>();
+  /** Returns the same storage with other checkpoints. */
+  public static Durability withStored(Durability sound, StoredReplicas stored) {
     return new ForwardingDurability(sound) {
       @Override
-      public long leave(CrdtHandle handle) {
-        long place = super.leave(handle);
-        if (place != 0) {
-          aside.add(place);
-          report.putAside++;
-        }
-        return place;
-      }
-
-      @Override
-      public @Nullable SavedCrdt read(long place) {
-        SavedCrdt saved = super.read(place);
-        return saved == null
-            ? null
-            : new SavedCrdt(saved.key(), saved.state(), saved.replica(), saved.sessions(), copy -> {
-              report.cameBack += aside.remove(place) ? 1 : 0;
-              saved.loaded().accept(copy);
-            });
+      public StoredReplicas stored() {
+        return stored;
       }
     };
   }
@@ -71,13 +53,8 @@ class ForwardingDurability implements Durability {
   }
 
   @Override
-  public long leave(CrdtHandle handle) {
-    return sound.leave(handle);
-  }
-
-  @Override
-  public @Nullable SavedCrdt read(long place) {
-    return sound.read(place);
+  public StoredReplicas stored() {
+    return sound.stored();
   }
 
   @Override

@@ -1,0 +1,47 @@
+package io.miso.node.engine;
+
+import io.miso.node.operation.CrdtKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The replicas of a shard that were dropped, but whose checkpoints may still be on disk. Their
+ * objects hide the checkpoints, and stay in memory, until the next commit has removed them.
+ */
+final class DroppedReplicas {
+  private record Dropped(ObjectCore object, CrdtKey key) {}
+
+  private final Shard shard;
+  private List<Dropped> next = new ArrayList<>();
+  private boolean awaitsCommit;
+
+  DroppedReplicas(Shard shard) {
+    this.shard = shard;
+  }
+
+  /** Ends one {@link io.miso.node.engine.table.ObjectReplicas#hide} after a commit. Storage must know of the drop already. */
+  void add(ObjectCore object, CrdtKey key) {
+    next.add(new Dropped(object, key));
+    if (!awaitsCommit) {
+      awaitCommit();
+    }
+  }
+
+  private void awaitCommit() {
+    List<Dropped> batch = next;
+    next = new ArrayList<>();
+    awaitsCommit = true;
+    shard.scope.durability().whenSaved(() -> shard.tell(() -> committed(batch)));
+  }
+
+  private void committed(List<Dropped> batch) {
+    for (Dropped each : batch) {
+      each.object().replicas.unhide(each.key());
+      each.object().release();
+    }
+    awaitsCommit = false;
+    if (!next.isEmpty()) {
+      awaitCommit();
+    }
+  }
+}

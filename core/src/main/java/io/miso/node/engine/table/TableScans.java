@@ -1,0 +1,163 @@
+package io.miso.node.engine.table;
+
+import io.miso.node.engine.table.StoredReplicas.StoredObject;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.LimitException;
+import io.miso.node.operation.ObjectKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Iterates over the names of an object and the objects of a function, including evicted ones. The
+ * memory that a scan needs does not depend on the number of evicted replicas. Every method may read
+ * the disk. Thread-safe.
+ */
+public final class TableScans {
+  private final CrdtTable table;
+
+  TableScans(CrdtTable table) {
+    this.table = table;
+  }
+
+  /** Returns an object's names in the order of their UTF-8 bytes. Some may have no content. */
+  public Iterator<String> names(ObjectKey object) {
+    List<String> inMemory = new ArrayList<>();
+    table.forEachHere(object, replica -> inMemory.add(replica.key().name()));
+    return new MergedCursor("", inMemory, (from, limit) -> storedNames(object, from, limit));
+  }
+
+  /** Returns the first names that have a checkpoint, from a given one on. Some may be in memory, or dropped. */
+  public List<String> storedNames(ObjectKey object, String from, int limit) {
+    return table.evictedTypes(object.function()).isEmpty()
+        ? List.of()
+        : table.stored().names(object, from, limit);
+  }
+
+  /** Returns the first names of an object's evicted replicas that start with a prefix. */
+  public List<String> evictedNames(ObjectKey object, String prefix, long max) {
+    List<String> found = new ArrayList<>();
+    Iterator<String> names =
+        new MergedCursor(prefix, List.of(), (from, limit) -> storedNames(object, from, limit));
+    while (found.size() < max && names.hasNext()) {
+      String name = names.next();
+      if (!name.startsWith(prefix)) {
+        break;
+      }
+      if (table.here(object, name).isEmpty()) {
+        found.add(name);
+      }
+    }
+    return found;
+  }
+
+  /** Returns the keys under a name whose replicas pass a test. A damaged replica passes, because it exists. */
+  public List<CrdtKey> keys(ObjectKey object, String name, Predicate<CrdtHandle> test) {
+    try {
+      return table.ofName(object, name).stream()
+          .filter(test)
+          .map(CrdtHandle::key)
+          .toList();
+    } catch (DamagedReplicaException damage) {
+      return table.read(object, name).keys();
+    }
+  }
+
+  /**
+   * Returns the keys of an object's replicas that pass a test, sorted by name and type.
+   *
+   * @throws LimitException if more than the maximum of them are evicted
+   */
+  public List<CrdtKey> keys(ObjectKey object, Predicate<CrdtHandle> test, long maxEvicted) {
+    List<CrdtKey> keys = new ArrayList<>();
+    long evicted = 0;
+    for (Iterator<String> names = names(object); names.hasNext(); ) {
+      String name = names.next();
+      if (table.here(object, name).isEmpty() && ++evicted > maxEvicted) {
+        throw new LimitException("cannot list more than " + maxEvicted
+            + " evicted CRDTs at once, because the list would not fit into this node's heap; "
+            + "read the names in pages, or raise -Xmx");
+      }
+      keys.addAll(keys(object, name, test));
+    }
+    keys.sort(Comparator.comparing(CrdtKey::name).thenComparing(CrdtKey::type));
+    return keys;
+  }
+
+  /**
+   * Visits the ids of a function's objects that contain a CRDT, with the number of their CRDTs, in
+   * the order of their UTF-8 bytes and until the visitor returns false.
+   *
+   * @param after an id, or empty to start with the first object
+   */
+  public void objects(String function, String after, BiPredicate<String, Integer> visitor) {
+    Map<String, Integer> storedCounts = new HashMap<>();
+    Iterator<String> ids = new MergedCursor(
+        after.isEmpty() ? "" : MergedCursor.after(after),
+        table.objectsHere(function),
+        (from, limit) -> {
+          List<StoredObject> page = storedObjects(function, from, limit);
+          storedCounts.clear();
+          page.forEach(each -> storedCounts.put(each.objectId(), each.replicas()));
+          return page.stream().map(StoredObject::objectId).toList();
+        });
+    while (ids.hasNext()) {
+      String id = ids.next();
+      int crdts = count(new ObjectKey(function, id), storedCounts.getOrDefault(id, 0));
+      if (crdts > 0 && !visitor.test(id, crdts)) {
+        return;
+      }
+    }
+  }
+
+  /** Returns the number of an object's CRDTs. */
+  public int count(ObjectKey object) {
+    return count(object, 0);
+  }
+
+  /** @param stored the object's indexed replicas; 0 if that number has not been read */
+  private int count(ObjectKey object, int stored) {
+    ObjectReplicas replicas = table.replicasOf(object);
+    if (replicas != null && replicas.knowsEvicted()) {
+      int[] crdts = {replicas.evicted()};
+      replicas.forEach(replica -> crdts[0] += replica.hasContent() ? 1 : 0);
+      return crdts[0];
+    }
+    return stored > 0 || table.evictedTypes(object.function()).isEmpty()
+        ? stored
+        : table.stored().count(object);
+  }
+
+  private List<StoredObject> storedObjects(String function, String from, int limit) {
+    return table.evictedTypes(function).isEmpty()
+        ? List.of()
+        : table.stored().objects(function, from, limit);
+  }
+
+  /** Returns the names of some evicted replicas of a function, by object. */
+  public Map<ObjectKey, List<String>> someEvicted(
+      String function, Predicate<ObjectKey> objects, int max) {
+    Map<ObjectKey, List<String>> found = new LinkedHashMap<>();
+    Iterator<String> ids = new MergedCursor(
+        "",
+        List.of(),
+        (from, limit) -> storedObjects(function, from, limit).stream()
+            .map(StoredObject::objectId)
+            .toList());
+    for (int left = max; left > 0 && ids.hasNext(); ) {
+      ObjectKey object = new ObjectKey(function, ids.next());
+      List<String> names = objects.test(object) ? evictedNames(object, "", left) : List.of();
+      if (!names.isEmpty()) {
+        found.put(object, names);
+        left -= names.size();
+      }
+    }
+    return found;
+  }
+}
