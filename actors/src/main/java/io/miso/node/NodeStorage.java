@@ -5,7 +5,6 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Storage.Mode;
 import io.miso.node.storage.DataDirectory;
-import io.miso.node.storage.MvDisk;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.Turns;
 import io.miso.surroundings.Address;
@@ -44,18 +43,13 @@ final class NodeStorage {
       Turns.Taken taken = settings.takeOver().isZero()
           ? new Turns.Taken(DataDirectory.take(settings.directory()), false)
           : turns(settings).take(address, settings.takeOver(), clock, withheld);
-      MvDisk disk = MvDisk.open(taken.directory());
-      boolean read = false;
-      try {
-        Storage storage =
-            new Storage(disk, settings.mode() == Mode.SYNC, NodeId.random(), clock.millis());
-        read = true;
-        return Optional.of(new Opened(storage, taken.wasHandedOver()));
-      } finally {
-        if (!read) {
-          disk.close();
-        }
-      }
+      Storage storage = Storage.open(
+          taken.directory(),
+          settings.memoryBytes(),
+          settings.mode() == Mode.SYNC,
+          NodeId.random(),
+          clock.millis());
+      return Optional.of(new Opened(storage, taken.wasHandedOver()));
     } catch (IOException e) {
       throw new NodeStartException(
           "cannot use the data directory " + settings.directory() + ": " + e.getMessage(), e);

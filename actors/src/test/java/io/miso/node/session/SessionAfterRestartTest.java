@@ -19,7 +19,7 @@ import io.miso.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,9 +153,11 @@ final class SessionAfterRestartTest {
 
   /** The next node starts from what a node that writes nothing has on disk now. */
   private void leaveAsKilled() throws IOException {
-    Path left = Files.createDirectory(parent.resolve("left"));
-    for (String file : List.of("miso.store", "miso.lock")) {
-      Files.copy(directory.resolve(file), left.resolve(file));
+    Path left = parent.resolve("left");
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, left.resolve(directory.relativize(file)));
+      }
     }
     directory = left;
   }

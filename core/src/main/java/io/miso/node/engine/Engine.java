@@ -181,10 +181,13 @@ public final class Engine {
     };
   }
 
-  /** Fetches damaged replicas from peers, as a read would. */
+  /** Rewrites damaged replicas from memory, or else fetches them from peers as a read would. */
   private void repairDamaged() {
     for (CrdtKey key : scope.durability().stored().damaged(MAX_REPAIRS)) {
-      if (!scope.replication().holders(key.object().function()).holding().isEmpty()) {
+      CrdtHandle intact = table.here(key);
+      if (intact != null && intact.durable().version() > 0) {
+        scope.durability().stored().checkpoint(List.of(intact), () -> {});
+      } else if (!scope.replication().holders(key.object().function()).holding().isEmpty()) {
         onObject(key.object(), object -> {
           object.backlog().whenAdmitted(List.of(key.name()), Request.internal(same -> {}), false);
           object.release();

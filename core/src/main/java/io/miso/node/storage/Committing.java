@@ -12,20 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a {@link Storage} commits: all that came while one commit was under way is in the next. Between commits it has the disk compacted. It
- * blocks while it writes, and has the disk until it stops.
+ * Decides when a {@link Storage} commits, and runs its maintenance between commits. It blocks while it writes, and closes the storage when it stops.
  *
- * <p>Callers that wait for the disk tend to come again as soon as they are answered. If the first of them began the next commit, all others would miss it, and each
- * call would take two commits. So the next one waits until as many are back, but no longer than the last one took, nor than half of the interval.
+ * <p>Callers that wait for the disk tend to call again as soon as they get their response. If the first of them started the next commit, all others would miss it, and each
+ * call would take two commits. The next commit therefore waits until as many callers are back, but no longer than the last commit took or half of the interval.
  */
 public final class Committing implements Core<Consumer<Committing>>, Storage.Committer {
-  /** Where functions do not wait for it, so many commits are enough in the time that they may take. */
+  /** In mode {@code async}, the most commits per interval. */
   private static final int COMMITS_IN_AN_INTERVAL = 5;
 
-  /** Of a stop. A start takes several times as long to read the same copies. */
-  private static final long INDEXING_MS = 1_000;
+  /** How long a stop writes checkpoints. The next start replays what remains of the journal. */
+  private static final long DRAIN_MS = 1_000;
 
-  /** After waiting for callers in vain, so many commits do not: where they do not come back at once, it costs them little. */
+  /** After waiting for callers in vain, this many commits do not wait. */
   private static final int IMPATIENT_COMMITS = 32;
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -38,17 +37,15 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   private final long gapMs;
   private long begunMs;
 
-  /** Until when the next commit waits for those whom the last one answered. */
+  /** Until when the next commit waits for the callers of the last one. */
   private long patientUntilMicros = Long.MIN_VALUE;
 
   private int impatientCommits;
   private boolean failing;
-  private boolean compacting;
+  private boolean maintaining;
+  private boolean maintenanceFailing;
 
-  /** The last step of compaction failed. */
-  private boolean growing;
-
-  /** Tells that a commit is due. */
+  /** Fires when a commit is due. */
   private CompletableFuture<Void> timer = CompletableFuture.completedFuture(null);
 
   private Committing(
@@ -63,9 +60,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   }
 
   /**
-   * Makes the core.
+   * Returns the factory of the core.
    *
-   * @param interval the longest time until a change is on disk that nobody waits for
+   * @param interval the longest time until a change is on disk
    */
   public static Function<Runner<Consumer<Committing>>, Core<Consumer<Committing>>> of(
       Storage storage, Duration interval, NodeClock clock) {
@@ -78,8 +75,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   }
 
   /**
-   * The commit begins when half of the interval is over. The other half is for disk, timers, and a processor that others share and that is away for some
-   * milliseconds now and then. The interval begins now, also where another commit is under way.
+   * Starts the commit after half of the interval, which begins now even if another commit is running. The other half is for the disk and for late timers.
    */
   @Override
   public void soon() {
@@ -94,6 +90,11 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   @Override
   public void now() {
     runner.tell(Committing::commitNow);
+  }
+
+  @Override
+  public void maintain() {
+    runner.tell(Committing::startMaintenance);
   }
 
   private void commitNow() {
@@ -122,7 +123,7 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     return true;
   }
 
-  /** Means nothing where a commit came first. */
+  /** Does nothing if a commit came first. */
   private void waitedUntil(long micros) {
     if (micros == patientUntilMicros) {
       commit();
@@ -137,8 +138,12 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   private void commit() {
     write();
-    if (!compacting) {
-      compact();
+    startMaintenance();
+  }
+
+  private void startMaintenance() {
+    if (!maintaining) {
+      maintainStep();
     }
   }
 
@@ -169,20 +174,20 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     }
   }
 
-  /** One step; a commit that is due comes before the next. Also after a commit that failed: a full disk gets room by it. */
-  private void compact() {
+  /** Takes one step; a commit that is due comes before the next. It also follows a failed commit, because it may free disk space. */
+  private void maintainStep() {
     try {
-      compacting = storage.compact();
-      growing = false;
+      maintaining = storage.maintain();
+      maintenanceFailing = false;
     } catch (IOException e) {
-      if (!growing && !failing) {
-        LOG.warn("cannot compact the data files: {}", e.getMessage());
+      if (!maintenanceFailing && !failing) {
+        LOG.warn("cannot write checkpoints or free disk space: {}", e.getMessage());
       }
-      compacting = false;
-      growing = true;
+      maintaining = false;
+      maintenanceFailing = true;
     }
-    if (compacting) {
-      runner.tell(Committing::compact);
+    if (maintaining) {
+      runner.tell(Committing::maintainStep);
     }
   }
 
@@ -190,8 +195,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
   public void stopped() {
     timer.cancel(false);
     try {
-      storage.commit();
-      index();
+      storage.commit(clock::steadyMillis);
+      drain();
     } catch (IOException e) {
       LOG.error(
           "final commit failed ({}): the most recent changes were not saved on this node",
@@ -201,13 +206,13 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     }
   }
 
-  private void index() {
-    long endMs = clock.steadyMillis() + INDEXING_MS;
+  private void drain() {
+    long endMs = clock.steadyMillis() + DRAIN_MS;
     try {
-      storage.index(() -> clock.steadyMillis() < endMs);
+      storage.drain(() -> clock.steadyMillis() < endMs);
     } catch (IOException e) {
       LOG.warn(
-          "cannot finish writing the index ({}): the next start will be slower", e.getMessage());
+          "cannot write the final checkpoints ({}): the next start will be slower", e.getMessage());
     }
   }
 }

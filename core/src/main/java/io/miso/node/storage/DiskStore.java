@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskStore implements KeyValueStore {
 
   /** Lower numbers belong to storage format 1. */
-  private static final long FIRST_NUMBER = 1L << 40;
+  static final long FIRST_NUMBER = 1L << 40;
 
   /** The record that holds a key, and its content if the disk cannot read it again. */
   private record Slot(long number, @Nullable DiskEntry cached) {}

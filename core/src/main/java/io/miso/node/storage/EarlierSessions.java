@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** What a disk says of sessions: the starts whose sessions may go on, and the commits by which they are told from those of another copy of the disk. */
+/** The earlier starts whose sessions can be resumed. Commit numbers distinguish their sessions from those of another copy of the disk. */
 final class EarlierSessions implements SessionsOnDisk {
 
-  /** A node that does not come up is started again and again. */
-  private static final int MOST_STARTS = 100;
+  /** Bounds the record if a node is restarted in a loop. */
+  private static final int MAX_STARTS = 100;
 
   private final LongSupplier commit;
   private final Runnable changed;
@@ -19,12 +19,12 @@ final class EarlierSessions implements SessionsOnDisk {
   private long over;
 
   /**
-   * Those of a node that starts.
+   * Adds the previous start to the earlier ones.
    *
-   * @param before what was on disk
-   * @param version of the disk
+   * @param before the stored node record
+   * @param version the last commit on disk; 0 if no session can be resumed
    * @param commit see {@link #commit}
-   * @param changed run where there is something to write
+   * @param changed runs when the node record has to be written
    */
   EarlierSessions(NodeRecord before, long version, LongSupplier commit, Runnable changed) {
     this.commit = commit;
@@ -38,7 +38,7 @@ final class EarlierSessions implements SessionsOnDisk {
           .setLast(version)
           .build());
     }
-    starts = List.copyOf(all.subList(Math.max(0, all.size() - MOST_STARTS), all.size()));
+    starts = List.copyOf(all.subList(Math.max(0, all.size() - MAX_STARTS), all.size()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.storage.v1.AbsentNode;
 import io.miso.grpc.storage.v1.EarlierLife;
@@ -10,47 +11,120 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Who a node is, as it stands on disk. */
+/** Assembles the node's own records from its lives and from what it knows of other nodes. */
 final class NodeRecords {
-  private NodeRecords() {}
+  private final long incarnation;
+  private final long writersFrom;
+  private final EarlierSessions sessions;
 
-  /**
-   * The record as it is now.
-   *
-   * @param lives the last of them is the present one
-   */
-  static NodeRecord of(
-      List<KeptLife> lives,
-      long incarnation,
-      Map<NodeId, Integer> absentHours,
-      KnownNodes peers,
-      EarlierSessions sessions) {
-    KeptLife present = lives.get(lives.size() - 1);
-    Births.Given given = present.births().given();
-    NodeRecord.Builder node = NodeRecord.newBuilder()
-        .setFormat(DiskContent.FORMAT)
-        .setNodeId(given.node().toBytes())
-        .setBirths(given.last())
-        .setIncarnation(incarnation)
-        .setStamp(present.stamp())
-        .setLife(present.number())
-        .setPeers(peers);
-    lives.stream()
-        .filter(life -> life != present)
-        .forEach(life -> node.addEarlier(EarlierLife.newBuilder()
-            .setLife(life.number())
-            .setNodeId(life.node().toBytes())));
-    new TreeMap<>(absentHours)
-        .forEach((id, hours) ->
-            node.addAbsent(AbsentNode.newBuilder().setNodeId(id.toBytes()).setHours(hours)));
-    sessions.into(node);
-    return node.build();
+  /** Counts the changes to the suppliers' results and to the sessions. */
+  private final AtomicInteger revision = new AtomicInteger();
+
+  private volatile Supplier<FunctionTable> functions;
+  private volatile Supplier<Map<NodeId, Integer>> absentHours;
+  private volatile Supplier<KnownNodes> peers;
+  private volatile boolean incomplete;
+
+  // The records change rarely, so the thread that commits builds them only then.
+  private NodeRecord node;
+  private FunctionTable table;
+  private int builtRevision = -1;
+  private List<LifeStorage> builtLives = List.of();
+  private @Nullable NodeId builtWriter;
+
+  NodeRecords(Metadata stored, long incarnation, EarlierSessions sessions) {
+    this.incarnation = incarnation;
+    this.writersFrom = stored.head().writersFrom();
+    this.incomplete = stored.head().incomplete();
+    this.sessions = sessions;
+    this.node = stored.node();
+    this.table = stored.functions();
+    this.functions = stored::functions;
+    this.absentHours = () -> absentHours(stored.node());
+    this.peers = stored.node()::getPeers;
   }
 
   static Map<NodeId, Integer> absentHours(NodeRecord node) {
     Map<NodeId, Integer> hours = new HashMap<>();
     node.getAbsentList().forEach(each -> hours.put(NodeId.of(each.getNodeId()), each.getHours()));
     return hours;
+  }
+
+  void setMembership(Supplier<FunctionTable> others, Supplier<Map<NodeId, Integer>> hours) {
+    functions = others;
+    absentHours = hours;
+    changed();
+  }
+
+  void setPeers(Supplier<KnownNodes> known) {
+    peers = known;
+    changed();
+  }
+
+  KnownNodes peers() {
+    return peers.get();
+  }
+
+  void changed() {
+    revision.incrementAndGet();
+  }
+
+  long writersFrom() {
+    return writersFrom;
+  }
+
+  boolean isIncomplete() {
+    return incomplete;
+  }
+
+  void setComplete() {
+    incomplete = false;
+  }
+
+  /**
+   * Returns the records as they are now. Only the thread that commits calls this.
+   *
+   * @param lives the present life is the last
+   */
+  Metadata current(List<LifeStorage> lives, long commit, long firstEntry, long nextEntry) {
+    LifeStorage present = lives.get(lives.size() - 1);
+    Births.Given given = present.births.given();
+    int latestRevision = revision.get();
+    if (latestRevision != builtRevision
+        || !lives.equals(builtLives)
+        || !given.node().equals(builtWriter)) {
+      node = nodeRecord(lives, given.node());
+      table = functions.get();
+      builtRevision = latestRevision;
+      builtLives = lives;
+      builtWriter = given.node();
+    }
+    return new Metadata(
+        new Head(
+            commit, firstEntry, nextEntry, given.last(), present.stamp(), writersFrom, incomplete),
+        node,
+        table);
+  }
+
+  private NodeRecord nodeRecord(List<LifeStorage> lives, NodeId id) {
+    NodeRecord.Builder record = NodeRecord.newBuilder()
+        .setFormat(Metadata.FORMAT)
+        .setNodeId(id.toBytes())
+        .setIncarnation(incarnation)
+        .setLife(lives.get(lives.size() - 1).number)
+        .setPeers(peers.get());
+    for (LifeStorage earlier : lives.subList(0, lives.size() - 1)) {
+      record.addEarlier(
+          EarlierLife.newBuilder().setLife(earlier.number).setNodeId(earlier.node.toBytes()));
+    }
+    new TreeMap<>(absentHours.get())
+        .forEach((absent, hours) ->
+            record.addAbsent(AbsentNode.newBuilder().setNodeId(absent.toBytes()).setHours(hours)));
+    sessions.into(record);
+    return record.build();
   }
 }

@@ -5,33 +5,23 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.storage.v1.EarlierLife;
 import io.miso.grpc.storage.v1.NodeRecord;
-import io.miso.grpc.storage.v1.Record;
-import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.SavedCopies;
-import io.miso.node.engine.table.SavedCrdt;
-import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.session.SessionsOnDisk;
-import io.miso.node.storage.KeptLife.CopyRecords;
-import io.miso.node.storage.Records.Commit;
+import io.miso.node.storage.store.DamageException;
+import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -41,257 +31,363 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a node is on disk, and what is to be: pure but for its {@link Disk}. Everything that changed since the last commit comes on disk in one
- * go, with the births and time stamps that were given out for it. {@link #commit} is called by one thread at a time, all else by any.
+ * The persistent state of a node: a journal of changes, and checkpoints of replicas, in one {@link
+ * KeyValueStore} (docs/adr/0034-journal.md). It owns no thread: a {@link Committer} calls {@link
+ * #commit} and {@link #maintain}. Thread-safe.
  */
 public final class Storage implements AutoCloseable {
 
-  /** Has {@link #commit} called, unless that is due anyway; from any thread. */
+  /** Has {@link #commit} and then {@link #maintain} called. Any thread calls these methods. */
   public interface Committer {
 
-    /** Nobody waits for it. */
+    /** Commits within the commit interval. */
     void soon();
 
+    /** Commits without delay, because something waits for it. */
     void now();
+
+    /** Has only {@link #maintain} called. */
+    void maintain();
   }
 
-  /** How often something was written to the disk, and how long that took. */
+  /** The number of commits that wrote something, and their total duration. */
   public record Commits(long count, long sumMs) {
     public static final Commits NONE = new Commits(0, 0);
   }
 
-  private static final long NODE = 0;
-  private static final long FUNCTIONS = 1;
-  private static final long FIRST_FREE = 2;
-
-  /** What the committer was asked for since the last commit began. */
-  private static final int SOON = 1;
-
-  private static final int NOW = 2;
-
-  private volatile Commits commits = Commits.NONE;
-  private final Disk disk;
-  private final boolean strict;
-  private final Object decisions = new Object();
-  private final Waiters waiters = new Waiters();
-  private final AtomicInteger asked = new AtomicInteger(NOW);
-  private final List<KeptLife> lives = new CopyOnWriteArrayList<>();
-
-  /** Counts what the node came to know of others, and its lives. */
-  private final AtomicInteger news = new AtomicInteger();
-
-  private volatile Committer committer = new Committer() {
-    @Override
-    public void soon() {}
-
-    @Override
-    public void now() {}
-  };
-  private volatile @Nullable String fault;
-  private volatile boolean closed;
-  private volatile Supplier<FunctionTable> known;
-  private volatile Supplier<Map<NodeId, Integer>> absent;
-  private volatile Supplier<KnownNodes> peers;
-
-  /** Numbers that a commit wrote which failed, or did not. */
-  private final Set<Long> strays = new TreeSet<>();
-
-  private final EarlierSessions sessions;
-  private volatile long version;
-  private final long incarnation;
-  private long next;
-  private NodeRecord writtenNode;
-  private int writtenNews = -1;
-  private Births.Given writtenBirths;
-  private long writtenStamp;
-  private FunctionTable writtenFunctions;
-  private final KeptNode node;
-  private final List<Left> left = new ArrayList<>();
+  /**
+   * The data that this node has lost and not yet received from peers.
+   *
+   * @param replicas the number of damaged replicas
+   * @param examples the first of them
+   * @param incomplete true if the node also lacks data that it cannot name
+   */
+  public record Damage(int replicas, List<CrdtKey> examples, boolean incomplete) {
+    public static final Damage NONE = new Damage(0, List.of(), false);
+  }
 
   /**
-   * What is left of a life that was over, and is neither joined nor exported yet (docs/adr/0015-forgotten-nodes.md).
+   * The states of an earlier life that are neither merged nor exported yet (docs/adr/0015-forgotten-nodes.md).
    *
-   * @param node the id under which it was led
+   * @param node the node's id in that life
    */
   public record Left(NodeId node, Map<CrdtKey, Crdt<?>> states) {}
 
   /**
-   * Reads the disk, and counts up the incarnation on it.
+   * A store and its surroundings.
    *
-   * @param strict whether functions are told of nothing that is not on disk
+   * @param restored true if the store is an old copy
+   * @param compaction see {@link Disk#compact}
+   * @param release runs after the store is closed
+   */
+  private record Backend(
+      KeyValueStore store,
+      Journal.Limits limits,
+      boolean restored,
+      StoreWriter.Step<Boolean> compaction,
+      Runnable release) {}
+
+  private static final int MAX_DAMAGE_EXAMPLES = 20;
+  private static final int MAX_REPAIRS = 3;
+
+  /** What the committer has been asked for since the last commit began. */
+  private static final int SOON = 1;
+
+  private static final int NOW = 2;
+
+  private final Backend backend;
+  private final boolean strict;
+  private final long incarnation;
+  private final Journal journal;
+  private final EarlierSessions sessions;
+  private final NodeRecords records;
+  private final List<LifeStorage> lives = new CopyOnWriteArrayList<>();
+  private final List<Left> left = new ArrayList<>();
+  private final KeptNode node;
+
+  /** Is its own lock. */
+  private final StoreWriter writer;
+
+  private final Object transactions = new Object();
+  private final CommitWaiters waiters = new CommitWaiters();
+  private final AtomicInteger asked = new AtomicInteger(NOW);
+  private volatile @Nullable Committer committer;
+  private volatile Commits commits = Commits.NONE;
+  private volatile @Nullable String fault;
+
+  /** While there is a fault, the number of the commit that will end it. */
+  private volatile long catchUpCommit;
+
+  private volatile boolean closed;
+
+  /**
+   * Opens the storage on a disk, and commits a new incarnation. Records of format 1 are migrated.
+   *
+   * @param strict true if callers may see only what is on disk
    * @param fresh the id of a node that has none
-   * @param nowMs the time, since the epoch
-   * @throws IOException where the disk does not tell what was written to it, or cannot be written
+   * @param nowMs Unix time
+   * @throws IOException if the disk cannot be read or written
    */
   public Storage(Disk disk, boolean strict, NodeId fresh, long nowMs) throws IOException {
-    this.disk = disk;
+    this(disk, strict, fresh, nowMs, Journal.Limits.SMALL);
+  }
+
+  /** Like the other constructor, with other limits of the journal. */
+  public Storage(Disk disk, boolean strict, NodeId fresh, long nowMs, Journal.Limits limits)
+      throws IOException {
+    this(
+        new Backend(Migration.open(disk), limits, false, disk::compact, () -> {}),
+        strict,
+        fresh,
+        nowMs);
+  }
+
+  /**
+   * Opens the storage in a data directory, like the constructors. Closing the storage releases the
+   * directory, and so does a failure.
+   *
+   * @param memoryBytes the limit for the store's native memory
+   */
+  public static Storage open(
+      DataDirectory directory, long memoryBytes, boolean strict, NodeId fresh, long nowMs)
+      throws IOException {
+    KeyValueStore store = null;
+    boolean opened = false;
+    try {
+      store = new DirectoryMigration(directory, memoryBytes).openStore();
+      Journal.Limits limits = Journal.Limits.forHeap(Runtime.getRuntime().maxMemory());
+      Backend backend =
+          new Backend(store, limits, directory.isRestored(), () -> false, directory::close);
+      Storage storage = open(backend, strict, fresh, nowMs);
+      if (backend.restored()) {
+        directory.clearRestored();
+      }
+      opened = true;
+      return storage;
+    } finally {
+      if (!opened) {
+        Optional.ofNullable(store).ifPresent(KeyValueStore::close);
+        directory.close();
+      }
+    }
+  }
+
+  private static Storage open(Backend backend, boolean strict, NodeId fresh, long nowMs)
+      throws IOException {
+    try {
+      return new Storage(backend, strict, fresh, nowMs);
+    } catch (IOException e) {
+      if (backend.store().loss().isEmpty()) {
+        throw e;
+      }
+      // Loading has found damage after the recovery, so that has to be repeated.
+      return new Storage(backend, strict, fresh, nowMs);
+    }
+  }
+
+  private Storage(Backend backend, boolean strict, NodeId fresh, long nowMs) throws IOException {
+    this.backend = backend;
     this.strict = strict;
-    // First: making an index takes commits, of which no session was told.
-    this.version = strict ? disk.version() : 0;
-    DiskContent content = DiskContent.of(disk, strict);
-    this.known = content::functions;
-    this.absent = () -> NodeRecords.absentHours(content.node());
-    this.peers = () -> content.node().getPeers();
-    this.writtenNode = content.node();
-    this.writtenFunctions = content.functions();
-    this.next = Math.max(FIRST_FREE, content.next());
-    // Higher than that of any start before, also where an old copy of the disk was put in its
-    // place.
-    this.incarnation = Math.max(writtenNode.getIncarnation() + 1, nowMs / 1000);
-    this.sessions = new EarlierSessions(writtenNode, version, this::toldCommit, this::knowsMore);
-    writtenNode.getEarlierList().forEach(each -> addEarlier(each, content));
-    NodeId id = content.isNew() ? fresh : NodeId.of(writtenNode.getNodeId());
-    Births births = new Births(id, writtenNode.getBirths());
-    KeptLife life =
-        new KeptLife(this, id, writtenNode.getLife(), births, writtenNode.getStamp(), List.of());
-    writtenBirths = births.given();
+    Metadata stored = recover(fresh);
+    NodeRecord before = stored.node();
+    // The time makes it rise even if the store was replaced by an old copy.
+    this.incarnation = Math.max(before.getIncarnation() + 1, nowMs / 1000);
+    this.journal = new Journal(backend.limits(), stored.head().nextEntry());
+    this.sessions = new EarlierSessions(
+        before, strict ? stored.head().commit() : 0, this::reportedCommit, this::knowsMore);
+    this.records = new NodeRecords(stored, incarnation, sessions);
+    this.writer = new StoreWriter(store(), stored, journal, lives, records);
+    for (EarlierLife earlier : before.getEarlierList()) {
+      lives.add(new LifeStorage(this, earlier.getLife(), NodeId.of(earlier.getNodeId()), 0, 0));
+    }
+    NodeId id = stored.hasIdentity() ? NodeId.of(before.getNodeId()) : fresh;
+    LifeStorage life = new LifeStorage(
+        this, before.getLife(), id, stored.head().births(), stored.head().stamp());
     lives.add(life);
-    SavedCopies copies = new SavedCopies(new ArrayList<>(), content.aside());
-    if (!copies.aside().isEmpty()) {
-      life.hasAside(content.parts());
+    try {
+      loadEarlierLives();
+      this.node = new KeptNode(
+          id,
+          incarnation,
+          life.births,
+          life,
+          stored.functions(),
+          NodeRecords.absentHours(before),
+          before.getPeers(),
+          read(() -> load(life)));
+      commit();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
-    content.copies(life.number()).forEach((key, copy) -> {
-      CopyRecords records = copy.records(false);
-      copies
-          .copies()
-          .add(new SavedCrdt(
-              key,
-              copy.state(),
-              copy.replica(),
-              strict ? copy.sessions() : List.of(),
-              handle -> life.loaded(handle, records)));
-    });
-    this.node = new KeptNode(
-        id,
-        incarnation,
-        births,
-        life,
-        content.functions(),
-        NodeRecords.absentHours(writtenNode),
-        content.node().getPeers(),
-        copies);
-    commit();
   }
 
-  private void addEarlier(EarlierLife life, DiskContent content) {
-    NodeId id = NodeId.of(life.getNodeId());
-    Map<CrdtKey, Crdt<?>> states = new LinkedHashMap<>();
-    List<Long> numbers = new ArrayList<>();
-    content.copies(life.getLife()).forEach((key, copy) -> {
-      states.put(key, copy.state());
-      numbers.addAll(copy.records(false).numbers());
-    });
-    if (states.isEmpty()) {
-      return;
+  private Metadata recover(NodeId fresh) throws IOException {
+    for (int salvages = 0; ; salvages++) {
+      try {
+        return Recovery.run(store(), backend.restored(), fresh);
+      } catch (DamageException e) {
+        if (salvages == MAX_REPAIRS) {
+          throw e;
+        }
+        var unused = store().salvage();
+      }
     }
-    left.add(new Left(id, states));
-    lives.add(new KeptLife(this, id, life.getLife(), new Births(id), 0, numbers));
   }
 
-  /** What was left of earlier lives at the start; once. */
+  private static SavedCopies load(LifeStorage life) throws IOException {
+    life.index.loadDamaged();
+    return new SavedCopies(
+        life.index.loadResident(), new LinkedHashSet<>(life.index.totals().keySet()));
+  }
+
+  private void loadEarlierLives() {
+    for (LifeStorage life : lives.subList(0, lives.size() - 1)) {
+      Map<CrdtKey, Crdt<?>> states = read(life.checkpoints::loadAll);
+      if (states.isEmpty()) {
+        life.end();
+      } else {
+        left.add(new Left(life.node, states));
+      }
+    }
+  }
+
+  /** Returns, once, the states that earlier lives had at startup. */
   public List<Left> takeLeft() {
     List<Left> taken = List.copyOf(left);
     left.clear();
     return taken;
   }
 
-  /** The node goes on under another id, and holds nothing. What it held stays on disk until {@link #over}. */
+  /** Starts a new, empty life under another id. The previous life stays on disk until {@link #over}. */
   public KeptNode startOver(NodeId fresh) {
-    KeptLife before = present();
-    Births births = new Births(fresh);
-    KeptLife life =
-        new KeptLife(this, fresh, before.number() + 1, births, before.stamp(), List.of());
+    LifeStorage before = present();
+    LifeStorage life = new LifeStorage(this, before.number + 1, fresh, 0, before.stamp());
+    KnownNodes peers = records.peers();
     lives.add(life);
+    records.setComplete();
     knowsMore();
     return new KeptNode(
         fresh,
         incarnation,
-        births,
+        life.births,
         life,
         FunctionTable.getDefaultInstance(),
         Map.of(),
-        writtenNode.getPeers(),
+        peers,
         SavedCopies.none());
   }
 
-  /** What the node held under this id is needed no more. */
+  /** Deletes what the node held under an earlier id. */
   public void over(NodeId id) {
-    lives.stream().filter(life -> life.node().equals(id)).forEach(KeptLife::end);
+    LifeStorage present = present();
+    lives.stream()
+        .filter(life -> life.node.equals(id) && life.number < present.number)
+        .forEach(LifeStorage::end);
   }
 
-  private KeptLife present() {
-    return lives.get(lives.size() - 1);
+  private LifeStorage present() {
+    List<LifeStorage> snapshot = List.copyOf(lives);
+    return snapshot.get(snapshot.size() - 1);
   }
 
-  /** The node as it starts. */
+  /** Returns the node as it was at startup. */
   public KeptNode node() {
     return node;
   }
 
-  /** From now on somebody has {@link #commit} called. */
+  /** Sets the committer, and asks it for a first commit. */
   public void committedBy(Committer by) {
     committer = by;
     asked.set(0);
     commitNow(false);
   }
 
-  /** The node knows others; {@link #knowsMore} tells that this changed. */
+  /** Sets the source of the membership records. {@link #knowsMore} reports their changes. */
   public void knows(Supplier<FunctionTable> others, Supplier<Map<NodeId, Integer>> absentHours) {
-    known = others;
-    absent = absentHours;
-    news.incrementAndGet();
+    records.setMembership(others, absentHours);
   }
 
-  /** The node has met others; they are written with what changes next. */
+  /** Sets the source of the peers' addresses. They are written with the next change of the membership. */
   public void met(Supplier<KnownNodes> others) {
-    peers = others;
-    news.incrementAndGet();
+    records.setPeers(others);
   }
 
-  /** Those that earlier processes began on this disk; none go on where functions are told of what is not there. */
+  /** Reports a change in what the node knows of other nodes. */
+  public void knowsMore() {
+    records.changed();
+    commitSoon();
+  }
+
+  /** Returns the sessions of earlier processes. They can be resumed only in mode {@code sync}. */
   public SessionsOnDisk sessions() {
     return strict ? sessions : SessionsOnDisk.NONE;
   }
 
-  /** While nothing can be written, functions may be told of more than is on disk: the next commit will have it. */
-  private long toldCommit() {
-    return fault == null ? version : version + 1;
+  /** During a fault, callers may see more than is on disk. The commit that ends the fault will have it. */
+  private long reportedCommit() {
+    return fault == null ? writer.committed() : catchUpCommit;
   }
 
-  /** What the node knows of others changed. */
-  public void knowsMore() {
-    news.incrementAndGet();
-    commitSoon();
-  }
-
-  /** Whether functions are told of nothing that is not on disk. */
+  /** Returns true if callers may see only what is on disk. */
   public boolean isStrict() {
     return strict;
   }
 
-  /** Something changed. */
+  /** Returns why the last commit failed, or nothing if it succeeded. */
+  public Optional<String> fault() {
+    return Optional.ofNullable(fault);
+  }
+
+  public Damage damage() {
+    CheckpointIndex index = present().index;
+    return new Damage(
+        index.damagedCount(), index.damaged(MAX_DAMAGE_EXAMPLES), records.isIncomplete());
+  }
+
+  /** Returns the timed commits since startup. */
+  public Commits commits() {
+    return commits;
+  }
+
+  /** Copies the store into a new directory while the node runs. */
+  public void copyTo(Path directory, KeyValueStore.Progress progress) throws IOException {
+    store().copyTo(directory, progress);
+  }
+
+  /** Asks for a commit that nothing waits for. */
   public void commitSoon() {
     if (asked.get() < SOON && asked.compareAndSet(0, SOON)) {
-      committer.soon();
+      tellCommitter(Committer::soon);
     }
   }
 
-  /** @param endsWaiting whether the committer is to hear of it even if it was asked before: it may be waiting for callers */
+  /** @param endsWaiting true to tell the committer again, because it may be waiting for more callers */
   private void commitNow(boolean endsWaiting) {
     if (asked.getAndSet(NOW) != NOW || endsWaiting) {
-      committer.now();
+      tellCommitter(Committer::now);
+    }
+  }
+
+  void checkpointSoon() {
+    tellCommitter(Committer::maintain);
+  }
+
+  private void tellCommitter(Consumer<Committer> request) {
+    Committer current = committer;
+    if (current != null) {
+      request.accept(current);
     }
   }
 
   void whenSaved(Runnable action) {
     waiters.whenSaved(action);
-    commitNow(waiters.expectNobody());
+    commitNow(waiters.stopExpecting());
   }
 
   void whenSafe(Consumer<Boolean> action) {
     if (fault == null) {
-      waiters.whenOver(action);
-      commitNow(waiters.expectNobody());
+      waiters.whenAttempted(action);
+      commitNow(waiters.stopExpecting());
     } else {
       action.accept(false);
     }
@@ -299,19 +395,19 @@ public final class Storage implements AutoCloseable {
 
   void whenSafeToAnswer(Consumer<Boolean> action) {
     if (fault == null) {
-      commitNow(waiters.whenOverToAnswer(action));
+      commitNow(waiters.addCaller(action));
     } else {
       action.accept(false);
     }
   }
 
-  /** Whether fewer callers are back than the last commit answered, and nobody else came. {@link Committer#now} is called when that changes. */
+  /** Returns true if fewer callers wait than the last commit answered. {@link Committer#now} is called when that changes. */
   boolean expectsMore() {
     return waiters.expectsMore();
   }
 
   void atOnce(Runnable decision) {
-    synchronized (decisions) {
+    synchronized (transactions) {
       decision.run();
     }
   }
@@ -324,211 +420,159 @@ public final class Storage implements AutoCloseable {
             Reason.UNAVAILABLE, "", "write rejected: this node cannot write to its disk: " + why));
   }
 
-  /** See {@link Disk#hasRecords}. */
-  boolean hasRecords() {
-    return disk.hasRecords();
+  KeyValueStore store() {
+    return backend.store();
   }
 
-  /** See {@link Disk#record}. */
-  byte @Nullable [] record(long number) {
+  Journal journal() {
+    return journal;
+  }
+
+  /** See {@link Head#writersFrom}. */
+  long writersFrom() {
+    return records.writersFrom();
+  }
+
+  /** Like {@link KeyValueStore#mayContain}, but also true for a key that a repair may yet restore. */
+  boolean mayContain(byte[] key) {
+    int epoch = writer.repairEpoch();
+    return store().mayContain(key) || epoch % 2 != 0 || epoch != writer.repairEpoch();
+  }
+
+  /**
+   * Reads from the store. If the read meets damage or overlaps a repair, it is repeated after the repair.
+   *
+   * @throws NodeLeftException if storage is closed
+   */
+  <T> T read(StoreWriter.Step<T> read) {
     try {
-      return disk.record(number);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (IllegalStateException e) {
-      if (closed) {
-        throw new NodeLeftException();
+      for (int repairs = 0; ; repairs++) {
+        int epoch = writer.repairEpoch();
+        DamageException damage = null;
+        try {
+          if (epoch % 2 == 0) {
+            T result = read.run();
+            if (epoch == writer.repairEpoch()) {
+              return result;
+            }
+          }
+        } catch (DamageException e) {
+          if (repairs >= MAX_REPAIRS) {
+            throw e;
+          }
+          damage = e;
+        }
+        repair(epoch, damage);
       }
-      throw e;
+    } catch (IOException e) {
+      throw closed ? new NodeLeftException() : new UncheckedIOException(e);
     }
   }
 
-  /** Under which numbers a life has something on disk. */
-  List<Long> numbersOf(long life) throws IOException {
-    List<Long> numbers = new ArrayList<>();
-    disk.read((number, bytes) -> {
-      Record record = Records.decode(number, bytes);
-      if (record.hasCrdt() && record.getCrdt().getLife() == life) {
-        numbers.add(number);
-      }
-    });
-    return numbers;
+  /** Waits for a running repair. Starts one if the last has failed, or if the damage was found after it. */
+  private void repair(int epoch, @Nullable DamageException damage) throws IOException {
+    synchronized (writer) {
+      writer.repairIfNeeded(damage != null && epoch == writer.repairEpoch() ? damage : null);
+    }
+    checkpointSoon();
   }
 
-  /** Why the last commit failed; empty where it did not. */
-  public Optional<String> fault() {
-    return Optional.ofNullable(fault);
-  }
-
-  /** Since the start, as far as somebody timed them. */
-  public Commits commits() {
-    return commits;
-  }
-
-  /** As {@link #commit()}, and counts how long it took where there was anything to write. */
+  /** Writes all changes that were made before this call, and counts the commit. Does nothing once storage is closed. */
   public void commit(LongSupplier steadyMs) throws IOException {
     long beganMs = steadyMs.getAsLong();
-    if (write()) {
+    if (append()) {
       Commits before = commits;
       commits = new Commits(before.count() + 1, before.sumMs() + steadyMs.getAsLong() - beganMs);
     }
   }
 
   /**
-   * Writes all that changed before this call; nothing any more once the disk is closed.
+   * Writes all changes that were made before this call, and then all checkpoints that are due.
    *
-   * @throws IOException where that failed; nothing may be changed until a later call succeeds
+   * @throws IOException if that failed; writes are then refused until a commit succeeds
    */
   public void commit() throws IOException {
-    var unused = write();
-  }
-
-  /** After the last commit: what is in memory gets entries in the index, as long as there is time, so that the next start need not read it. */
-  void index(BooleanSupplier hasTime) throws IOException {
-    KeptLife life = present();
-    Iterator<CrdtHandle> copies = life.unindexed();
-    while (!closed && hasTime.getAsBoolean() && life.indexSome(copies)) {
-      commit();
+    var unused = append();
+    boolean more = true;
+    while (more) {
+      more = checkpoint(writer::maintain);
     }
   }
 
-  /** Answers whether there was anything to write. */
-  private boolean write() throws IOException {
-    if (closed) {
-      return false;
-    }
-    asked.set(0);
-    waiters.take();
-    synchronized (decisions) {
-      lives.forEach(KeptLife::take);
-    }
-    Commit commit = new Commit(next, strays);
-    NodeRecord nodeRecord = writtenNode;
-    FunctionTable functions = writtenFunctions;
-    int latestNews = news.get();
-    Births.Given births = writtenBirths;
-    long stamp = writtenStamp;
-    if (latestNews != writtenNews || !present().isAt(births, stamp)) {
-      births = present().births().given();
-      stamp = present().stamp();
-      nodeRecord = NodeRecords.of(lives, incarnation, absent.get(), peers.get(), sessions);
-      functions = known.get();
-    }
-    try {
-      for (KeptLife life : lives) {
-        life.into(commit);
+  /** Returns false if there was nothing to write. */
+  private boolean append() throws IOException {
+    synchronized (writer) {
+      if (closed) {
+        return false;
       }
-      if (!nodeRecord.equals(writtenNode)) {
-        commit.write(NODE, Record.newBuilder().setNode(nodeRecord).build().toByteArray());
+      asked.set(0);
+      waiters.beginCommit();
+      boolean wrote;
+      try {
+        wrote = writer.commit(this::takeChanges, fault == null ? 0 : catchUpCommit);
+      } catch (IOException e) {
+        catchUpCommit = writer.catchUpCommit();
+        fault = String.valueOf(e.getMessage());
+        waiters.endCommit(false);
+        throw e;
       }
-      if (!functions.equals(writtenFunctions)) {
-        commit.write(
-            FUNCTIONS, Record.newBuilder().setFunctions(functions).build().toByteArray());
-      }
-      if (!commit.isEmpty()) {
-        disk.commit(commit.written(), commit.removed(), commit.entries());
-        version = strict ? disk.version() : 0;
-      }
-    } catch (IOException e) {
-      fault = String.valueOf(e.getMessage());
-      commit.written().keySet().stream().filter(number -> number >= next).forEach(strays::add);
-      lives.forEach(KeptLife::notWritten);
-      waiters.run(false);
-      throw e;
+      fault = null;
+      waiters.endCommit(true);
+      return wrote;
     }
-    fault = null;
-    strays.clear();
-    next = commit.nextNumber();
-    writtenNode = nodeRecord;
-    writtenFunctions = functions;
-    writtenNews = latestNews;
-    writtenBirths = births;
-    writtenStamp = stamp;
-    if (lives.removeAll(lives.stream().filter(KeptLife::written).toList())) {
-      news.incrementAndGet();
-    }
-    waiters.run(true);
-    return !commit.isEmpty();
   }
 
-  /** Makes the disk's files smaller by one step, as {@link Disk#compact} has it; by the thread that commits. */
-  boolean compact() throws IOException {
-    return !closed && disk.compact();
+  private void takeChanges() {
+    synchronized (transactions) {
+      lives.forEach(LifeStorage::take);
+    }
+  }
+
+  /** Takes one short step that writes checkpoints or frees disk space. Returns true if another step may be due. */
+  boolean maintain() throws IOException {
+    boolean more = checkpoint(writer::maintain);
+    while (more && journal.isOverfull()) {
+      more = checkpoint(writer::maintain);
+    }
+    synchronized (writer) {
+      return (!closed && backend.compaction().run()) || more;
+    }
+  }
+
+  /** Checkpoints as many replicas as time allows, so that the next start has less to replay. */
+  void drain(BooleanSupplier hasTime) throws IOException {
+    boolean more = true;
+    while (more && hasTime.getAsBoolean()) {
+      more = checkpoint(writer::drain);
+    }
+  }
+
+  private boolean checkpoint(StoreWriter.Step<Boolean> step) throws IOException {
+    synchronized (writer) {
+      boolean succeeded = false;
+      try {
+        if (closed || fault != null) {
+          return false;
+        }
+        boolean more = step.run();
+        succeeded = true;
+        return more;
+      } finally {
+        for (LifeStorage life : lives) {
+          if (succeeded) {
+            life.checkpointer.reportCompleted();
+          } else {
+            life.checkpointer.abandonRequests();
+          }
+        }
+      }
+    }
   }
 
   @Override
   public void close() {
     closed = true;
-    disk.close();
-  }
-
-  /**
-   * Who goes on once a commit is over. Anybody adds; what was added before a commit begins is run after it, and who commits takes and runs, one commit after
-   * the other.
-   */
-  static final class Waiters {
-    private final Queue<Runnable> saved = new ConcurrentLinkedQueue<>();
-    private final Queue<Consumer<Boolean>> over = new ConcurrentLinkedQueue<>();
-
-    /** Those of commits that failed stand first. */
-    private final Deque<Runnable> due = new ArrayDeque<>();
-
-    private List<Consumer<Boolean>> dueInAnyCase = List.of();
-
-    /** How many callers wait for the next commit, and for the one under way. */
-    private final AtomicInteger callers = new AtomicInteger();
-
-    private int dueCallers;
-
-    /** How many of those that the last commit answered have not come again, as far as counting tells; below zero where more came. */
-    private final AtomicInteger expected = new AtomicInteger();
-
-    /** Runs the action after the first commit that succeeds. */
-    void whenSaved(Runnable action) {
-      saved.add(action);
-    }
-
-    /** Runs the action after the next commit, and tells it whether that succeeded. */
-    void whenOver(Consumer<Boolean> action) {
-      over.add(action);
-    }
-
-    /** The same for a caller; answers whether it is the last one that was expected. */
-    boolean whenOverToAnswer(Consumer<Boolean> action) {
-      over.add(action);
-      callers.incrementAndGet();
-      return expected.decrementAndGet() == 0;
-    }
-
-    /** Answers whether anybody was. */
-    boolean expectNobody() {
-      return expected.getAndSet(0) > 0;
-    }
-
-    boolean expectsMore() {
-      return expected.get() > 0;
-    }
-
-    /** A commit begins. */
-    void take() {
-      dueCallers = callers.getAndSet(0);
-      for (Runnable action = saved.poll(); action != null; action = saved.poll()) {
-        due.add(action);
-      }
-      dueInAnyCase = new ArrayList<>();
-      for (Consumer<Boolean> action = over.poll(); action != null; action = over.poll()) {
-        dueInAnyCase.add(action);
-      }
-    }
-
-    /** The commit is over. */
-    void run(boolean succeeded) {
-      expected.set(dueCallers);
-      dueInAnyCase.forEach(action -> action.accept(succeeded));
-      dueInAnyCase = List.of();
-      while (succeeded && !due.isEmpty()) {
-        due.remove().run();
-      }
-    }
+    store().close();
+    backend.release().run();
   }
 }

@@ -1,11 +1,15 @@
 package io.miso.node.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A disk as it is, but without an index: for one on which something fails. */
+/** The base of disks that fail in some way. */
 public class ForwardingDisk implements Disk {
   private final Disk sound;
 
@@ -35,4 +39,18 @@ public class ForwardingDisk implements Disk {
 
   @Override
   public void close() {}
+
+  /** Returns true if a record has the node's identity, counters or membership table, and nothing of a CRDT. */
+  protected static boolean isMetadata(byte[] record) {
+    byte[] key = new DiskEntry(record).key();
+    return Stream.of(Keys.Meta.values())
+        .flatMap(meta -> meta.keys().stream())
+        .anyMatch(each -> Arrays.equals(each, key));
+  }
+
+  /** Returns true if a record has the digest of an indexed replica. */
+  protected static boolean isDigest(byte[] record) {
+    return Keys.ofAllLives(Keys.Family.DIGEST)
+        .contains(requireNonNull(new DiskEntry(record).key()));
+  }
 }

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -93,6 +94,11 @@ final class SessionsOnDiskCoreTest {
       }
     }
 
+    @Override
+    public void maintain() {
+      soon();
+    }
+
     private void write() {
       isDue = true;
       while (isDue && !isWriting) {
@@ -161,13 +167,28 @@ final class SessionsOnDiskCoreTest {
     public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
       Map<Long, byte[]> without = new HashMap<>();
       for (Map.Entry<Long, byte[]> each : written.entrySet()) {
-        var record = Records.decode(each.getKey(), each.getValue()).toBuilder();
-        if (record.hasCrdt()) {
-          record.getCrdtBuilder().clearSessions();
-        }
-        without.put(each.getKey(), record.build().toByteArray());
+        DiskEntry stored = new DiskEntry(each.getValue());
+        byte[] key = requireNonNull(stored.key());
+        byte[] value = requireNonNull(stored.value());
+        boolean isJournal = Keys.entries(0, Long.MAX_VALUE).contains(key);
+        without.put(
+            each.getKey(),
+            DiskEntry.of(key, isJournal ? withoutSessions(value) : value).record());
       }
       super.commit(without, removed);
+    }
+
+    private static byte[] withoutSessions(byte[] entry) throws IOException {
+      JournalEntry without = new JournalEntry();
+      JournalEntry.decode(entry, (life, key, kind, body) -> {
+        if (body == null) {
+          without.addRemoval(life, key);
+        } else {
+          without.add(
+              life, key, kind, requireNonNull(body.state()).get(), body.writer(), List.of());
+        }
+      });
+      return without.encode();
     }
   }
 
@@ -252,11 +273,13 @@ final class SessionsOnDiskCoreTest {
   void resultsThatWereConfirmed_takeNoRoom() throws Exception {
     Node node = new Node(new MemoryDisk());
     node.perform(COUNTER, 1, add(1));
+    node.storage.drain(() -> true);
     long one = node.disk.bytes();
     for (int number = 2; number < 100; number++) {
       node.objects.way().confirmed(COUNTER, SESSION, number - 1);
       node.perform(COUNTER, number, add(1));
     }
+    node.storage.drain(() -> true);
 
     assertThat(node.disk.bytes()).isLessThan(one + 10);
   }

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class StorageCoreTest {
@@ -168,7 +169,7 @@ final class StorageCoreTest {
     assertThat(new Node(disk).storage.node().births().next()).isNotEqualTo(given);
   }
 
-  /** What a life that is over has on disk is looked for there. */
+  /** A removal reads the checkpoint that it deletes. */
   @Test
   void whatChanged_beforeACommitThatCouldNotRead_isWrittenWithTheNext() throws Exception {
     Node first = new Node(disk);
@@ -179,25 +180,25 @@ final class StorageCoreTest {
     Storage storage = new Storage(
         new ForwardingDisk(sound) {
           @Override
-          public void read(Reader reader) throws IOException {
+          public byte @Nullable [] record(long number) throws IOException {
             if (failing.get()) {
               throw new IOException("cannot be read");
             }
-            sound.read(reader);
+            return sound.record(number);
           }
         },
         false,
         FRESH,
         0);
-    Node second = new Node(storage, storage.startOver(TestNodes.id(8)));
-    second.update(COUNTER, new Update.CounterAdd(5));
-    storage.over(FRESH);
+    Node second = new Node(storage);
+    second.update(SET, new Update.SetAdd(Value.of("x")));
+    storage.node().durability().stored().discard(COUNTER);
     failing.set(true);
     assertThatThrownBy(storage::commit).isInstanceOf(IOException.class);
     failing.set(false);
     storage.commit();
 
-    assertThat(disk.states()).containsEntry(COUNTER, second.state(COUNTER));
+    assertThat(disk.states()).isEqualTo(Map.of(SET, second.state(SET)));
   }
 
   @Test

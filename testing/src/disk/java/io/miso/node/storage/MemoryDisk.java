@@ -1,14 +1,11 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
-import io.miso.node.engine.table.EvictedReplicas;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.digest.DigestEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,35 +46,27 @@ public final class MemoryDisk {
     full = isFull;
   }
 
-  /** What a node that starts now would find of each CRDT. */
+  /** Returns the states that a node would find if it started now. */
   public Map<CrdtKey, Crdt<?>> states() {
     try {
-      DiskContent content = DiskContent.of(new Mounted(0));
-      Map<CrdtKey, Crdt<?>> states = new LinkedHashMap<>();
-      content
-          .copies(content.node().getLife())
-          .forEach((key, copy) -> states.put(key, copy.state()));
-      return states;
+      return new DiskInspection(snapshot()).states();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** The CRDTs of which a node that starts now would take another digest, or none, from the index. */
+  /** Returns the CRDTs whose index entries, counts or digest sums disagree with their checkpoints. */
   public List<CrdtKey> notAsIndexed() {
     try {
-      DiskContent started = DiskContent.of(new Mounted(0), false);
-      Map<CrdtKey, Crdt<?>> states = states();
-      states.keySet().removeAll(started.copies(started.node().getLife()).keySet());
-      states.entrySet().removeIf(each -> {
-        EvictedReplicas ofFunction = started.aside().get(each.getKey().object().function());
-        DigestEntry entry = ofFunction == null ? null : ofFunction.get(each.getKey());
-        return entry != null && entry.digest() == each.getValue().digest();
-      });
-      return List.copyOf(states.keySet());
+      return new DiskInspection(snapshot()).notAsIndexed();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Reads of the snapshot are not reported, and see no later commit. */
+  private Disk snapshot() {
+    return copied().mount();
   }
 
   /** From now on tells the number of each record that is read, but for those of {@link Disk#read}. */

@@ -84,45 +84,35 @@ final class BrokenCores {
 
   /** No CRDT is on disk any more when a node comes back. */
   static final class ForgetfulDisk implements CoreVariant {
-    private static final long FIRST_OF_A_CRDT = 2;
-
     @Override
     public Disk disk(Disk sound) {
-      return new Disk() {
+      return new ForwardingDisk(sound) {
         @Override
         public void read(Reader reader) throws IOException {
           sound.read((number, record) -> {
-            if (number < FIRST_OF_A_CRDT) {
+            if (isMetadata(record)) {
               reader.record(number, record);
             }
           });
-        }
-
-        @Override
-        public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
-          sound.commit(written, removed);
-        }
-
-        @Override
-        public void close() {
-          sound.close();
         }
       };
     }
   }
 
-  /** The entry of a record stays in the index when the record is replaced. */
+  /** The digest of a replica stays in the index when its checkpoint is replaced. */
   static final class StaleIndex implements CoreVariant {
     @Override
     public Disk disk(Disk sound) {
-      Map<Long, byte[]> all = new HashMap<>();
       return new ForwardingDisk(sound) {
         @Override
-        public void commit(
-            Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
-            throws IOException {
-          all.putAll(entries);
-          sound.commit(written, removed, all);
+        public void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException {
+          Map<Long, byte[]> stale = new HashMap<>();
+          for (Map.Entry<Long, byte[]> each : written.entrySet()) {
+            if (!isDigest(each.getValue()) || sound.record(each.getKey()) == null) {
+              stale.put(each.getKey(), each.getValue());
+            }
+          }
+          sound.commit(stale, removed);
         }
       };
     }

@@ -5,6 +5,7 @@ import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.storage.Journal;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
 import java.io.IOException;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class Place {
   private static final long EPOCH_MS = 1_700_000_000_000L;
   private static final long TRIED_AGAIN_MS = 500;
+
+  /** So small that every run shortens the journal many times. */
+  private static final Journal.Limits JOURNAL_LIMITS = new Journal.Limits(8 * 1024, 40);
 
   private final int index;
   private final Seed address;
@@ -149,7 +153,11 @@ final class Place {
   private Storage storage() {
     try {
       return new Storage(
-          world.variant().disk(disk.mount()), true, identity.id(), clock().millis());
+          world.variant().disk(disk.mount()),
+          true,
+          identity.id(),
+          clock().millis(),
+          JOURNAL_LIMITS);
     } catch (IOException e) {
       throw new AssertionError(e);
     }

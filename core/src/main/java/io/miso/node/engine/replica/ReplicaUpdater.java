@@ -42,7 +42,7 @@ public final class ReplicaUpdater {
     /**
      * Makes a state visible.
      *
-     * @param delta the change; null if the content is unchanged or was only purged
+     * @param delta the change; null if the content is unchanged, or if anything was purged
      */
     void publish(Published next, @Nullable Crdt<?> delta);
 
@@ -170,8 +170,10 @@ public final class ReplicaUpdater {
     }
     Published before = target.published();
     Published next = before.after(changes, nextVersion(before), quietAtMs());
+    boolean isJoin = true;
     if (next.nextMs() <= changes.nowMs()) {
       Crdt<?> purged = purged(changes.state());
+      isJoin = purged.equals(changes.state());
       next = new Published(
           purged,
           before.restored(),
@@ -180,7 +182,7 @@ public final class ReplicaUpdater {
           replicaIdAfterPurge(changes.replica(), changes.state(), purged),
           next.quietAtMs());
     }
-    publish(next, delta);
+    publish(next, isJoin ? delta : null);
     sendWithheldTombstone(before);
     target.replicate(delta, new Versions(before.version(), next.version()));
   }
@@ -207,7 +209,8 @@ public final class ReplicaUpdater {
     }
     long version = nextVersion(before);
     publish(
-        new Published(joined, before.restored(), version, version, replica, quietAtMs()), theirs);
+        new Published(joined, before.restored(), version, version, replica, quietAtMs()),
+        joined.equals(all) ? theirs : null);
     sendWithheldTombstone(before);
   }
 

@@ -6,7 +6,6 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
-import io.miso.node.engine.table.Unsaved.ToSave;
 import io.miso.node.engine.tombstone.PeersWithCopy;
 import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.engine.watch.Marks;
@@ -81,7 +80,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   public CrdtHandle(CrdtKey key, Durability durability, Published saved) {
     this.key = key;
     this.hash = NameTable.hash(key.object(), key.name());
-    this.unsaved = durability.keeps() ? new Unsaved(durability) : null;
+    this.unsaved = durability.keeps() ? new Unsaved(durability, saved) : null;
     this.published = saved;
     this.durable = durability.keeps() ? saved : null;
   }
@@ -140,7 +139,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   /**
    * Sets the latest state, and notifies storage and watches.
    *
-   * @param delta the change; null if the content is unchanged or was only purged
+   * @param delta the change; null if the content is unchanged, or if the new state is not a join of the old one
    */
   public void publish(Published latest, @Nullable Crdt<?> delta) {
     long before = published.version();
@@ -150,10 +149,6 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
       notifyWatches();
       return;
     }
-    if (delta == null && latest.version() != before) {
-      // A purge has no delta, so the collected deltas no longer lead to this state.
-      unsaved.lost();
-    }
     if (unsaved.add(delta, before, latest)) {
       durability().changed(this);
     }
@@ -162,9 +157,13 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     }
   }
 
-  /** Returns what storage has to write. Storage then calls {@link #saved} or {@link #notSaved}. */
-  public final ToSave takeUnsaved() {
-    return requireNonNull(unsaved).take(durable().version(), this::published);
+  /** Returns what storage has to write. Storage calls {@link #saved} once that is on disk. */
+  public final Unsaved.Change takeUnsaved() {
+    return requireNonNull(unsaved).take(this);
+  }
+
+  public final CheckpointState checkpointState() {
+    return requireNonNull(unsaved);
   }
 
   public final void saved(Published latest) {
@@ -173,10 +172,6 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     if (durability().isStrict()) {
       notifyWatches();
     }
-  }
-
-  public final void notSaved() {
-    requireNonNull(unsaved).lost();
   }
 
   /** Returns true if peers can see the latest state and its fetch status. */

@@ -4,15 +4,14 @@ import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Refused;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that copies outlive the process, and that nobody else hears of what a crash could take back (docs/adr/0022-durability.md).
+ * Makes replicas outlive the process, and keeps peers from seeing what a crash could undo (docs/adr/0022-durability.md).
  * Thread-safe, nothing blocks.
  */
 public interface Durability extends HybridClock.HighWater {
 
-  /** Copies are in memory alone. */
+  /** For a node without storage. */
   Durability NONE = new Durability() {
     @Override
     public boolean keeps() {
@@ -36,23 +35,23 @@ public interface Durability extends HybridClock.HighWater {
     }
   };
 
-  /** Whether anything outlives the process. */
+  /** Returns false if the node has no storage. */
   boolean keeps();
 
-  /** Whether functions as well hear only of what is on disk. */
+  /** Returns true if callers, like peers, may see only what is on disk. */
   default boolean isStrict() {
     return false;
   }
 
-  /** There is something of a copy that {@link CrdtHandle#takeUnsaved} has not taken. */
+  /** Reports that a replica has changes for {@link CrdtHandle#takeUnsaved}. */
   void changed(CrdtHandle handle);
 
-  /** Returns the number of replicas that wait for a commit. */
+  /** Returns the number of replicas that wait for a commit, or a very large number while checkpoints lag behind. */
   default int unsaved() {
     return 0;
   }
 
-  /** A copy is no more. */
+  /** Reports that a replica was dropped, and will not change again. */
   void dropped(CrdtHandle handle);
 
   /** Returns the checkpointed replicas. */
@@ -60,44 +59,34 @@ public interface Durability extends HybridClock.HighWater {
     return StoredReplicas.NONE;
   }
 
-  /** A copy that did not change since it was written leaves memory: answers where it is on disk, 0 where it has to stay. */
-  default long leave(CrdtHandle handle) {
-    return 0;
-  }
-
-  /** What is on disk at such a place; null where the copy came back, and may be gone since. */
-  default @Nullable SavedCrdt read(long place) {
-    return null;
-  }
-
-  /** Runs the action, which must only send a message, once all that changed before this call is on disk. In the order of the calls. */
+  /** Runs the action, which must only send a message, once all earlier changes are on disk. Actions run in the order of the calls. */
   void whenSaved(Runnable action);
 
   /**
-   * Runs the action, which must only send a message, once all that changed before this call is as safe as it gets.
+   * Runs the action, which must only send a message, once a commit of all earlier changes has been attempted.
    *
-   * @param action told whether that is as the settings want it; not so while the disk cannot be written
+   * @param action receives false if the disk cannot be written
    */
   default void whenSafe(Consumer<Boolean> action) {
     whenSaved(() -> action.accept(true));
   }
 
-  /** As {@link #whenSafe}, for a function, which may well come again as soon as it is answered. */
+  /** Like {@link #whenSafe}, for a caller, who is likely to call again after the response. */
   default void whenSafeToAnswer(Consumer<Boolean> action) {
     whenSafe(action);
   }
 
-  /** Runs an action that decides changes of several copies: either all of them survive a crash or none. */
+  /** Runs an action that changes several replicas: either all of them survive a crash or none. */
   default void atOnce(Runnable decision) {
     decision.run();
   }
 
-  /** Why nothing may be changed now. */
+  /** Returns why no write is accepted now. */
   default Optional<Refused> refusal() {
     return Optional.empty();
   }
 
-  /** The highest time stamp of earlier lives of the node; 0 in the first. */
+  /** Returns the highest timestamp from before this life or start; 0 if there is none. */
   default long lastStamp() {
     return 0;
   }

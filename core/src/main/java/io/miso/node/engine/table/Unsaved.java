@@ -1,112 +1,101 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
-import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of one copy is not on disk yet. The copy's actor adds to it, and the storage takes it, from another thread.
+ * The changes of one replica that are not in the journal yet. The replica's event loop adds them,
+ * and the thread that commits takes them.
  *
- * <p>A small state is written as a whole. Of a large one what changed is gathered, so that an element costs no more in a set of a million
- * than in a small one. Versions tell whether what was gathered is all that changed since the last commit; where it is not, the whole state is written.
+ * <p>A small state stands in for its delta, so a change only sets a flag. The deltas of a larger
+ * state are collected. Their versions show whether they are all changes since the last commit; if
+ * not, the whole state is written.
  */
-public final class Unsaved {
+public final class Unsaved extends CheckpointState {
 
-  /** Whose {@link Crdt#weight} is beyond, is large. */
-  private static final long LARGE = 16 * 1024;
+  /** The {@link Crdt#weight} above which deltas are collected. */
+  private static final long MAX_SMALL_WEIGHT = 512;
 
   /** @param latest the state that the delta leads to */
-  private record Gathered(Crdt<?> delta, Versions versions, Published latest) {}
+  private record Collected(Crdt<?> delta, Versions versions, Published latest) {}
 
-  // There is one of these for each copy, so the atomic fields are no objects of their own.
-  private static final AtomicIntegerFieldUpdater<Unsaved> NOTED =
-      AtomicIntegerFieldUpdater.newUpdater(Unsaved.class, "noted");
-  private static final AtomicReferenceFieldUpdater<Unsaved, Gathered> GATHERED =
-      AtomicReferenceFieldUpdater.newUpdater(Unsaved.class, Gathered.class, "gathered");
+  /**
+   * What the journal has to record of one replica.
+   *
+   * @param published the replica's durable state after the commit
+   * @param delta leads there from the previous durable state; null if the whole state is written
+   */
+  public record Change(Published published, @Nullable Crdt<?> delta) {}
 
-  private volatile int noted;
+  // Each replica has an instance, so the atomic fields are not separate objects.
+  private static final AtomicIntegerFieldUpdater<Unsaved> QUEUED =
+      AtomicIntegerFieldUpdater.newUpdater(Unsaved.class, "queued");
+  private static final AtomicReferenceFieldUpdater<Unsaved, Collected> COLLECTED =
+      AtomicReferenceFieldUpdater.newUpdater(Unsaved.class, Collected.class, "collected");
 
-  @SuppressWarnings("UnusedVariable") // read by its updater
-  private volatile @Nullable Gathered gathered;
-
-  private volatile boolean gathers;
+  private volatile int queued;
+  private volatile @Nullable Collected collected;
+  private volatile boolean collects;
 
   final Durability durability;
 
-  Unsaved(Durability durability) {
+  Unsaved(Durability durability, Published saved) {
     this.durability = durability;
-  }
-
-  /** A state was published that differs by a delta, or by none; answers whether the storage is to be told. */
-  boolean add(@Nullable Crdt<?> delta, long from, Published latest) {
-    if (gathers && delta != null) {
-      Versions versions = new Versions(from, latest.version());
-      GATHERED.accumulateAndGet(this, new Gathered(delta, versions, latest), Unsaved::and);
-    }
-    return note();
-  }
-
-  /** What was taken could not be written: the whole state is to be taken next. */
-  void lost() {
-    gathers = false;
-    gathered = null;
+    this.collects = saved.weight() > MAX_SMALL_WEIGHT;
   }
 
   /**
-   * Takes it. Whatever is published meanwhile is taken now, or noted for the next time.
+   * Notes a published state. Returns true if storage has to be notified.
    *
-   * @param saved the version that is on disk
+   * @param delta null if the content is unchanged, or changed by something other than a join
+   * @param from the previous version
    */
-  ToSave take(long saved, Supplier<Published> copy) {
-    noted = 0;
-    Gathered changes = GATHERED.getAndSet(this, null);
-    Published latest = copy.get();
-    boolean wasGathering = gathers;
-    gathers = latest.state().weight() > LARGE;
-    if (latest.version() == saved) {
-      return new ToSave(null, false, latest.replica(), latest, latest.version());
+  boolean add(@Nullable Crdt<?> delta, long from, Published latest) {
+    if (delta == null) {
+      if (collected != null && latest.version() != from) {
+        collected = null;
+      }
+    } else if (collects) {
+      Versions versions = new Versions(from, latest.version());
+      COLLECTED.accumulateAndGet(this, new Collected(delta, versions, latest), Unsaved::join);
     }
-    if (wasGathering && changes != null && changes.versions().isKnown()) {
-      // Of the same state more may be known since.
-      boolean isLatest = changes.latest().version() == latest.version();
-      Published reached = isLatest ? latest : changes.latest();
-      if (changes.versions().from() <= saved && reached.version() > saved) {
-        return new ToSave(changes.delta(), false, reached.replica(), reached, reached.version());
+    return queued == 0 && QUEUED.compareAndSet(this, 0, 1);
+  }
+
+  /** Takes the changes. A concurrent change is either included, or queues the replica again. */
+  Change take(CrdtHandle replica) {
+    queued = 0;
+    Collected changes = collected == null ? null : COLLECTED.getAndSet(this, null);
+    Published latest = replica.published();
+    long weight = latest.weight();
+    boolean wasCollecting = collects;
+    if (wasCollecting != (weight > MAX_SMALL_WEIGHT)) {
+      collects = !wasCollecting;
+    }
+    if (wasCollecting && changes != null && changes.versions().isKnown()) {
+      // The latest state may differ in its fetch status, without a new version.
+      Published reached =
+          changes.latest().version() == latest.version() ? latest : changes.latest();
+      long saved = replica.durable().version();
+      if (changes.versions().from() <= saved
+          && reached.version() > saved
+          && 2 * changes.delta().weight() < weight) {
+        return new Change(reached, changes.delta());
       }
     }
-    return new ToSave(latest.state(), true, latest.replica(), latest, latest.version());
+    return new Change(latest, null);
   }
 
-  private boolean note() {
-    return noted == 0 && NOTED.compareAndSet(this, 0, 1);
-  }
-
-  private static Gathered and(@Nullable Gathered before, Gathered next) {
+  private static Collected join(@Nullable Collected before, Collected next) {
     return before == null
         ? next
-        : new Gathered(
+        : new Collected(
             Crdt.join(before.delta(), next.delta()),
             before.versions().and(next.versions()),
             next.latest());
   }
-
-  /**
-   * What is to be written of one copy.
-   *
-   * @param state a delta, or the whole state; null where the state is on disk already
-   * @param replica under which the copy writes; null before its first write
-   * @param published the latest published state that is on disk then
-   * @param recorded the version up to which that is so of what is noted in {@link io.miso.node.engine.replica.SessionRecords}
-   */
-  public record ToSave(
-      @Nullable Crdt<?> state,
-      boolean isWhole,
-      @Nullable ReplicaId replica,
-      Published published,
-      long recorded) {}
 }

@@ -7,8 +7,8 @@ import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
 
 /** Byte arrays in MVStore, in unsigned order. Lengths are checked, so that a damaged length cannot exhaust the heap. */
-final class MvBytes extends BasicDataType<byte[]> {
-  static final MvBytes INSTANCE = new MvBytes();
+public final class MvBytes extends BasicDataType<byte[]> {
+  public static final MvBytes INSTANCE = new MvBytes();
 
   private static final int ARRAY_OVERHEAD_BYTES = 24;
 

@@ -1,12 +1,7 @@
 package io.miso.node.engine.table;
 
-import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Refused;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** Durability as it is, for one in which a part is watched or wrong. */

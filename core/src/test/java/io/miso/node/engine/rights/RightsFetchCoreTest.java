@@ -140,7 +140,7 @@ final class RightsFetchCoreTest {
     copy.join(large.increment(RICH, 2_000).state());
     ReplicaId claimed = copy.claim();
 
-    assertThat(handle.takeUnsaved().replica()).isEqualTo(claimed);
+    assertThat(handle.takeUnsaved().published().replica()).isEqualTo(claimed);
   }
 
   /** A peer gives what it is asked for, and says so. */

@@ -1,7 +1,5 @@
 package io.miso.node.replication.peer;
 
-import java.util.Optional;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CounterEntry;
@@ -33,6 +31,7 @@ import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -48,8 +47,8 @@ final class ShippingCoreTest {
   private final HeldCopies copies = new HeldCopies();
   private final List<RestoreAnswer> answers = new ArrayList<>();
   private final PeerTraffic traffic = new PeerTraffic(100, new PeerTraffic.PeerEvents());
-  private final Shipping shipping =
-      new Shipping(NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> false);
+  private final Shipping shipping = new Shipping(
+      NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> false);
 
   @Test
   void fullState_isTheOneHeldWhenItsTurnComes() {
@@ -197,7 +196,8 @@ final class ShippingCoreTest {
   @Test
   void whatLivesAgain_sinceThePeerWasAskedWhatItHas_isNotForAPeerThatDoesNotWantIt()
       throws Exception {
-    Shipping toHolder = new Shipping(NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> true);
+    Shipping toHolder = new Shipping(
+        NARROW, outbox, copies, new EvictedTransfers(outbox, copies), traffic, function -> true);
     PNCounter left = PNCounter.of(
         LongStream.rangeClosed(1, 100)
             .mapToObj(birth -> new CounterEntry(new ReplicaId(9, 9, birth), 1, 1))
@@ -248,7 +248,8 @@ final class ShippingCoreTest {
   private void ask() {
     RestoreRequest request =
         RestoreRequest.newBuilder().setAddress(Frames.address(OBJECT, "")).build();
-    shipping.answer(request, object -> Optional.empty(), frame -> answers.add(frame.getRestoreAnswer()));
+    shipping.answer(
+        request, object -> Optional.empty(), frame -> answers.add(frame.getRestoreAnswer()));
   }
 
   private CrdtUpdate onlyUpdate(long nowMs) {

@@ -1,0 +1,37 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.Deadlines;
+import java.io.IOException;
+
+/**
+ * The second record of a checkpoint, under a key of the family DIGEST or RESIDENT. It is stored far
+ * from the state, so it names a replica whose state is lost, and reveals a state that is out of date.
+ *
+ * @param position the last journal entry that the checkpoint includes
+ * @param digest of the state; never 0
+ * @param dueMs the time of the next expiry event, or {@link Deadlines#NEVER}
+ */
+record CatalogEntry(long position, long digest, long dueMs) {
+
+  RecordBuffer writeTo(RecordBuffer out) {
+    return out.putVarint(position)
+        .putFixed(digest)
+        .putVarint(dueMs == Deadlines.NEVER ? 0 : dueMs + 1);
+  }
+
+  static CatalogEntry read(CodedInputStream in) throws IOException {
+    long position = in.readRawVarint64();
+    long digest = in.readRawLittleEndian64();
+    long due = in.readRawVarint64();
+    return new CatalogEntry(position, digest, due == 0 ? Deadlines.NEVER : due - 1);
+  }
+
+  byte[] encode() {
+    return writeTo(new RecordBuffer(4 * Long.BYTES)).toArray();
+  }
+
+  static CatalogEntry decode(byte[] value) throws IOException {
+    return read(CodedInputStream.newInstance(value));
+  }
+}

@@ -1,0 +1,127 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
+import io.miso.node.operation.CrdtKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica as of one journal position. The checkpoints of all types under a name share one value.
+ *
+ * @param body the {@link ReplicaCodec} encoding; it includes the state unless that has parts
+ */
+record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, ByteString body) {
+
+  enum Status {
+    /** Need not be in memory. */
+    INDEXED(0),
+    /** Is loaded at startup. */
+    RESIDENT(1),
+    /** Has no state, because that was lost. It counts as indexed. */
+    DAMAGED(2);
+
+    private final int code;
+
+    Status(int code) {
+      this.code = code;
+    }
+  }
+
+  /**
+   * The records of a large state: the whole state, and the deltas since. Parts never change, so a
+   * reader needs no snapshot.
+   *
+   * @param positions identify the parts; empty for a small state
+   * @param deltaWeight the weight of all deltas
+   * @param lastWeight the weight of the last delta
+   */
+  record Parts(List<Long> positions, long deltaWeight, long lastWeight) {
+    static final Parts NONE = new Parts(List.of(), 0, 0);
+  }
+
+  private static final List<Status> STATUSES =
+      List.of(Status.INDEXED, Status.RESIDENT, Status.DAMAGED);
+
+  /** Returns the marker that replaces a lost state. */
+  static Checkpoint damaged(CrdtKey key, CatalogEntry lost) {
+    return new Checkpoint(
+        key,
+        Status.DAMAGED,
+        new CatalogEntry(lost.position(), lost.digest(), Deadlines.NEVER),
+        Parts.NONE,
+        ByteString.EMPTY);
+  }
+
+  boolean isIndexed() {
+    return status != Status.RESIDENT;
+  }
+
+  boolean isDamaged() {
+    return status == Status.DAMAGED;
+  }
+
+  static @Nullable Checkpoint find(List<Checkpoint> ofName, CrdtType type) {
+    for (Checkpoint each : ofName) {
+      if (each.key.type() == type) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the checkpoints of a name with one type replaced, or removed if the replacement is null. */
+  static List<Checkpoint> replace(
+      List<Checkpoint> ofName, CrdtType type, @Nullable Checkpoint replacement) {
+    List<Checkpoint> next = new ArrayList<>(ofName);
+    next.removeIf(each -> each.key.type() == type);
+    if (replacement != null) {
+      next.add(replacement);
+    }
+    return next;
+  }
+
+  static byte[] encode(List<Checkpoint> ofName) {
+    RecordBuffer out = new RecordBuffer(128);
+    for (Checkpoint each : ofName) {
+      each.entry.writeTo(out.putByte(each.key.type().number()).putByte(each.status.code));
+      out.putVarint(each.parts.positions().size());
+      if (!each.parts.positions().isEmpty()) {
+        each.parts.positions().forEach(out::putVarint);
+        out.putVarint(each.parts.deltaWeight()).putVarint(each.parts.lastWeight());
+      }
+      out.putBytes(each.body.toByteArray());
+    }
+    return out.toArray();
+  }
+
+  static List<Checkpoint> decode(Keys.Name name, byte[] value) throws IOException {
+    List<Checkpoint> ofName = new ArrayList<>(1);
+    CodedInputStream in = CodedInputStream.newInstance(value);
+    while (!in.isAtEnd()) {
+      ofName.add(new Checkpoint(
+          new CrdtKey(name.object(), name.name(), CrdtType.ofNumber(in.readRawByte())),
+          STATUSES.get(in.readRawByte()),
+          CatalogEntry.read(in),
+          readParts(in),
+          in.readBytes()));
+    }
+    return ofName;
+  }
+
+  private static Parts readParts(CodedInputStream in) throws IOException {
+    int count = in.readRawVarint32();
+    if (count == 0) {
+      return Parts.NONE;
+    }
+    List<Long> positions = new ArrayList<>();
+    while (positions.size() < count) {
+      positions.add(in.readRawVarint64());
+    }
+    return new Parts(positions, in.readRawVarint64(), in.readRawVarint64());
+  }
+}

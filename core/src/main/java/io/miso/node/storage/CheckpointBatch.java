@@ -1,0 +1,203 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.miso.crdt.Crdt;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.store.Batch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds checkpoints of one life to a batch, together with the changes to their index entries, counts
+ * and totals. It reads the store, but has no effect until the batch is written.
+ */
+final class CheckpointBatch {
+  /** A heavier state is stored in parts. A delta is joined into the last part until that is as heavy. */
+  static final long PART_WEIGHT = 4 * 1024;
+
+  private static final byte[] NO_VALUE = {};
+
+  private final Checkpoints checkpoints;
+  private final Batch batch;
+  private final Map<Keys.Name, List<Checkpoint>> names = new HashMap<>();
+  private final Map<ObjectKey, Integer> countChanges = new LinkedHashMap<>();
+  private final Map<String, FunctionTotals> totalsChanges = new LinkedHashMap<>();
+  private final List<CrdtKey> repaired = new ArrayList<>();
+
+  CheckpointBatch(Checkpoints checkpoints, Batch batch) {
+    this.checkpoints = checkpoints;
+    this.batch = batch;
+  }
+
+  /** Returns a replica's checkpoint, including the changes of this batch. */
+  @Nullable
+  Checkpoint find(CrdtKey key) throws IOException {
+    return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
+  }
+
+  /**
+   * Replaces a replica's checkpoint.
+   *
+   * @param delta all changes since the previous checkpoint; null if they are unknown, or not a join
+   * @param position the last journal entry that the state includes
+   */
+  Checkpoint put(
+      CrdtKey key,
+      Published published,
+      List<SessionRecords.Saved> sessions,
+      @Nullable Crdt<?> delta,
+      long position)
+      throws IOException {
+    Crdt<?> state = published.state();
+    Checkpoint before = find(key);
+    Checkpoint.Parts parts = putParts(key, before, state, delta, position);
+    RecordBuffer body = new RecordBuffer(128);
+    new ReplicaCodec()
+        .write(body, parts.positions().isEmpty() ? state : null, published.replica(), sessions);
+    boolean indexed = sessions.isEmpty() && StoredReplicas.isEvictable(key.type(), published);
+    Checkpoint after = new Checkpoint(
+        key,
+        indexed ? Checkpoint.Status.INDEXED : Checkpoint.Status.RESIDENT,
+        new CatalogEntry(
+            position, StoredReplicas.digestOf(published), Math.max(0, published.nextMs())),
+        parts,
+        UnsafeByteOperations.unsafeWrap(body.toArray()));
+    replace(key, before, after);
+    return after;
+  }
+
+  void remove(CrdtKey key) throws IOException {
+    Checkpoint before = find(key);
+    if (before != null) {
+      deleteParts(before);
+      replace(key, before, null);
+    }
+  }
+
+  /** Returns the damaged replicas that this batch replaces or removes. */
+  List<CrdtKey> repaired() {
+    return repaired;
+  }
+
+  /** Completes the batch, and returns the action that must run once it is written. */
+  Runnable finish() throws IOException {
+    for (Map.Entry<ObjectKey, Integer> change : countChanges.entrySet()) {
+      ObjectKey object = change.getKey();
+      if (change.getValue() != 0) {
+        int before = checkpoints.count(object);
+        int after = before + change.getValue();
+        checkpoints.putCount(object, after, batch);
+        totalsOf(object).addObjects(Integer.signum(after) - Integer.signum(before));
+      }
+    }
+    List<Runnable> actions = new ArrayList<>();
+    for (Map.Entry<String, FunctionTotals> change : totalsChanges.entrySet()) {
+      actions.add(checkpoints.totals.append(change.getKey(), change.getValue(), batch));
+    }
+    return () -> actions.forEach(Runnable::run);
+  }
+
+  /** Writes only the delta of a large state, until the deltas together are as heavy as the state. */
+  private Checkpoint.Parts putParts(
+      CrdtKey key,
+      @Nullable Checkpoint before,
+      Crdt<?> state,
+      @Nullable Crdt<?> delta,
+      long position)
+      throws IOException {
+    Checkpoint.Parts old = before == null ? Checkpoint.Parts.NONE : before.parts();
+    if (delta != null
+        && !old.positions().isEmpty()
+        && old.deltaWeight() + delta.weight() < state.weight()) {
+      return delta.isEmpty() ? old : appendPart(key, old, delta, position);
+    }
+    if (before != null) {
+      deleteParts(before);
+    }
+    if (state.weight() <= PART_WEIGHT) {
+      return Checkpoint.Parts.NONE;
+    }
+    putPart(key, position, state);
+    return new Checkpoint.Parts(List.of(position), 0, 0);
+  }
+
+  private Checkpoint.Parts appendPart(
+      CrdtKey key, Checkpoint.Parts old, Crdt<?> delta, long position) throws IOException {
+    List<Long> positions = new ArrayList<>(old.positions());
+    long earlierWeight = old.deltaWeight();
+    Crdt<?> part = delta;
+    if (positions.size() > 1 && old.lastWeight() < PART_WEIGHT) {
+      long last = positions.remove(positions.size() - 1);
+      part = Crdt.join(checkpoints.part(key, last), delta);
+      earlierWeight -= old.lastWeight();
+      batch.delete(checkpoints.keys.part(key, last));
+    }
+    positions.add(position);
+    putPart(key, position, part);
+    return new Checkpoint.Parts(positions, earlierWeight + part.weight(), part.weight());
+  }
+
+  private void putPart(CrdtKey key, long position, Crdt<?> part) {
+    batch.put(checkpoints.keys.part(key, position), StateCodec.encode(part).toByteArray());
+  }
+
+  private void deleteParts(Checkpoint checkpoint) {
+    for (long position : checkpoint.parts().positions()) {
+      batch.delete(checkpoints.keys.part(checkpoint.key(), position));
+    }
+  }
+
+  private void replace(CrdtKey key, @Nullable Checkpoint before, @Nullable Checkpoint after)
+      throws IOException {
+    if (before != null) {
+      if (after == null || after.isIndexed() != before.isIndexed()) {
+        batch.delete(checkpoints.catalogKey(before));
+      }
+      Optional.ofNullable(checkpoints.listKey(before)).ifPresent(batch::delete);
+      count(before, -1);
+      if (before.isDamaged()) {
+        repaired.add(key);
+      }
+    }
+    if (after != null) {
+      batch.put(checkpoints.catalogKey(after), after.entry().encode());
+      Optional.ofNullable(checkpoints.listKey(after)).ifPresent(due -> batch.put(due, NO_VALUE));
+      count(after, 1);
+    }
+    Keys.Name name = Keys.Name.of(key);
+    List<Checkpoint> ofName = Checkpoint.replace(ofName(name), key.type(), after);
+    names.put(name, ofName);
+    checkpoints.putName(name, ofName, batch);
+  }
+
+  private void count(Checkpoint checkpoint, int sign) {
+    if (checkpoint.isIndexed()) {
+      countChanges.merge(checkpoint.key().object(), sign, Integer::sum);
+      totalsOf(checkpoint.key().object()).addReplica(checkpoint, sign);
+    }
+  }
+
+  private FunctionTotals totalsOf(ObjectKey object) {
+    return totalsChanges.computeIfAbsent(object.function(), function -> new FunctionTotals());
+  }
+
+  private List<Checkpoint> ofName(Keys.Name name) throws IOException {
+    List<Checkpoint> known = names.get(name);
+    if (known == null) {
+      known = checkpoints.ofName(name);
+      names.put(name, known);
+    }
+    return known;
+  }
+}

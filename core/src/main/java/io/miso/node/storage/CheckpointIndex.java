@@ -1,0 +1,256 @@
+package io.miso.node.storage;
+
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.DamagedReplicaException;
+import io.miso.node.engine.table.SavedCrdt;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.engine.table.StoredReplicas.Digest;
+import io.miso.node.engine.table.StoredReplicas.StoredObject;
+import io.miso.node.engine.table.StoredReplicas.Totals;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.store.DamageException;
+import io.miso.node.storage.store.KeyRange;
+import io.miso.node.storage.store.KeyValueStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The indexed checkpoints of one life, as the engine reads them. Thread-safe. */
+final class CheckpointIndex implements StoredReplicas {
+  /** At most this many of the damaged replicas are known in memory. The others follow as these are repaired. */
+  private static final int MAX_KNOWN_DAMAGED = 10_000;
+
+  /** The first page of a scan is small, because most visitors stop early. */
+  private static final int FIRST_PAGE = 64;
+
+  private interface Visitor {
+    /** Returns whether the scan continues. */
+    boolean visit(byte[] key, byte[] value) throws IOException;
+  }
+
+  private final Storage storage;
+  private final LifeStorage life;
+  private final Checkpoints checkpoints;
+  private final KeyValueStore store;
+  private final Keys keys;
+
+  private final Set<CrdtKey> damaged = Collections.synchronizedSet(new LinkedHashSet<>());
+  private volatile int damagedCount;
+
+  CheckpointIndex(Storage storage, LifeStorage life, Checkpoints checkpoints) {
+    this.storage = storage;
+    this.life = life;
+    this.checkpoints = checkpoints;
+    this.store = checkpoints.store;
+    this.keys = checkpoints.keys;
+  }
+
+  @Override
+  public Map<String, Totals> totals() {
+    Map<String, Totals> totals = new LinkedHashMap<>();
+    storage
+        .read(() -> TotalsLog.read(store, keys))
+        .forEach((function, each) -> totals.put(function, each.toTotals()));
+    return totals;
+  }
+
+  @Override
+  public boolean mayContain(ObjectKey object) {
+    return storage.mayContain(keys.object(object));
+  }
+
+  @Override
+  public boolean mayContain(ObjectKey object, String name) {
+    return storage.mayContain(keys.state(object, name));
+  }
+
+  @Override
+  public int count(ObjectKey object) {
+    return storage.read(() -> checkpoints.count(object));
+  }
+
+  @Override
+  public List<SavedCrdt> read(ObjectKey object, String name) {
+    return storage.read(() -> read(new Keys.Name(object, name)));
+  }
+
+  private List<SavedCrdt> read(Keys.Name name) throws IOException {
+    List<Checkpoint> ofName = checkpoints.ofName(name);
+    while (true) {
+      try {
+        return loadIndexed(ofName);
+      } catch (DamageException missingPart) {
+        // A concurrent checkpoint deletes the parts of the one that it replaces.
+        List<Checkpoint> latest = checkpoints.ofName(name);
+        if (latest.equals(ofName)) {
+          throw missingPart;
+        }
+        ofName = latest;
+      }
+    }
+  }
+
+  private List<SavedCrdt> loadIndexed(List<Checkpoint> ofName) throws IOException {
+    List<SavedCrdt> loaded = new ArrayList<>(1);
+    for (Checkpoint each : ofName) {
+      if (each.isDamaged()) {
+        throw new DamagedReplicaException(each.key().object(), each.key().name(), null);
+      }
+      if (each.isIndexed()) {
+        loaded.add(load(each));
+      }
+    }
+    return loaded;
+  }
+
+  /** Reads the replicas that have to be in memory from the start. */
+  List<SavedCrdt> loadResident() throws IOException {
+    List<SavedCrdt> loaded = new ArrayList<>();
+    checkpoints.forEachResident(checkpoint -> loaded.add(load(checkpoint)));
+    return loaded;
+  }
+
+  private SavedCrdt load(Checkpoint checkpoint) throws IOException {
+    StoredState stored = checkpoints.load(checkpoint);
+    boolean indexed = checkpoint.isIndexed();
+    long dueMs = checkpoint.entry().dueMs();
+    return new SavedCrdt(
+        checkpoint.key(),
+        stored.state(),
+        checkpoint.entry().position() < storage.writersFrom() ? null : stored.writer(),
+        storage.isStrict() ? stored.sessions() : List.of(),
+        replica ->
+            replica.checkpointState().loaded(indexed ? replica.durable().version() : 0, dueMs));
+  }
+
+  @Override
+  public List<String> names(ObjectKey object, String from, int limit) {
+    List<String> names = new ArrayList<>();
+    scan(keys.states(object, from), limit, (key, value) -> {
+      Keys.Name name = Keys.nameOf(key);
+      if (Checkpoint.decode(name, value).stream().anyMatch(Checkpoint::isIndexed)) {
+        names.add(name.name());
+      }
+      return names.size() < limit;
+    });
+    return names;
+  }
+
+  @Override
+  public List<StoredObject> objects(String function, String from, int limit) {
+    List<StoredObject> objects = new ArrayList<>();
+    scan(keys.objects(function, from), limit, (key, value) -> {
+      objects.add(new StoredObject(Keys.objectIdOf(key), Checkpoints.decodeCount(value)));
+      return objects.size() < limit;
+    });
+    return objects;
+  }
+
+  @Override
+  public void scanDigests(
+      String function, long firstHash, long lastHash, Predicate<Digest> visitor) {
+    scan(
+        keys.digests(function, firstHash, lastHash),
+        FIRST_PAGE,
+        (key, value) -> visitor.test(new Digest(
+            Keys.replicaOf(key), Keys.hashOf(key), CatalogEntry.decode(value).digest())));
+  }
+
+  @Override
+  public void scanDue(long fromMs, Predicate<Due> visitor) {
+    scan(keys.dueFrom(fromMs), FIRST_PAGE, (key, value) -> visitor.test(Keys.dueOf(key)));
+  }
+
+  /** Visits only complete pages, because a page is read again if it meets damage. */
+  private void scan(KeyRange range, int firstPage, Visitor visitor) {
+    int pageSize = firstPage;
+    for (KeyRange rest = firstPage > 0 ? range : null; rest != null; pageSize = Integer.MAX_VALUE) {
+      KeyRange unread = rest;
+      int size = pageSize;
+      Scans.Page page = storage.read(() -> Scans.page(store, unread, size));
+      try {
+        for (Map.Entry<byte[], byte[]> entry : page.entries()) {
+          if (!visitor.visit(entry.getKey(), entry.getValue())) {
+            return;
+          }
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      rest = page.rest();
+    }
+  }
+
+  @Override
+  public void checkpoint(List<? extends CrdtHandle> replicas, Runnable done) {
+    life.checkpointer.request(replicas, done);
+    storage.checkpointSoon();
+  }
+
+  @Override
+  public boolean release(CrdtHandle replica) {
+    boolean released = !life.hasEnded() && isCurrent(replica);
+    if (released) {
+      replica.checkpointState().release();
+    }
+    return released;
+  }
+
+  /** Returns true if an intact indexed checkpoint has the replica's durable state. */
+  boolean isCurrent(CrdtHandle replica) {
+    return replica.checkpointState().isCurrent(replica.durable())
+        && (damagedCount == 0 || !damaged.contains(replica.key()));
+  }
+
+  @Override
+  public List<CrdtKey> damaged(int limit) {
+    synchronized (damaged) {
+      return damaged.stream().limit(limit).toList();
+    }
+  }
+
+  int damagedCount() {
+    return damagedCount;
+  }
+
+  @Override
+  public void discard(CrdtKey key) {
+    life.discard(key);
+  }
+
+  /** Reads which replicas are damaged. Only the thread that writes calls this. */
+  void loadDamaged() throws IOException {
+    Set<CrdtKey> some = new LinkedHashSet<>();
+    int[] count = {0};
+    Scans.forEach(store, keys.all(Keys.Family.DAMAGED), (key, value) -> {
+      if (count[0]++ < MAX_KNOWN_DAMAGED) {
+        some.add(Keys.replicaOf(key));
+      }
+    });
+    synchronized (damaged) {
+      damaged.clear();
+      damaged.addAll(some);
+    }
+    damagedCount = count[0];
+  }
+
+  /** Returns true if more replicas are damaged than the few that are still known. */
+  boolean needsMoreDamaged() {
+    return damagedCount > 0 && damaged.size() < Math.min(damagedCount, MAX_KNOWN_DAMAGED / 2);
+  }
+
+  /** Notes that damaged replicas were replaced or removed. Only the thread that writes calls this. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer
+  void repaired(List<CrdtKey> replicas) {
+    replicas.forEach(damaged::remove);
+    damagedCount -= replicas.size();
+  }
+}

@@ -1,0 +1,148 @@
+package io.miso.node.storage;
+
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CheckpointState;
+import io.miso.node.engine.table.CrdtHandle;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Chooses the replicas of one life that are checkpointed next: those that the engine wants to evict,
+ * and those that keep the journal from being shortened. It works in small steps, so that commits
+ * need not wait long. Only {@link #request} is thread-safe.
+ */
+final class Checkpointer {
+  private static final int MAX_REPLICAS_PER_STEP = 1_000;
+  private static final long MAX_WEIGHT_PER_STEP = 2 << 20;
+
+  private record Request(Iterator<? extends CrdtHandle> replicas, Runnable done) {}
+
+  private final LifeStorage life;
+  private final DirtyReplicas dirty;
+  private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+  private final List<Runnable> completed = new ArrayList<>();
+  private Deque<CrdtHandle> backlog = new ArrayDeque<>();
+
+  Checkpointer(LifeStorage life, DirtyReplicas dirty) {
+    this.life = life;
+    this.dirty = dirty;
+  }
+
+  /** See {@link StoredReplicas#checkpoint}. */
+  void request(List<? extends CrdtHandle> replicas, Runnable done) {
+    requests.add(new Request(List.copyOf(replicas).iterator(), done));
+  }
+
+  boolean hasRequests() {
+    return !requests.isEmpty();
+  }
+
+  /**
+   * Adds the next checkpoints to a write.
+   *
+   * @param neededBefore replicas that need a journal entry before this position are due
+   * @param position the last journal entry
+   * @return false if no replica was due
+   */
+  boolean stage(long neededBefore, long position, PendingWrite write) throws IOException {
+    Step step = new Step();
+    takeRequested(step, neededBefore > 0 ? MAX_REPLICAS_PER_STEP / 2 : MAX_REPLICAS_PER_STEP);
+    boolean anyDue = neededBefore > 0 && takeDue(step, neededBefore);
+    CheckpointBatch batch = new CheckpointBatch(life.checkpoints, write.batch);
+    for (CrdtHandle replica : step.replicas) {
+      stage(replica, position, batch, write);
+    }
+    life.finish(batch, write);
+    return anyDue;
+  }
+
+  private static final class Step {
+    private final Set<CrdtHandle> replicas = new LinkedHashSet<>();
+    private long weight;
+
+    private boolean hasRoom(int maxReplicas) {
+      return replicas.size() < maxReplicas && weight < MAX_WEIGHT_PER_STEP;
+    }
+
+    private void add(CrdtHandle replica) {
+      if (replicas.add(replica)) {
+        weight += replica.durable().weight();
+      }
+    }
+  }
+
+  private void takeRequested(Step step, int maxReplicas) {
+    for (Request request = requests.peek(); request != null; request = requests.peek()) {
+      while (request.replicas().hasNext()) {
+        if (!step.hasRoom(maxReplicas)) {
+          return;
+        }
+        CrdtHandle replica = request.replicas().next();
+        if (!replica.checkpointState().isReleased()
+            && replica.durable().version() > 0
+            && !life.index.isCurrent(replica)) {
+          step.add(replica);
+        }
+      }
+      completed.add(requests.remove().done());
+    }
+  }
+
+  private boolean takeDue(Step step, long neededBefore) {
+    if (backlog.isEmpty()) {
+      backlog = dirty.needingEntriesBefore(neededBefore);
+    }
+    boolean any = !backlog.isEmpty();
+    while (!backlog.isEmpty() && step.hasRoom(MAX_REPLICAS_PER_STEP)) {
+      CrdtHandle replica = backlog.remove();
+      CheckpointState state = replica.checkpointState();
+      if (state.isDirty() && state.neededEntry() < neededBefore) {
+        step.add(replica);
+      }
+    }
+    return any;
+  }
+
+  private void stage(CrdtHandle replica, long position, CheckpointBatch batch, PendingWrite write)
+      throws IOException {
+    CheckpointState state = replica.checkpointState();
+    Published durable = replica.durable();
+    state.beginCheckpoint();
+    Checkpoint written = batch.put(
+        replica.key(),
+        durable,
+        life.sessionsOf(replica, durable),
+        state.delta(replica.key().type().empty()),
+        position);
+    write.whenWritten(() -> {
+      if (state.isDirty()) {
+        dirty.remove(replica);
+      }
+      state.checkpointed(
+          written.isIndexed() ? durable.version() : 0, written.entry().dueMs());
+    });
+  }
+
+  /** Reports the requests whose last replicas have been attempted. */
+  void reportCompleted() {
+    List<Runnable> actions = List.copyOf(completed);
+    completed.clear();
+    actions.forEach(Runnable::run);
+  }
+
+  /** Reports all requests, because nothing can be written. */
+  void abandonRequests() {
+    for (Request request = requests.poll(); request != null; request = requests.poll()) {
+      completed.add(request.done());
+    }
+    reportCompleted();
+  }
+}

@@ -1,0 +1,150 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.DamageException;
+import io.miso.node.storage.store.KeyValueStore;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The checkpoints of one life. Any thread reads them; a {@link CheckpointBatch} changes them. */
+final class Checkpoints {
+
+  /** Receives checkpoints. */
+  interface Visitor {
+    void visit(Checkpoint checkpoint) throws IOException;
+  }
+
+  final KeyValueStore store;
+  final Keys keys;
+  final TotalsLog totals;
+
+  Checkpoints(KeyValueStore store, long life) {
+    this.store = store;
+    this.keys = new Keys(life);
+    this.totals = new TotalsLog(store, keys);
+  }
+
+  /** Returns the checkpoints of all types under a name. */
+  List<Checkpoint> ofName(Keys.Name name) throws IOException {
+    byte[] value = store.get(keys.state(name.object(), name.name()));
+    return value == null ? List.of() : Checkpoint.decode(name, value);
+  }
+
+  @Nullable
+  Checkpoint find(CrdtKey key) throws IOException {
+    return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
+  }
+
+  /**
+   * Decodes a checkpoint that is not damaged.
+   *
+   * @throws DamageException if a part is missing, which also happens if the checkpoint has just been replaced
+   */
+  StoredState load(Checkpoint checkpoint) throws IOException {
+    ReplicaCodec.Body body = new ReplicaCodec().read(checkpoint.body().newCodedInput());
+    Crdt<?> state = body.state() == null ? null : body.state().get();
+    for (long position : checkpoint.parts().positions()) {
+      Crdt<?> part = part(checkpoint.key(), position);
+      state = state == null ? part : Crdt.join(state, part);
+    }
+    return new StoredState(Objects.requireNonNull(state), body.writer(), body.sessions());
+  }
+
+  Crdt<?> part(CrdtKey key, long position) throws IOException {
+    byte[] part = store.get(keys.part(key, position));
+    if (part == null) {
+      throw new DamageException("a part of " + key + " is missing", null);
+    }
+    return ReplicaCodec.decodeState(part);
+  }
+
+  /** Returns the number of an object's indexed replicas. */
+  int count(ObjectKey object) throws IOException {
+    byte[] value = store.get(keys.object(object));
+    return value == null ? 0 : decodeCount(value);
+  }
+
+  static int decodeCount(byte[] value) throws IOException {
+    return CodedInputStream.newInstance(value).readRawVarint32();
+  }
+
+  /** Adds the number of an object's indexed replicas to a batch. */
+  void putCount(ObjectKey object, int count, Batch batch) {
+    if (count == 0) {
+      batch.delete(keys.object(object));
+    } else {
+      batch.put(keys.object(object), new RecordBuffer(16).putVarint(count).toArray());
+    }
+  }
+
+  /** Adds the checkpoints of a name to a batch, without their index entries. */
+  void putName(Keys.Name name, List<Checkpoint> ofName, Batch batch) {
+    byte[] key = keys.state(name.object(), name.name());
+    if (ofName.isEmpty()) {
+      batch.delete(key);
+    } else {
+      batch.put(key, Checkpoint.encode(ofName));
+    }
+  }
+
+  byte[] catalogKey(Checkpoint checkpoint) {
+    return checkpoint.isIndexed() ? keys.digest(checkpoint.key()) : keys.resident(checkpoint.key());
+  }
+
+  /** Returns the key that lists a checkpoint as damaged or as expiring; null if it is neither. */
+  byte @Nullable [] listKey(Checkpoint checkpoint) {
+    if (checkpoint.isDamaged()) {
+      return keys.damaged(checkpoint.key());
+    }
+    long dueMs = checkpoint.entry().dueMs();
+    return checkpoint.isIndexed() && dueMs != Deadlines.NEVER
+        ? keys.due(checkpoint.key(), dueMs)
+        : null;
+  }
+
+  /** Visits all checkpoints, grouped by function and object. */
+  void forEach(Visitor visitor) throws IOException {
+    Scans.forEach(store, keys.all(Keys.Family.STATE), (key, value) -> {
+      for (Checkpoint each : Checkpoint.decode(Keys.nameOf(key), value)) {
+        visitor.visit(each);
+      }
+    });
+  }
+
+  /** Reads all states that are not damaged. */
+  Map<CrdtKey, Crdt<?>> loadAll() throws IOException {
+    Map<CrdtKey, Crdt<?>> states = new LinkedHashMap<>();
+    forEach(checkpoint -> {
+      if (!checkpoint.isDamaged()) {
+        states.put(checkpoint.key(), load(checkpoint).state());
+      }
+    });
+    return states;
+  }
+
+  void forEachResident(Visitor visitor) throws IOException {
+    Scans.forEach(store, keys.all(Keys.Family.RESIDENT), (key, value) -> {
+      Checkpoint checkpoint = find(Keys.replicaOf(key));
+      if (checkpoint == null) {
+        throw new DamageException("the state of " + Keys.replicaOf(key) + " is missing", null);
+      }
+      visitor.visit(checkpoint);
+    });
+  }
+
+  /** Adds the removal of the whole life to a batch. */
+  void deleteAll(Batch batch) {
+    for (Keys.Family family : Keys.Family.values()) {
+      batch.deleteRange(keys.all(family));
+    }
+  }
+}

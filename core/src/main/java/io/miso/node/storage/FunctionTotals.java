@@ -1,0 +1,86 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.operation.KeyHash;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The counts and digest sums of a function's indexed replicas, or a change to them. Not thread-safe. */
+final class FunctionTotals {
+  private static final class Range {
+    private int count;
+    private long sum;
+  }
+
+  private final Map<CrdtType, Integer> types = new EnumMap<>(CrdtType.class);
+  private final Map<Integer, Range> ranges = new TreeMap<>();
+  private int objects;
+
+  /** @param sign 1 to add the replica, -1 to remove it */
+  void addReplica(Checkpoint checkpoint, int sign) {
+    long hash = KeyHash.of(checkpoint.key());
+    types.merge(checkpoint.key().type(), sign, Integer::sum);
+    addRange(
+        StoredReplicas.rangeOf(hash),
+        sign,
+        sign * KeyHash.with(hash, checkpoint.entry().digest()));
+  }
+
+  void addObjects(int count) {
+    objects += count;
+  }
+
+  /** Adds the result of {@link #encode}. */
+  void add(byte[] encoded) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(encoded);
+    objects += in.readSInt32();
+    for (int left = in.readRawVarint32(); left > 0; left--) {
+      types.merge(CrdtType.ofNumber(in.readRawByte()), in.readSInt32(), Integer::sum);
+    }
+    for (int range = 0; !in.isAtEnd(); ) {
+      range += in.readRawVarint32();
+      addRange(range, in.readSInt32(), in.readRawLittleEndian64());
+    }
+  }
+
+  private void addRange(int number, int count, long sum) {
+    Range range = ranges.computeIfAbsent(number, same -> new Range());
+    range.count += count;
+    range.sum += sum;
+    if (range.count == 0 && range.sum == 0) {
+      ranges.remove(number);
+    }
+  }
+
+  int replicas() {
+    return types.values().stream().mapToInt(Integer::intValue).sum();
+  }
+
+  byte[] encode() {
+    RecordBuffer out = new RecordBuffer(64).putSigned(objects).putVarint(types.size());
+    types.forEach((type, count) -> out.putByte(type.number()).putSigned(count));
+    int previous = 0;
+    for (Map.Entry<Integer, Range> range : ranges.entrySet()) {
+      out.putVarint((long) range.getKey() - previous)
+          .putSigned(range.getValue().count)
+          .putFixed(range.getValue().sum);
+      previous = range.getKey();
+    }
+    return out.toArray();
+  }
+
+  StoredReplicas.Totals toTotals() {
+    Map<CrdtType, Integer> present = new EnumMap<>(types);
+    present.values().removeIf(count -> count == 0);
+    List<StoredReplicas.RangeSum> sums = new ArrayList<>(ranges.size());
+    ranges.forEach(
+        (number, range) -> sums.add(new StoredReplicas.RangeSum(number, range.count, range.sum)));
+    return new StoredReplicas.Totals(objects, present, sums);
+  }
+}

@@ -1,0 +1,119 @@
+package io.miso.node.storage;
+
+import io.miso.node.storage.store.Batch;
+
+/**
+ * The extent of the journal, and when it has to be shortened.
+ *
+ * <p>The journal has an old and a young half. When the young half is full, the replicas that still
+ * need the old half are checkpointed, the old half is deleted, and the young one becomes the old one.
+ * A small state that keeps changing needs only its latest record, so it is never checkpointed.
+ *
+ * <p>Only the thread that commits uses this class, apart from {@link #isOverdue}.
+ */
+public final class Journal {
+
+  /** The size of each half. Recovery decodes every record, and writes one checkpoint per replica. */
+  public record Limits(long bytes, int replicas) {
+    /** For a {@link Disk}, whose keys are all in the heap. */
+    static final Limits SMALL = new Limits(64 * 1024, 1_000);
+
+    /** Returns limits with which recovery takes a few seconds and at most about half of the heap. */
+    static Limits forHeap(long heapBytes) {
+      return new Limits(
+          Math.min(16 << 20, heapBytes / 16), (int) Math.min(120_000, heapBytes / 2_000));
+    }
+  }
+
+  /** Charged per delta, because recovery keeps and joins each of them. */
+  private static final long DELTA_BYTES = 200;
+
+  /** Fewer entries are deleted one by one, because range deletions slow down reads. */
+  private static final int MIN_RANGE_DELETION = 64;
+
+  private final Limits limits;
+  private long first;
+  private long youngStart;
+  private long next;
+  private long oldBytes;
+  private long youngBytes;
+  private int youngReplicas;
+  private volatile boolean overdue;
+
+  /** Starts an empty journal. */
+  Journal(Limits limits, long next) {
+    this.limits = limits;
+    this.first = next;
+    this.youngStart = next;
+    this.next = next;
+  }
+
+  long first() {
+    return first;
+  }
+
+  long youngStart() {
+    return youngStart;
+  }
+
+  long next() {
+    return next;
+  }
+
+  /** Counts a replica that has its first record in the young half. */
+  void countReplica() {
+    youngReplicas++;
+  }
+
+  void appended(long bytes, int deltas) {
+    next++;
+    youngBytes += bytes + DELTA_BYTES * deltas;
+    overdue = fill() > 1.25;
+  }
+
+  /** Returns true if the old half has to be deleted. */
+  boolean isFull() {
+    return fill() >= 1;
+  }
+
+  /** Returns true if checkpoints lag behind, so that writes to further replicas should wait. */
+  boolean isOverdue() {
+    return overdue;
+  }
+
+  /** Returns true if commits have to wait for checkpoints. */
+  boolean isOverfull() {
+    return fill() > 1.5;
+  }
+
+  /** Returns true if deleting all entries would free enough space to justify a write. */
+  boolean isWorthClearing() {
+    return oldBytes + youngBytes > limits.bytes() / 16;
+  }
+
+  private double fill() {
+    return Math.max(
+        (double) youngBytes / limits.bytes(), (double) youngReplicas / limits.replicas());
+  }
+
+  /** Adds the deletion of the entries before a position to a batch. */
+  void deleteBefore(long position, Batch batch) {
+    if (position - first >= MIN_RANGE_DELETION) {
+      batch.deleteRange(Keys.entries(first, position));
+    } else {
+      for (long entry = first; entry < position; entry++) {
+        batch.delete(Keys.entry(entry));
+      }
+    }
+  }
+
+  /** Notes that the old half or the whole journal was deleted, and starts a new young half. */
+  void deletedBefore(long position) {
+    first = position;
+    oldBytes = position == next ? 0 : youngBytes;
+    youngStart = next;
+    youngBytes = 0;
+    youngReplicas = 0;
+    overdue = false;
+  }
+}

@@ -1,0 +1,152 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of one commit. An entry has one section per life and function, and each section can
+ * be decoded alone.
+ *
+ * <pre>
+ * section: life, function, length, records
+ * record:  object index (and the id, if the index is new), type and kind, name, {@link ReplicaCodec body}
+ * </pre>
+ */
+final class JournalEntry {
+
+  /** How a record changes its replica. Only deltas are joins, so records must be replayed in order. */
+  enum Kind {
+    /** Replaces the state. */
+    STATE(0),
+    /** Is joined into the state. */
+    DELTA(1),
+    /** Removes the replica; the record has no body. */
+    REMOVAL(2);
+
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+  }
+
+  /** Receives the records of an entry. */
+  interface Visitor {
+    /** Receives one record. A removal has no body. */
+    void record(long life, CrdtKey key, Kind kind, ReplicaCodec.@Nullable Body body)
+        throws IOException;
+  }
+
+  private static final int KIND_BITS = 2;
+  private static final List<Kind> KINDS = List.of(Kind.STATE, Kind.DELTA, Kind.REMOVAL);
+
+  private record SectionId(long life, String function) {}
+
+  private static final class Section {
+    private final SectionId id;
+    private final RecordBuffer records = new RecordBuffer(256);
+    private final ReplicaCodec codec = new ReplicaCodec();
+    private final Map<String, Integer> objects = new HashMap<>();
+
+    private Section(SectionId id) {
+      this.id = id;
+    }
+  }
+
+  private final Map<SectionId, Section> sections = new LinkedHashMap<>();
+  private @Nullable Section current;
+  private int deltas;
+
+  boolean isEmpty() {
+    return sections.isEmpty();
+  }
+
+  int deltas() {
+    return deltas;
+  }
+
+  void addRemoval(long life, CrdtKey key) {
+    begin(life, key, Kind.REMOVAL);
+  }
+
+  void add(
+      long life,
+      CrdtKey key,
+      Kind kind,
+      Crdt<?> state,
+      @Nullable ReplicaId writer,
+      List<SessionRecords.Saved> sessions) {
+    Section section = begin(life, key, kind);
+    section.codec.write(section.records, state, writer, sessions);
+    deltas += kind == Kind.DELTA ? 1 : 0;
+  }
+
+  private Section begin(long life, CrdtKey key, Kind kind) {
+    String function = key.object().function();
+    Section section = current;
+    if (section == null || section.id.life() != life || !section.id.function().equals(function)) {
+      section = sections.computeIfAbsent(new SectionId(life, function), Section::new);
+      current = section;
+    }
+    String objectId = key.object().objectId();
+    Integer index = section.objects.get(objectId);
+    if (index == null) {
+      section.records.putVarint(section.objects.size()).putString(objectId);
+      section.objects.put(objectId, section.objects.size());
+    } else {
+      section.records.putVarint(index);
+    }
+    section.records.putVarint(key.type().number() << KIND_BITS | kind.code).putString(key.name());
+    return section;
+  }
+
+  byte[] encode() {
+    RecordBuffer out = new RecordBuffer(0);
+    for (Section section : sections.values()) {
+      out.putVarint(section.id.life())
+          .putString(section.id.function())
+          .putVarint(section.records.size())
+          .putRaw(section.records);
+    }
+    return out.toArray();
+  }
+
+  static void decode(byte[] entry, Visitor visitor) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(entry);
+    while (!in.isAtEnd()) {
+      SectionId id = new SectionId(in.readRawVarint64(), in.readString());
+      int outerLimit = in.pushLimit(in.readRawVarint32());
+      decodeSection(id, in, visitor);
+      in.popLimit(outerLimit);
+    }
+  }
+
+  private static void decodeSection(SectionId id, CodedInputStream in, Visitor visitor)
+      throws IOException {
+    ReplicaCodec codec = new ReplicaCodec();
+    List<ObjectKey> objects = new ArrayList<>();
+    while (!in.isAtEnd()) {
+      int index = in.readRawVarint32();
+      if (index == objects.size()) {
+        objects.add(new ObjectKey(id.function(), in.readString()));
+      }
+      int typeAndKind = in.readRawVarint32();
+      Kind kind = KINDS.get(typeAndKind & ((1 << KIND_BITS) - 1));
+      CrdtKey key = new CrdtKey(
+          objects.get(index), in.readString(), CrdtType.ofNumber(typeAndKind >>> KIND_BITS));
+      visitor.record(id.life(), key, kind, kind == Kind.REMOVAL ? null : codec.read(in));
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.miso.node.storage;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.store.KeyValueStore;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The journal as it is read at startup: for each replica, its last state or removal and the deltas after it. */
+final class JournalReplay {
+
+  /**
+   * What the journal makes of a checkpoint.
+   *
+   * @param state null if the replica was removed
+   * @param delta the change to the checkpoint; null if the state replaces it
+   */
+  record Outcome(@Nullable StoredState state, @Nullable Crdt<?> delta) {}
+
+  /** A record, linked to the previous one if it is a delta. */
+  private record Change(
+      long position,
+      JournalEntry.Kind kind,
+      ReplicaCodec.@Nullable Body body,
+      @Nullable Change previous) {}
+
+  private static final Comparator<CrdtKey> KEY_ORDER = Comparator.comparing(
+          (CrdtKey key) -> key.object().function())
+      .thenComparing(key -> key.object().objectId())
+      .thenComparing(CrdtKey::name);
+
+  private final Map<Long, Map<CrdtKey, Change>> lives = new HashMap<>();
+  private long nextEntry;
+  private boolean hasGaps;
+
+  private JournalReplay(long firstEntry) {
+    nextEntry = firstEntry;
+  }
+
+  static JournalReplay read(KeyValueStore store, Head head) throws IOException {
+    JournalReplay replay = new JournalReplay(head.firstEntry());
+    Scans.forEach(store, Keys.entries(head.firstEntry(), Long.MAX_VALUE), replay::add);
+    replay.hasGaps |= replay.nextEntry < head.nextEntry();
+    replay.nextEntry = Math.max(replay.nextEntry, head.nextEntry());
+    return replay;
+  }
+
+  private void add(byte[] entryKey, byte[] entry) throws IOException {
+    long position = Keys.positionOf(entryKey);
+    hasGaps |= position != nextEntry;
+    nextEntry = position + 1;
+    JournalEntry.decode(entry, (life, key, kind, body) -> {
+      Map<CrdtKey, Change> changes = lives.computeIfAbsent(life, same -> new HashMap<>());
+      Change previous = kind == JournalEntry.Kind.DELTA ? changes.get(key) : null;
+      changes.put(key, new Change(position, kind, body, previous));
+    });
+  }
+
+  long nextEntry() {
+    return nextEntry;
+  }
+
+  /** Returns true if entries are missing. */
+  boolean hasGaps() {
+    return hasGaps;
+  }
+
+  Set<Long> lives() {
+    return lives.keySet();
+  }
+
+  /** Returns the replicas of a life that have records, in about the order of their checkpoints. */
+  List<CrdtKey> keys(long life) {
+    return lives.getOrDefault(life, Map.of()).keySet().stream()
+        .sorted(KEY_ORDER)
+        .toList();
+  }
+
+  /**
+   * Applies a replica's records to its checkpoint, and frees them.
+   *
+   * @return null if the checkpoint stays: it includes all records, or it is damaged and they are only deltas
+   */
+  @Nullable
+  Outcome apply(long life, CrdtKey key, Checkpoints checkpoints, @Nullable Checkpoint checkpoint)
+      throws IOException {
+    long included =
+        checkpoint == null || checkpoint.isDamaged() ? 0 : checkpoint.entry().position();
+    Change last = Objects.requireNonNull(lives.get(life)).remove(key);
+    if (last == null || last.position() <= included) {
+      return null;
+    }
+    if (last.body() == null) {
+      return new Outcome(null, null);
+    }
+    Crdt<?> joined = null;
+    boolean replaces = checkpoint == null;
+    for (Change each = last; each != null && each.position() > included; each = each.previous()) {
+      replaces |= each.kind() != JournalEntry.Kind.DELTA;
+      if (each.body() != null) {
+        Crdt<?> state = Objects.requireNonNull(each.body().state()).get();
+        joined = joined == null ? state : Crdt.join(state, joined);
+      }
+    }
+    Crdt<?> state = Objects.requireNonNull(joined);
+    if (checkpoint != null && !replaces) {
+      if (checkpoint.isDamaged()) {
+        return null;
+      }
+      state = Crdt.join(checkpoints.load(checkpoint).state(), state);
+    }
+    return new Outcome(
+        new StoredState(state, last.body().writer(), last.body().sessions()),
+        replaces ? null : joined);
+  }
+}

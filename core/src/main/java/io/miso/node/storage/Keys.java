@@ -1,0 +1,272 @@
+package io.miso.node.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.store.KeyRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The keys of storage format 2. Each key starts with the byte of its family. The keys of replicas
+ * continue with the number of the node's life; an instance builds those of one life.
+ *
+ * <p>Strings are UTF-8. The last string of a key that is scanned in order has no length prefix.
+ */
+final class Keys {
+
+  /** The families of keys that belong to a life. The first two are primary data; the others can be rebuilt from them. */
+  enum Family {
+    /** Function, object, name: the {@link Checkpoint}s of all types under the name. */
+    STATE(0x10),
+    /** Replica, journal position: one part of a large state. */
+    PART(0x11),
+    /** Function, object: the number of the object's indexed replicas. */
+    OBJECT(0x12),
+    /** Function, sequence number: a summand of the {@link FunctionTotals}. */
+    TOTALS(0x13),
+    /** Time of the next expiry event, replica: no value. */
+    DUE(0x14),
+    /** Replica: no value. Lists the damaged replicas. */
+    DAMAGED(0x15),
+    /** Function, key hash, object, name, type: the {@link CatalogEntry} of an indexed replica. */
+    DIGEST(0x20),
+    /** Replica: the {@link CatalogEntry} of a replica that is loaded at startup. */
+    RESIDENT(0x21);
+
+    private final int prefix;
+
+    Family(int prefix) {
+      this.prefix = prefix;
+    }
+  }
+
+  /** The node's own records. Each is stored at both ends of the key space, so that one damaged block rarely holds both copies. */
+  enum Meta {
+    HEAD(1),
+    NODE(2),
+    FUNCTIONS(3);
+
+    private final byte id;
+
+    Meta(int id) {
+      this.id = (byte) id;
+    }
+
+    List<byte[]> keys() {
+      return List.of(new byte[] {0x02, id}, new byte[] {0x7e, id});
+    }
+  }
+
+  /** A name of an object, which replicas of several types may share. */
+  record Name(ObjectKey object, String name) {
+    static Name of(CrdtKey key) {
+      return new Name(key.object(), key.name());
+    }
+  }
+
+  /** All keys that this format uses. */
+  static final KeyRange ALL = KeyRange.of(new byte[] {0}, new byte[] {0x7f});
+
+  /** Sorts the records of format 1 during a migration. */
+  static final int MIGRATION = 0x70;
+
+  private static final int JOURNAL = 0x01;
+  private static final int USUAL_BYTES = 128;
+
+  private final long life;
+
+  Keys(long life) {
+    this.life = life;
+  }
+
+  static byte[] entry(long position) {
+    return new RecordBuffer(1 + Long.BYTES)
+        .putByte(JOURNAL)
+        .putOrdered(position)
+        .toArray();
+  }
+
+  /** Returns the journal entries from one position up to, but not including, another. */
+  static KeyRange entries(long from, long to) {
+    return KeyRange.of(entry(from), entry(to));
+  }
+
+  static long positionOf(byte[] entryKey) {
+    return ByteBuffer.wrap(entryKey).getLong(1);
+  }
+
+  /** Returns the keys of a family in all lives. */
+  static KeyRange ofAllLives(Family family) {
+    return KeyRange.prefix(new byte[] {(byte) family.prefix});
+  }
+
+  static long lifeOf(byte[] key) throws IOException {
+    return CodedInputStream.newInstance(key, 1, key.length - 1).readRawVarint64();
+  }
+
+  KeyRange all(Family family) {
+    return KeyRange.prefix(start(family).toArray());
+  }
+
+  KeyRange all(Family family, String function) {
+    return KeyRange.prefix(start(family).putString(function).toArray());
+  }
+
+  byte[] state(ObjectKey object, String name) {
+    return put(start(Family.STATE), object).putRaw(name.getBytes(UTF_8)).toArray();
+  }
+
+  byte[] state(CrdtKey key) {
+    return state(key.object(), key.name());
+  }
+
+  KeyRange states(ObjectKey object, String fromName) {
+    return KeyRange.of(
+        state(object, fromName), KeyRange.prefix(state(object, "")).to());
+  }
+
+  static Name nameOf(byte[] stateKey) throws IOException {
+    CodedInputStream in = afterLife(stateKey);
+    return new Name(new ObjectKey(in.readString(), in.readString()), rest(stateKey, in));
+  }
+
+  byte[] part(CrdtKey key, long position) {
+    return put(start(Family.PART), key).putOrdered(position).toArray();
+  }
+
+  KeyRange parts(CrdtKey key) {
+    return KeyRange.prefix(put(start(Family.PART), key).toArray());
+  }
+
+  byte[] object(ObjectKey object) {
+    return start(Family.OBJECT)
+        .putString(object.function())
+        .putRaw(object.objectId().getBytes(UTF_8))
+        .toArray();
+  }
+
+  KeyRange objects(String function, String fromId) {
+    return KeyRange.of(
+        object(new ObjectKey(function, fromId)), all(Family.OBJECT, function).to());
+  }
+
+  static String objectIdOf(byte[] objectKey) throws IOException {
+    CodedInputStream in = afterLife(objectKey);
+    in.skipRawBytes(in.readRawVarint32());
+    return rest(objectKey, in);
+  }
+
+  byte[] totals(String function, long sequence) {
+    return start(Family.TOTALS).putString(function).putOrdered(sequence).toArray();
+  }
+
+  static String functionOf(byte[] totalsKey) throws IOException {
+    return afterLife(totalsKey).readString();
+  }
+
+  static long sequenceOf(byte[] totalsKey) {
+    return ByteBuffer.wrap(totalsKey).getLong(totalsKey.length - Long.BYTES);
+  }
+
+  byte[] due(CrdtKey key, long dueMs) {
+    return put(start(Family.DUE).putOrdered(dueMs), key).toArray();
+  }
+
+  KeyRange dueFrom(long timeMs) {
+    return KeyRange.of(
+        start(Family.DUE).putOrdered(timeMs).toArray(), all(Family.DUE).to());
+  }
+
+  static StoredReplicas.Due dueOf(byte[] dueKey) throws IOException {
+    CodedInputStream in = afterLife(dueKey);
+    long dueMs = Long.reverseBytes(in.readRawLittleEndian64());
+    return new StoredReplicas.Due(replica(in.readString(), in), dueMs);
+  }
+
+  byte[] damaged(CrdtKey key) {
+    return put(start(Family.DAMAGED), key).toArray();
+  }
+
+  byte[] resident(CrdtKey key) {
+    return put(start(Family.RESIDENT), key).toArray();
+  }
+
+  byte[] digest(CrdtKey key) {
+    return digestsAt(key.object().function(), KeyHash.of(key))
+        .putString(key.object().objectId())
+        .putString(key.name())
+        .putByte(key.type().number())
+        .toArray();
+  }
+
+  /** Returns the digest keys between two unsigned hashes, both included. */
+  KeyRange digests(String function, long firstHash, long lastHash) {
+    return KeyRange.of(
+        digestsAt(function, firstHash).toArray(),
+        KeyRange.prefix(digestsAt(function, lastHash).toArray()).to());
+  }
+
+  /** Returns the replica of a key of the families DAMAGED, RESIDENT or DIGEST. */
+  static CrdtKey replicaOf(byte[] key) throws IOException {
+    CodedInputStream in = afterLife(key);
+    String function = in.readString();
+    if (key[0] == Family.DIGEST.prefix) {
+      in.skipRawBytes(Long.BYTES);
+    }
+    return replica(function, in);
+  }
+
+  static long hashOf(byte[] digestKey) throws IOException {
+    CodedInputStream in = afterLife(digestKey);
+    in.skipRawBytes(in.readRawVarint32());
+    return Long.reverseBytes(in.readRawLittleEndian64());
+  }
+
+  /** Returns a key that sorts the records of format 1 by life, replica and number. */
+  byte[] migration(CrdtKey key, long number) {
+    return put(new RecordBuffer(USUAL_BYTES).putByte(MIGRATION).putVarint(life), key)
+        .putOrdered(number)
+        .toArray();
+  }
+
+  private RecordBuffer digestsAt(String function, long hash) {
+    return start(Family.DIGEST).putString(function).putOrdered(hash);
+  }
+
+  private RecordBuffer start(Family family) {
+    return new RecordBuffer(USUAL_BYTES).putByte(family.prefix).putVarint(life);
+  }
+
+  private static RecordBuffer put(RecordBuffer out, ObjectKey object) {
+    return out.putString(object.function()).putString(object.objectId());
+  }
+
+  private static RecordBuffer put(RecordBuffer out, CrdtKey key) {
+    return put(out, key.object()).putString(key.name()).putByte(key.type().number());
+  }
+
+  private static CrdtKey replica(String function, CodedInputStream in) throws IOException {
+    return new CrdtKey(
+        new ObjectKey(function, in.readString()),
+        in.readString(),
+        CrdtType.ofNumber(in.readRawByte()));
+  }
+
+  private static CodedInputStream afterLife(byte[] key) throws IOException {
+    CodedInputStream in = CodedInputStream.newInstance(key);
+    in.skipRawBytes(1);
+    in.readRawVarint64();
+    return in;
+  }
+
+  private static String rest(byte[] key, CodedInputStream in) {
+    return new String(key, in.getTotalBytesRead(), key.length - in.getTotalBytesRead(), UTF_8);
+  }
+}

@@ -1,0 +1,290 @@
+package io.miso.node.storage;
+
+import io.miso.crdt.Crdt;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.engine.table.CheckpointState;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.engine.table.Unsaved;
+import io.miso.node.identity.Births;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Outcome.Refused;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * The storage of one life: the replicas that a node holds under one id. The methods of {@link
+ * Durability} are thread-safe; the others belong to the thread that commits.
+ */
+final class LifeStorage implements Durability {
+  /** Reported by {@link #unsaved} to delay writes while the journal is too long. */
+  private static final int BACKPRESSURE = Integer.MAX_VALUE / 2;
+
+  /** What has happened to replicas since a commit last took it. */
+  private static final class Queued {
+    private final List<CrdtHandle> changed = new ArrayList<>();
+    private final List<CrdtHandle> dropped = new ArrayList<>();
+    private final List<CrdtKey> discarded = new ArrayList<>();
+  }
+
+  final long number;
+  final NodeId node;
+  final Births births;
+  final Checkpoints checkpoints;
+  final CheckpointIndex index;
+  final Checkpointer checkpointer;
+
+  private final Storage storage;
+  private final Journal journal;
+  private final DirtyReplicas dirty = new DirtyReplicas();
+  private final long lastStamp;
+  private final AtomicLong stamp;
+
+  private final Object queueLock = new Object();
+  private Queued queued = new Queued();
+  private volatile int queuedChanges;
+  private volatile int takenChanges;
+  private volatile boolean ended;
+
+  private Queued taken = new Queued();
+
+  /** The changes of the replicas in {@code taken.changed}. */
+  private List<Unsaved.Change> changes = List.of();
+
+  LifeStorage(Storage storage, long number, NodeId node, long lastBirth, long lastStamp) {
+    this.storage = storage;
+    this.journal = storage.journal();
+    this.number = number;
+    this.node = node;
+    this.births = new Births(node, lastBirth);
+    this.lastStamp = lastStamp;
+    this.stamp = new AtomicLong(lastStamp);
+    this.checkpoints = new Checkpoints(storage.store(), number);
+    this.index = new CheckpointIndex(storage, this, checkpoints);
+    this.checkpointer = new Checkpointer(this, dirty);
+  }
+
+  @Override
+  public boolean keeps() {
+    return true;
+  }
+
+  @Override
+  public boolean isStrict() {
+    return storage.isStrict();
+  }
+
+  @Override
+  public StoredReplicas stored() {
+    return index;
+  }
+
+  @Override
+  public void changed(CrdtHandle handle) {
+    synchronized (queueLock) {
+      queued.changed.add(handle);
+      queuedChanges = queued.changed.size();
+    }
+    storage.commitSoon();
+  }
+
+  @Override
+  public int unsaved() {
+    return journal.isOverdue() ? BACKPRESSURE : queuedChanges + takenChanges;
+  }
+
+  @Override
+  public void dropped(CrdtHandle handle) {
+    synchronized (queueLock) {
+      queued.dropped.add(handle);
+    }
+    storage.commitSoon();
+  }
+
+  /** Removes a replica that is not in memory. Thread-safe. */
+  void discard(CrdtKey key) {
+    synchronized (queueLock) {
+      queued.discarded.add(key);
+    }
+    storage.commitSoon();
+  }
+
+  @Override
+  public void whenSaved(Runnable action) {
+    storage.whenSaved(action);
+  }
+
+  @Override
+  public void whenSafe(Consumer<Boolean> action) {
+    storage.whenSafe(action);
+  }
+
+  @Override
+  public void whenSafeToAnswer(Consumer<Boolean> action) {
+    storage.whenSafeToAnswer(action);
+  }
+
+  @Override
+  public void atOnce(Runnable decision) {
+    storage.atOnce(decision);
+  }
+
+  @Override
+  public Optional<Refused> refusal() {
+    return storage.refusal();
+  }
+
+  @Override
+  public long lastStamp() {
+    return lastStamp;
+  }
+
+  /** Needs no reservation, because the timestamp is committed with the state that has it. */
+  @Override
+  public long reserve(long next) {
+    return stamp.accumulateAndGet(next, Math::max);
+  }
+
+  /** Returns the highest timestamp so far. */
+  long stamp() {
+    return stamp.get();
+  }
+
+  /** Has the next commit delete this life. Thread-safe. */
+  void end() {
+    ended = true;
+    storage.commitSoon();
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  boolean hasDirtyReplicas() {
+    return !dirty.isEmpty();
+  }
+
+  /** Takes the changes for the next commit. No transaction may commit meanwhile. */
+  void take() {
+    synchronized (queueLock) {
+      taken = queued;
+      queued = new Queued();
+      takenChanges = taken.changed.size();
+      queuedChanges = 0;
+    }
+    changes = new ArrayList<>(taken.changed.size());
+    for (CrdtHandle replica : taken.changed) {
+      changes.add(replica.takeUnsaved());
+    }
+  }
+
+  /** Adds the taken changes to a journal entry. May be repeated until the write has succeeded. */
+  void stage(JournalEntry entry, PendingWrite write) throws IOException {
+    // Removals come first, because a new replica may have the same key.
+    stageRemovals(entry, write);
+    for (int i = 0; i < changes.size(); i++) {
+      CrdtHandle replica = taken.changed.get(i);
+      Published published = changes.get(i).published();
+      if (isRecorded(replica, published)) {
+        Crdt<?> delta = changes.get(i).delta();
+        entry.add(
+            number,
+            replica.key(),
+            delta == null ? JournalEntry.Kind.STATE : JournalEntry.Kind.DELTA,
+            delta == null ? published.state() : delta,
+            published.replica(),
+            sessionsOf(replica, published));
+      }
+    }
+    long position = journal.next();
+    write.whenWritten(() -> committed(position));
+  }
+
+  private void stageRemovals(JournalEntry entry, PendingWrite write) throws IOException {
+    if (taken.dropped.isEmpty() && taken.discarded.isEmpty()) {
+      return;
+    }
+    CheckpointBatch removals = new CheckpointBatch(checkpoints, write.batch);
+    for (CrdtHandle replica : taken.dropped) {
+      CheckpointState state = replica.checkpointState();
+      state.release();
+      if (state.exists() || state.isDirty()) {
+        entry.addRemoval(number, replica.key());
+      }
+      if (state.exists()) {
+        removals.remove(replica.key());
+      }
+    }
+    for (CrdtKey key : taken.discarded) {
+      entry.addRemoval(number, key);
+      removals.remove(key);
+    }
+    finish(removals, write);
+  }
+
+  void finish(CheckpointBatch changed, PendingWrite write) throws IOException {
+    write.whenWritten(changed.finish());
+    write.whenWritten(() -> index.repaired(changed.repaired()));
+  }
+
+  private static boolean isRecorded(CrdtHandle replica, Published published) {
+    return published.version() != replica.durable().version()
+        && !replica.checkpointState().isReleased();
+  }
+
+  /** Sessions survive a restart only in mode {@code sync}. */
+  List<SessionRecords.Saved> sessionsOf(CrdtHandle replica, Published published) {
+    SessionRecords sessions = isStrict() ? replica.sessions() : null;
+    return sessions == null ? List.of() : sessions.upTo(published.version());
+  }
+
+  private void committed(long position) {
+    for (CrdtHandle replica : taken.dropped) {
+      CheckpointState state = replica.checkpointState();
+      if (state.isDirty()) {
+        dirty.remove(replica);
+      } else if (state.exists()) {
+        journal.countReplica();
+      }
+      state.checkpointed(0, 0);
+    }
+    for (int i = 0; i < changes.size(); i++) {
+      CrdtHandle replica = taken.changed.get(i);
+      Unsaved.Change change = changes.get(i);
+      if (isRecorded(replica, change.published())) {
+        journaled(replica, change, position);
+      }
+      replica.saved(change.published());
+    }
+    forgetTaken();
+  }
+
+  private void journaled(CrdtHandle replica, Unsaved.Change change, long position) {
+    CheckpointState state = replica.checkpointState();
+    if (!state.isDirty()) {
+      dirty.add(replica);
+    }
+    if (state.lastEntry() < journal.youngStart()) {
+      journal.countReplica();
+    }
+    if (change.delta() == null) {
+      state.journaledState(position);
+    } else {
+      boolean hasParts = change.published().weight() > CheckpointBatch.PART_WEIGHT;
+      state.journaledDelta(position, hasParts ? change.delta() : null);
+    }
+  }
+
+  private void forgetTaken() {
+    taken = new Queued();
+    changes = List.of();
+    takenChanges = 0;
+  }
+}

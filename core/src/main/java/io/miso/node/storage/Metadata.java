@@ -1,0 +1,114 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyValueStore;
+import io.miso.node.storage.store.Loss;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's own records. Each is stored twice, behind the number of the commit that wrote it.
+ *
+ * @param node the default instance if the store is new
+ */
+record Metadata(Head head, NodeRecord node, FunctionTable functions) {
+  static final int FORMAT = 2;
+
+  /** Reads the newer copy of each record. */
+  static Metadata read(KeyValueStore store) throws IOException {
+    byte[] node = read(store, Keys.Meta.NODE);
+    NodeRecord identity =
+        node == null ? NodeRecord.getDefaultInstance() : NodeRecord.parseFrom(node);
+    requireFormat(identity, FORMAT);
+    byte[] head = read(store, Keys.Meta.HEAD);
+    byte[] functions = read(store, Keys.Meta.FUNCTIONS);
+    return new Metadata(
+        head == null ? Head.INITIAL : Head.decode(head),
+        identity,
+        functions == null
+            ? FunctionTable.getDefaultInstance()
+            : FunctionTable.parseFrom(functions));
+  }
+
+  static void requireFormat(NodeRecord node, int latest) throws IOException {
+    if (node.getFormat() > latest) {
+      throw new IOException("it was written by a newer release in format " + node.getFormat()
+          + "; this release reads formats up to " + FORMAT);
+    }
+  }
+
+  /** Returns true if both copies of a record may be missing or out of date. */
+  static boolean isLost(KeyValueStore store, Loss loss) throws IOException {
+    for (Keys.Meta record : Keys.Meta.values()) {
+      boolean intact = false;
+      for (byte[] key : record.keys()) {
+        intact |= !loss.covers(key) || (!loss.mayBeOutdated(key) && store.get(key) != null);
+      }
+      if (!intact) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  Metadata withCommit(long commit) {
+    return new Metadata(
+        new Head(
+            commit,
+            head.firstEntry(),
+            head.nextEntry(),
+            head.births(),
+            head.stamp(),
+            head.writersFrom(),
+            head.incomplete()),
+        node,
+        functions);
+  }
+
+  boolean hasIdentity() {
+    return !node.getNodeId().isEmpty();
+  }
+
+  /**
+   * Adds the head to a batch, and the other records if they have changed.
+   *
+   * @param stored what the store has; null to write all records
+   */
+  void write(@Nullable Metadata stored, Batch batch) {
+    put(Keys.Meta.HEAD, head.encode(), batch);
+    if (stored == null || !node.equals(stored.node)) {
+      put(Keys.Meta.NODE, node.toByteArray(), batch);
+    }
+    if (stored == null || !stored.hasIdentity() || !functions.equals(stored.functions)) {
+      put(Keys.Meta.FUNCTIONS, functions.toByteArray(), batch);
+    }
+  }
+
+  private void put(Keys.Meta record, byte[] content, Batch batch) {
+    byte[] value = new RecordBuffer(content.length + 16)
+        .putVarint(head.commit())
+        .putBytes(content)
+        .toArray();
+    record.keys().forEach(key -> batch.put(key, value));
+  }
+
+  private static byte @Nullable [] read(KeyValueStore store, Keys.Meta record) throws IOException {
+    byte[] newest = null;
+    long newestCommit = -1;
+    for (byte[] key : record.keys()) {
+      byte[] value = store.get(key);
+      if (value != null) {
+        CodedInputStream in = CodedInputStream.newInstance(value);
+        long commit = in.readRawVarint64();
+        if (commit > newestCommit) {
+          newestCommit = commit;
+          newest = in.readByteArray();
+        }
+      }
+    }
+    return newest;
+  }
+}

@@ -1,0 +1,108 @@
+package io.miso.node.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import java.io.IOException;
+import java.util.Arrays;
+
+/**
+ * A growing byte array with the primitives of the protobuf wire format, but without field tags.
+ * {@link com.google.protobuf.CodedInputStream} reads them back. Not thread-safe.
+ */
+final class RecordBuffer {
+  private static final int MAX_VARINT_BYTES = 10;
+
+  private byte[] bytes;
+  private int size;
+
+  RecordBuffer(int capacity) {
+    bytes = new byte[capacity];
+  }
+
+  int size() {
+    return size;
+  }
+
+  RecordBuffer putByte(int value) {
+    reserve(1);
+    bytes[size++] = (byte) value;
+    return this;
+  }
+
+  RecordBuffer putVarint(long value) {
+    reserve(MAX_VARINT_BYTES);
+    long rest = value;
+    while ((rest & ~0x7FL) != 0) {
+      bytes[size++] = (byte) (rest | 0x80);
+      rest >>>= 7;
+    }
+    bytes[size++] = (byte) rest;
+    return this;
+  }
+
+  RecordBuffer putSigned(long value) {
+    return putVarint(CodedOutputStream.encodeZigZag64(value));
+  }
+
+  /** Appends eight bytes, little-endian. */
+  RecordBuffer putFixed(long value) {
+    reserve(Long.BYTES);
+    for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
+      bytes[size++] = (byte) (value >>> shift);
+    }
+    return this;
+  }
+
+  /** Appends eight bytes, big-endian, so that keys sort like unsigned numbers. */
+  RecordBuffer putOrdered(long value) {
+    return putFixed(Long.reverseBytes(value));
+  }
+
+  RecordBuffer putRaw(byte[] raw) {
+    reserve(raw.length);
+    System.arraycopy(raw, 0, bytes, size, raw.length);
+    size += raw.length;
+    return this;
+  }
+
+  RecordBuffer putRaw(RecordBuffer other) {
+    reserve(other.size);
+    System.arraycopy(other.bytes, 0, bytes, size, other.size);
+    size += other.size;
+    return this;
+  }
+
+  /** Appends the length and the bytes. */
+  RecordBuffer putBytes(byte[] raw) {
+    return putVarint(raw.length).putRaw(raw);
+  }
+
+  RecordBuffer putString(String text) {
+    return putBytes(text.getBytes(UTF_8));
+  }
+
+  RecordBuffer putMessage(MessageLite message) {
+    int length = message.getSerializedSize();
+    putVarint(length);
+    reserve(length);
+    try {
+      message.writeTo(CodedOutputStream.newInstance(bytes, size, length));
+    } catch (IOException e) {
+      throw new AssertionError("a message is longer than its serialized size", e);
+    }
+    size += length;
+    return this;
+  }
+
+  byte[] toArray() {
+    return Arrays.copyOf(bytes, size);
+  }
+
+  private void reserve(int more) {
+    if (bytes.length - size < more) {
+      bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), size + size / 2));
+    }
+  }
+}

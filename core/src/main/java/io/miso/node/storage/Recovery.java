@@ -1,0 +1,143 @@
+package io.miso.node.storage;
+
+import io.miso.grpc.storage.v1.NodeRecord;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyRange;
+import io.miso.node.storage.store.KeyValueStore;
+import io.miso.node.storage.store.Loss;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares a store for a start: repairs what was lost, replays the journal into the checkpoints, and
+ * deletes the journal. It may be killed at any point, because the journal and the record of the loss
+ * go last.
+ */
+final class Recovery {
+  private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+
+  /** More replica generations than lost writes can have used. */
+  private static final long LOST_BIRTHS = 1L << 32;
+
+  /** Two starts from one backup skip different numbers of generations. */
+  private static final long RANDOM_BIRTHS_MASK = (1L << 44) - 1;
+
+  private final KeyValueStore store;
+  private final Loss loss;
+  private final NodeId fresh;
+
+  private Recovery(KeyValueStore store, NodeId fresh) {
+    this.store = store;
+    this.loss = store.loss();
+    this.fresh = fresh;
+  }
+
+  /**
+   * Returns the metadata, which has no identity if the store is new.
+   *
+   * @param restored true if the operator has declared the store to be an old copy
+   * @param fresh a random id
+   */
+  static Metadata run(KeyValueStore store, boolean restored, NodeId fresh) throws IOException {
+    return new Recovery(store, fresh).run(restored);
+  }
+
+  private Metadata run(boolean restored) throws IOException {
+    Metadata stored = Metadata.read(store);
+    if (!stored.hasIdentity() && loss.isEmpty()) {
+      if (!Scans.page(store, Keys.ALL, 1).entries().isEmpty()) {
+        throw new IOException("the node identity record is missing");
+      }
+      return stored;
+    }
+    boolean unnamedLoss = loss.recentWrites() || Metadata.isLost(store, loss);
+    JournalReplay journal = JournalReplay.read(store, stored.head());
+    unnamedLoss |= journal.hasGaps();
+    NodeRecord node = stored.hasIdentity() ? stored.node() : newIdentity(journal);
+    long next = journal.nextEntry();
+    List<Long> lives = new ArrayList<>(List.of(node.getLife()));
+    node.getEarlierList().forEach(earlier -> lives.add(earlier.getLife()));
+    for (long life : lives) {
+      Repair repair = new Repair(new Checkpoints(store, life), loss);
+      unnamedLoss |= !repair.isLocal();
+      next = Math.max(next, repair.run() + 1);
+    }
+    for (long life : lives) {
+      replay(journal, life, next - 1);
+    }
+    Head head = stored.head();
+    if (loss.isEmpty() && !restored && !unnamedLoss && next == head.firstEntry()) {
+      return stored;
+    }
+    if (unnamedLoss) {
+      LOG.error(
+          "the data directory is damaged, and the node cannot tell which CRDTs are missing or out of date."
+              + " It writes under new replica ids, and serves data only while it can ask a peer.");
+    }
+    boolean wentBack = unnamedLoss || restored;
+    Metadata recovered = new Metadata(
+        new Head(
+            // Sessions of the previous start must not take this write for one of its commits.
+            head.commit(),
+            next,
+            next,
+            head.births() + (wentBack ? LOST_BIRTHS + (fresh.low() & RANDOM_BIRTHS_MASK) : 0),
+            head.stamp(),
+            wentBack ? next : head.writersFrom(),
+            !restored && (unnamedLoss || head.incomplete())),
+        wentBack
+            ? node.toBuilder().clearStarts().setSessionsOver(Long.MAX_VALUE).build()
+            : node,
+        stored.functions());
+    Batch batch = new Batch().deleteRange(Keys.entries(0, next));
+    recovered.write(null, batch);
+    store.write(batch);
+    if (!loss.isEmpty()) {
+      store.clearLoss();
+    }
+    return recovered;
+  }
+
+  /** Replaces a lost identity. The node's present life is the latest one that has data. */
+  private NodeRecord newIdentity(JournalReplay journal) throws IOException {
+    long life = journal.lives().stream().mapToLong(Long::longValue).max().orElse(0);
+    KeyRange states = Keys.ofAllLives(Keys.Family.STATE);
+    for (Scans.Page page = Scans.page(store, states, 1); !page.entries().isEmpty(); ) {
+      long found = Keys.lifeOf(page.entries().get(0).getKey());
+      life = Math.max(life, found);
+      byte[] afterLife =
+          Objects.requireNonNull(new Keys(found).all(Keys.Family.STATE).to());
+      page = Scans.page(store, KeyRange.of(afterLife, states.to()), 1);
+    }
+    return NodeRecord.newBuilder()
+        .setFormat(Metadata.FORMAT)
+        .setNodeId(fresh.toBytes())
+        .setLife(life)
+        .build();
+  }
+
+  private void replay(JournalReplay journal, long life, long position) throws IOException {
+    Checkpoints checkpoints = new Checkpoints(store, life);
+    CheckpointLoader loader = new CheckpointLoader(checkpoints);
+    for (CrdtKey key : journal.keys(life)) {
+      CheckpointBatch batch = loader.next();
+      JournalReplay.Outcome outcome = journal.apply(life, key, checkpoints, batch.find(key));
+      if (outcome == null) {
+        continue;
+      }
+      StoredState state = outcome.state();
+      if (state == null) {
+        batch.remove(key);
+      } else {
+        batch.put(key, state.published(), state.sessions(), outcome.delta(), position);
+      }
+    }
+    loader.flush();
+  }
+}

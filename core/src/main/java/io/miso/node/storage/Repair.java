@@ -1,0 +1,227 @@
+package io.miso.node.storage;
+
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.storage.Keys.Family;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyRange;
+import io.miso.node.storage.store.KeyValueStore;
+import io.miso.node.storage.store.Loss;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the checkpoints of one life consistent again after the store has lost ranges of keys. A key
+ * in such a range may be missing, out of date, or back after its deletion.
+ *
+ * <p>Each replica has two records, its state and its {@link CatalogEntry}, and the one outside the
+ * lost ranges is right. A lost state becomes a marker that fails reads; everything else is rebuilt
+ * from the states. A repair needs little memory, and may be interrupted and repeated.
+ */
+final class Repair {
+  private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
+  private static final long MAX_BATCH_BYTES = 1 << 20;
+  private static final int MAX_LOGGED = 100;
+  private static final byte[] NO_VALUE = {};
+
+  private final Checkpoints checkpoints;
+  private final KeyValueStore store;
+  private final Keys keys;
+  private final Loss loss;
+  private final boolean local;
+
+  /** The names that {@link #batch} changes. */
+  private final Map<Keys.Name, List<Checkpoint>> changedNames = new HashMap<>();
+
+  private Batch batch = new Batch();
+  private int damaged;
+  private long lastPosition;
+
+  private @Nullable ObjectKey object;
+  private int objectCount;
+  private FunctionTotals totals = new FunctionTotals();
+
+  Repair(Checkpoints checkpoints, Loss loss) {
+    this.checkpoints = checkpoints;
+    this.store = checkpoints.store;
+    this.keys = checkpoints.keys;
+    this.loss = loss;
+    this.local = !isLost(Family.STATE) || !(isLost(Family.DIGEST) || isLost(Family.RESIDENT));
+  }
+
+  /** Returns false if both records of a replica may be lost, so that the repair cannot name all damage. */
+  boolean isLocal() {
+    return local;
+  }
+
+  /** Repairs the life, and returns the latest journal position that a checkpoint includes, or 0 if it read none. */
+  long run() throws IOException {
+    if (!Metadata.isLost(store, loss) && Stream.of(Family.values()).noneMatch(this::isLost)) {
+      return 0;
+    }
+    if (isLost(Family.STATE)) {
+      Scans.forEach(store, keys.all(Family.DIGEST), (key, value) -> check(key, value, true));
+      Scans.forEach(store, keys.all(Family.RESIDENT), (key, value) -> check(key, value, false));
+    }
+    deleteDoubtfulIndexEntries();
+    flush();
+    checkpoints.forEach(this::reindex);
+    moveTo(null);
+    flush();
+    checkpoints.totals.invalidate();
+    if (damaged > MAX_LOGGED) {
+      LOG.error("{} more CRDTs are damaged on this node", damaged - MAX_LOGGED);
+    }
+    return lastPosition;
+  }
+
+  private boolean isLost(Family family) {
+    return loss.overlaps(keys.all(family));
+  }
+
+  /** Marks the replica of a catalog entry as damaged, unless its state is intact. */
+  private void check(byte[] catalogKey, byte[] value, boolean indexed) throws IOException {
+    CrdtKey key = Keys.replicaOf(catalogKey);
+    if (!loss.covers(keys.state(key))) {
+      return;
+    }
+    CatalogEntry entry = CatalogEntry.decode(value);
+    Checkpoint found = Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
+    boolean isCurrent = found != null
+        && (loss.covers(catalogKey)
+            ? found.entry().position() >= entry.position()
+            : found.entry().equals(entry) && found.isIndexed() == indexed);
+    if (!isCurrent) {
+      batch.delete(catalogKey);
+      markDamaged(key, entry);
+    }
+  }
+
+  private Checkpoint markDamaged(CrdtKey key, CatalogEntry lost) throws IOException {
+    Checkpoint marker = Checkpoint.damaged(key, lost);
+    batch.delete(keys.resident(key)).delete(keys.due(key, lost.dueMs()));
+    batch.put(keys.digest(key), marker.entry().encode()).put(keys.damaged(key), NO_VALUE);
+    Scans.forEach(store, keys.parts(key), (part, value) -> batch.delete(part));
+    replace(key, marker);
+    if (++damaged <= MAX_LOGGED) {
+      LOG.error("the stored state of {} is damaged; the node fetches it from a peer", key);
+    }
+    return marker;
+  }
+
+  private void deleteDoubtfulIndexEntries() {
+    for (Family family : Family.values()) {
+      KeyRange all = keys.all(family);
+      boolean isDerived =
+          family == Family.OBJECT || family == Family.DUE || family == Family.DAMAGED;
+      if (family == Family.TOTALS || (isDerived && !local)) {
+        batch.deleteRange(all);
+      } else if (family != Family.STATE && family != Family.PART) {
+        loss.ranges().stream()
+            .filter(all::overlaps)
+            .forEach(lost -> batch.deleteRange(intersection(all, lost)));
+      }
+    }
+  }
+
+  private static KeyRange intersection(KeyRange bounded, KeyRange other) {
+    byte[] end = other.to();
+    return KeyRange.of(
+        bounded.contains(other.from()) ? other.from() : bounded.from(),
+        end != null && bounded.contains(end) ? end : bounded.to());
+  }
+
+  /** Writes the index entries of a checkpoint that may be missing, and counts the checkpoint. */
+  private void reindex(Checkpoint found) throws IOException {
+    CrdtKey key = found.key();
+    if (loss.covers(keys.state(key)) && wasDeleted(key)) {
+      replace(key, null);
+      return;
+    }
+    Checkpoint checkpoint = hasAllParts(found) ? found : markDamaged(key, found.entry());
+    lastPosition = Math.max(lastPosition, checkpoint.entry().position());
+    byte[] catalogKey = checkpoints.catalogKey(checkpoint);
+    if (!local || loss.covers(catalogKey)) {
+      batch.put(catalogKey, checkpoint.entry().encode());
+    }
+    byte[] listKey = checkpoints.listKey(checkpoint);
+    if (listKey != null && (!local || loss.covers(listKey))) {
+      batch.put(listKey, NO_VALUE);
+    }
+    if (checkpoint.isIndexed()) {
+      moveTo(key.object());
+      objectCount++;
+      totals.addReplica(checkpoint, 1);
+    }
+    flushIfFull();
+  }
+
+  /** Returns true if the catalog proves that the replica does not exist. */
+  private boolean wasDeleted(CrdtKey key) throws IOException {
+    for (byte[] catalogKey : List.of(keys.digest(key), keys.resident(key))) {
+      if (loss.covers(catalogKey) || store.get(catalogKey) != null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean hasAllParts(Checkpoint checkpoint) throws IOException {
+    for (long position : checkpoint.parts().positions()) {
+      byte[] part = keys.part(checkpoint.key(), position);
+      if (loss.covers(part) && store.get(part) == null) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Completes the count of the previous object, and the totals of its function, unless the next replica belongs to them. */
+  private void moveTo(@Nullable ObjectKey next) throws IOException {
+    ObjectKey previous = object;
+    object = next;
+    if (previous == null || previous.equals(next)) {
+      return;
+    }
+    if (checkpoints.count(previous) != objectCount) {
+      checkpoints.putCount(previous, objectCount, batch);
+    }
+    objectCount = 0;
+    totals.addObjects(1);
+    if (next == null || !next.function().equals(previous.function())) {
+      batch.put(keys.totals(previous.function(), 0), totals.encode());
+      totals = new FunctionTotals();
+    }
+  }
+
+  private List<Checkpoint> ofName(Keys.Name name) throws IOException {
+    List<Checkpoint> changed = changedNames.get(name);
+    return changed != null ? changed : checkpoints.ofName(name);
+  }
+
+  private void replace(CrdtKey key, @Nullable Checkpoint replacement) throws IOException {
+    Keys.Name name = Keys.Name.of(key);
+    List<Checkpoint> ofName = Checkpoint.replace(ofName(name), key.type(), replacement);
+    changedNames.put(name, ofName);
+    checkpoints.putName(name, ofName, batch);
+    flushIfFull();
+  }
+
+  private void flushIfFull() throws IOException {
+    if (batch.bytes() > MAX_BATCH_BYTES) {
+      flush();
+    }
+  }
+
+  private void flush() throws IOException {
+    store.write(batch);
+    batch = new Batch();
+    changedNames.clear();
+  }
+}

@@ -1,0 +1,185 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.CounterEntry;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.WriteTimes;
+import io.miso.grpc.replication.v1.CrdtState;
+import io.miso.grpc.storage.v1.SessionRecord;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.codec.StateCodec;
+import io.miso.node.engine.replica.SessionRecords;
+import io.miso.node.identity.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a replica's state or delta, its writer id and its session results. One instance encodes or
+ * decodes one sequence of replicas: a node id is written once per sequence, and a write time as the
+ * difference from the previous one.
+ *
+ * <p>A counter without deadlines, the most common state, has a compact form. Every other state is
+ * a length-prefixed {@code CrdtState}, as peers receive it.
+ */
+final class ReplicaCodec {
+  private static final int COUNTER = 1;
+  private static final int MESSAGE = 2;
+  private static final int WRITER = 4;
+  private static final int SESSIONS = 8;
+
+  /** Refers to the replica id that was written last. */
+  private static final int SAME_REPLICA = 0;
+
+  /** A state that is decoded only if it is needed. */
+  interface LazyState {
+    Crdt<?> get() throws IOException;
+  }
+
+  /**
+   * A decoded replica.
+   *
+   * @param state null if the state is stored elsewhere
+   * @param writer null if the replica has not written
+   */
+  record Body(
+      @Nullable LazyState state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {}
+
+  private final List<NodeId> nodes = new ArrayList<>(1);
+  private final Map<NodeId, Integer> nodeIndexes = new HashMap<>();
+  private @Nullable ReplicaId lastReplica;
+  private int lastNodeIndex;
+  private long lastTimeMs;
+
+  void write(
+      RecordBuffer out,
+      @Nullable Crdt<?> state,
+      @Nullable ReplicaId writer,
+      List<SessionRecords.Saved> sessions) {
+    PNCounter counter =
+        state instanceof PNCounter plain && plain.deadlines().isEmpty() ? plain : null;
+    int form = counter != null ? COUNTER : state != null ? MESSAGE : 0;
+    out.putByte(form | (writer == null ? 0 : WRITER) | (sessions.isEmpty() ? 0 : SESSIONS));
+    if (writer != null) {
+      writeReplica(out, writer);
+    }
+    if (counter != null) {
+      writeEntries(out, counter.additions(), counter.writeTimes());
+      writeEntries(out, counter.subtractions(), counter.writeTimes());
+    } else if (state != null) {
+      out.putMessage(StateCodec.encode(state));
+    }
+    if (!sessions.isEmpty()) {
+      out.putVarint(sessions.size());
+      sessions.forEach(session -> out.putMessage(SessionCodec.encode(session)));
+    }
+  }
+
+  Body read(CodedInputStream in) throws IOException {
+    int flags = in.readRawByte();
+    ReplicaId writer = (flags & WRITER) == 0 ? null : readReplica(in);
+    LazyState state = null;
+    if ((flags & COUNTER) != 0) {
+      PNCounter counter = readCounter(in);
+      state = () -> counter;
+    } else if ((flags & MESSAGE) != 0) {
+      byte[] message = in.readByteArray();
+      state = () -> decodeState(message);
+    }
+    return new Body(state, writer, (flags & SESSIONS) == 0 ? List.of() : readSessions(in));
+  }
+
+  static Crdt<?> decodeState(byte[] message) throws IOException {
+    return decodeState(CrdtState.parseFrom(message));
+  }
+
+  static Crdt<?> decodeState(CrdtState message) throws IOException {
+    try {
+      return StateCodec.decode(message);
+    } catch (MalformedStateException e) {
+      throw new IOException("cannot decode a stored state: " + e.getMessage(), e);
+    }
+  }
+
+  private void writeEntries(RecordBuffer out, List<CounterEntry> entries, WriteTimes times) {
+    out.putVarint(entries.size());
+    for (int i = 0; i < entries.size(); i++) {
+      CounterEntry entry = entries.get(i);
+      long timeMs = times.get(entry.replica());
+      writeReplica(out, entry.replica());
+      out.putVarint(entry.total()).putVarint(entry.removed()).putSigned(timeMs - lastTimeMs);
+      lastTimeMs = timeMs;
+    }
+  }
+
+  private PNCounter readCounter(CodedInputStream in) throws IOException {
+    Map<ReplicaId, Long> times = new TreeMap<>();
+    PNCounter counter = PNCounter.of(readEntries(in, times), readEntries(in, times));
+    return counter.withMetadata(counter.deadlines(), WriteTimes.of(times));
+  }
+
+  private List<CounterEntry> readEntries(CodedInputStream in, Map<ReplicaId, Long> times)
+      throws IOException {
+    List<CounterEntry> entries = new ArrayList<>(1);
+    for (int left = in.readRawVarint32(); left > 0; left--) {
+      ReplicaId replica = readReplica(in);
+      entries.add(new CounterEntry(replica, in.readRawVarint64(), in.readRawVarint64()));
+      lastTimeMs += in.readSInt64();
+      times.put(replica, lastTimeMs);
+    }
+    return entries;
+  }
+
+  /** Writes the node's index plus one, its id if the index is new, and the generation. */
+  private void writeReplica(RecordBuffer out, ReplicaId replica) {
+    ReplicaId last = lastReplica;
+    lastReplica = replica;
+    if (last == null
+        || last.nodeHigh() != replica.nodeHigh()
+        || last.nodeLow() != replica.nodeLow()) {
+      writeNode(out, new NodeId(replica.nodeHigh(), replica.nodeLow()));
+    } else if (last.birth() != replica.birth()) {
+      out.putVarint(lastNodeIndex + 1L);
+    } else {
+      out.putByte(SAME_REPLICA);
+      return;
+    }
+    out.putVarint(replica.birth());
+  }
+
+  private void writeNode(RecordBuffer out, NodeId node) {
+    Integer known = nodeIndexes.putIfAbsent(node, nodeIndexes.size());
+    lastNodeIndex = known == null ? nodeIndexes.size() - 1 : known;
+    out.putVarint(lastNodeIndex + 1L);
+    if (known == null) {
+      out.putFixed(node.high()).putFixed(node.low());
+    }
+  }
+
+  private ReplicaId readReplica(CodedInputStream in) throws IOException {
+    int reference = in.readRawVarint32();
+    if (reference != SAME_REPLICA) {
+      if (reference > nodes.size()) {
+        nodes.add(new NodeId(in.readRawLittleEndian64(), in.readRawLittleEndian64()));
+      }
+      NodeId node = nodes.get(reference - 1);
+      lastReplica = new ReplicaId(node.high(), node.low(), in.readRawVarint64());
+    }
+    return Objects.requireNonNull(lastReplica);
+  }
+
+  private static List<SessionRecords.Saved> readSessions(CodedInputStream in) throws IOException {
+    List<SessionRecords.Saved> sessions = new ArrayList<>(1);
+    for (int left = in.readRawVarint32(); left > 0; left--) {
+      sessions.add(SessionCodec.decode(SessionRecord.parseFrom(in.readByteArray())));
+    }
+    return sessions;
+  }
+}

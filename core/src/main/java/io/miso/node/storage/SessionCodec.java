@@ -1,0 +1,103 @@
+package io.miso.node.storage;
+
+import com.google.protobuf.ByteString;
+import io.miso.grpc.storage.v1.RequestRecord;
+import io.miso.grpc.storage.v1.SessionRecord;
+import io.miso.grpc.storage.v1.StepRefusal;
+import io.miso.node.engine.replica.SessionRecords.Saved;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.StepResult;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Encodes the results that a session may request again. */
+final class SessionCodec {
+  private SessionCodec() {}
+
+  static SessionRecord encode(Saved session) {
+    SessionRecord.Builder record = SessionRecord.newBuilder()
+        .setSession(ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES)
+            .putLong(session.session().high())
+            .putLong(session.session().low())
+            .flip()))
+        .setLast(session.last());
+    if (session.results().stream().allMatch(StepResult.Count.class::isInstance)) {
+      session.results().forEach(result -> record.addCounts(((StepResult.Count) result).value()));
+    } else {
+      session.results().forEach(result -> record.addResults(encode(result)));
+    }
+    session
+        .requests()
+        .forEach((number, results) -> record.addRequests(RequestRecord.newBuilder()
+            .setNumber(number)
+            .addAllResults(results.stream().map(SessionCodec::encode).toList())));
+    return record.build();
+  }
+
+  /** @throws IllegalArgumentException if the record is malformed */
+  static Saved decode(SessionRecord record) {
+    if (record.getSession().size() != 2 * Long.BYTES) {
+      throw new IllegalArgumentException("a session id must have 16 bytes");
+    }
+    ByteBuffer id = record.getSession().asReadOnlyByteBuffer();
+    List<StepResult> results = new ArrayList<>();
+    record.getCountsList().forEach(count -> results.add(new StepResult.Count(count)));
+    record.getResultsList().forEach(result -> results.add(decode(result)));
+    Map<Long, List<StepResult>> requests = new TreeMap<>();
+    record
+        .getRequestsList()
+        .forEach(request -> requests.put(
+            request.getNumber(),
+            request.getResultsList().stream().map(SessionCodec::decode).toList()));
+    return new Saved(
+        new SessionId(id.getLong(), id.getLong()), record.getLast(), results, requests);
+  }
+
+  private static io.miso.grpc.storage.v1.StepResult encode(StepResult result) {
+    io.miso.grpc.storage.v1.StepResult.Builder encoded =
+        io.miso.grpc.storage.v1.StepResult.newBuilder();
+    if (result instanceof StepResult.Count count) {
+      encoded.setCount(count.value());
+    } else if (result instanceof StepResult.Flag flag) {
+      encoded.setFlag(flag.value());
+    } else if (result instanceof StepResult.Refused refused) {
+      encoded.setRefusal(StepRefusal.newBuilder()
+          .setReason(refused.refused().reason().name())
+          .setField(refused.refused().field())
+          .setMessage(refused.refused().message())
+          .setApplied(refused.applied()));
+    } else if (!(result instanceof StepResult.Done)) {
+      throw new IllegalArgumentException("a result that cannot be stored: " + result);
+    }
+    return encoded.build();
+  }
+
+  private static StepResult decode(io.miso.grpc.storage.v1.StepResult result) {
+    return switch (result.getKindCase()) {
+      case COUNT -> new StepResult.Count(result.getCount());
+      case FLAG -> new StepResult.Flag(result.getFlag());
+      case REFUSAL ->
+        new StepResult.Refused(
+            new Outcome.Refused(
+                reason(result.getRefusal().getReason()),
+                result.getRefusal().getField(),
+                result.getRefusal().getMessage()),
+            result.getRefusal().getApplied());
+      case KIND_NOT_SET -> StepResult.DONE;
+    };
+  }
+
+  /** Maps the reasons of later releases to INTERNAL. */
+  private static Reason reason(String name) {
+    return Stream.of(Reason.values())
+        .filter(reason -> reason.name().equals(name))
+        .findFirst()
+        .orElse(Reason.INTERNAL);
+  }
+}

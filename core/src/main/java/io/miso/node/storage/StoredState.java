@@ -1,0 +1,22 @@
+package io.miso.node.storage;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.replica.SessionRecords;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What storage keeps of a replica.
+ *
+ * @param writer the id under which the replica writes; null before its first write
+ * @param sessions the results that clients may request again
+ */
+record StoredState(Crdt<?> state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {
+
+  /** Returns the state as the engine would publish it before it has looked at the clock. */
+  Published published() {
+    return new Published(state, false, 1, 0, writer, 0);
+  }
+}

@@ -1,0 +1,163 @@
+package io.miso.node.storage;
+
+import static io.miso.node.storage.NodeOnStorage.OBJECT;
+import static io.miso.node.storage.NodeOnStorage.counter;
+import static io.miso.node.storage.NodeOnStorage.set;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.ORSet;
+import io.miso.node.TestNodes;
+import io.miso.node.engine.table.DamagedReplicaException;
+import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Update;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+final class RepairCoreTest {
+  private static final CrdtKey COUNTER = counter("counter");
+  private static final CrdtKey EXPIRING = counter("expiring");
+  private static final CrdtKey RECENT = counter("recent");
+  private static final CrdtKey SET = set("set");
+  private static final CrdtKey STOCK = new CrdtKey(OBJECT, "stock", CrdtType.BOUNDED_COUNTER);
+  private static final Keys KEYS = new Keys(0);
+
+  private final MemoryDisk disk = new MemoryDisk();
+  private final Map<CrdtKey, Crdt<?>> written;
+
+  /** Writes records of every family. Only {@link #RECENT} is in the journal. */
+  RepairCoreTest() throws IOException {
+    NodeOnStorage node = new NodeOnStorage(disk.mount());
+    node.add(COUNTER, 5);
+    node.add(STOCK, 7);
+    node.add(EXPIRING, 9);
+    node.update(EXPIRING, new Update.Expire(86_400_000, true));
+    node.addElements(SET, "element ", 400);
+    node.idle();
+    node.addElements(SET, "later ", 3);
+    node.storage.commit();
+    node.storage.drain(() -> true);
+    node.add(RECENT, 3);
+    node.storage.commit();
+    written = disk.states();
+  }
+
+  @Test
+  void damageToAnyOneRecord_isNeverReadAsAValueOrAsAbsent() throws IOException {
+    List<Long> numbers = new ArrayList<>();
+    disk.copied().mount().read((number, record) -> numbers.add(number));
+    int named = 0;
+    int unnamed = 0;
+    for (long number : numbers) {
+      MemoryDisk copy = disk.copied();
+      Disk mounted = copy.mount();
+      flipValue(mounted, number);
+
+      NodeOnStorage node = new NodeOnStorage(mounted);
+
+      Storage.Damage damage = node.storage.damage();
+      named += damage.replicas();
+      unnamed += damage.incomplete() ? 1 : 0;
+      if (!damage.incomplete()) {
+        assertIntactOrRefused(node);
+      }
+      assertThat(copy.notAsIndexed()).isEmpty();
+      assertThat(new NodeOnStorage(copy.mount()).storage.damage()).isEqualTo(damage);
+    }
+    assertThat(named).as("four checkpoints and two parts").isEqualTo(6);
+    assertThat(unnamed).as("one journal entry").isEqualTo(1);
+  }
+
+  private void assertIntactOrRefused(NodeOnStorage node) {
+    written.forEach((key, state) -> {
+      if (node.storage.damage().examples().contains(key)) {
+        assertThatThrownBy(() -> node.stored().read(OBJECT, key.name()))
+            .isInstanceOf(DamagedReplicaException.class);
+      } else {
+        assertThat(node.state(key)).isEqualTo(state);
+      }
+    });
+  }
+
+  @Test
+  void damageThatARunningNodeMeets_affectsOnlyThatReplica() throws IOException {
+    Disk mounted = disk.mount();
+    NodeOnStorage node = new NodeOnStorage(mounted);
+    Map<String, StoredReplicas.Totals> totals = node.stored().totals();
+    flipValue(mounted, numberOf(KEYS.state(COUNTER)));
+
+    assertThatThrownBy(() -> node.stored().read(OBJECT, COUNTER.name()))
+        .isInstanceOf(DamagedReplicaException.class);
+
+    assertThat(node.storage.damage()).isEqualTo(new Storage.Damage(1, List.of(COUNTER), false));
+    assertIntactOrRefused(node);
+    assertThat(node.stored().totals()).isEqualTo(totals);
+    assertThat(node.stored().names(OBJECT, "", 10)).contains(COUNTER.name());
+
+    node.stored().discard(COUNTER);
+    node.storage.commit();
+    assertThat(node.storage.damage()).isEqualTo(Storage.Damage.NONE);
+    assertThat(disk.notAsIndexed()).isEmpty();
+  }
+
+  @Test
+  void damageToWhatARunningNodeHasInMemory_losesNothing() throws IOException {
+    Disk mounted = disk.mount();
+    NodeOnStorage node = new NodeOnStorage(mounted);
+    node.addElements(SET, "last ", 1);
+    node.storage.commit();
+    flipValue(mounted, numberOf(Keys.entry(node.storage.journal().first())));
+    flipValue(mounted, numberOf(KEYS.state(SET)));
+    flipValue(mounted, numberOf(KEYS.state(STOCK)));
+
+    node.idle();
+
+    NodeOnStorage second = new NodeOnStorage(disk.mount());
+    assertThat(second.storage.damage()).isEqualTo(Storage.Damage.NONE);
+    assertThat(((ORSet) second.state(SET)).size()).isEqualTo(404);
+    assertThat(second.state(STOCK)).isEqualTo(written.get(STOCK));
+    assertThat(disk.notAsIndexed()).isEmpty();
+  }
+
+  @Test
+  void lostJournalEntry_endsTheReplicaIdsAndSessions_butNotTheNodeId() throws IOException {
+    Head head = Metadata.read(DiskStore.open(disk.mount())).head();
+    Disk mounted = disk.mount();
+    flipValue(mounted, numberOf(Keys.entry(head.firstEntry())));
+
+    NodeOnStorage node = new NodeOnStorage(new Storage(mounted, true, TestNodes.id(9), 0));
+
+    assertThat(node.storage.node().id()).isEqualTo(TestNodes.id(1));
+    assertThat(node.storage.sessions().goOn(1, head.commit())).isFalse();
+    assertThat(node.storage.node().births().next().birth())
+        .isGreaterThan(head.births() + 1_000_000);
+    assertThat(node.stored().read(OBJECT, COUNTER.name()))
+        .singleElement()
+        .satisfies(saved -> assertThat(saved.replica()).isNull());
+  }
+
+  private long numberOf(byte[] key) throws IOException {
+    List<Long> found = new ArrayList<>();
+    disk.copied().mount().read((number, record) -> {
+      if (Arrays.equals(new DiskEntry(record).key(), key)) {
+        found.add(number);
+      }
+    });
+    assertThat(found).hasSize(1);
+    return found.get(0);
+  }
+
+  private static void flipValue(Disk disk, long number) throws IOException {
+    byte[] record = Objects.requireNonNull(disk.record(number)).clone();
+    record[record.length - 1] ^= 1;
+    disk.commit(Map.of(number, record), List.of());
+  }
+}
