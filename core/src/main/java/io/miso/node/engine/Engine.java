@@ -110,6 +110,7 @@ public final class Engine {
   public Engine(EngineScope scope, FunctionUses uses, Host host) {
     this.scope = scope;
     this.table = scope.table();
+    table.attach(scope.durability().stored());
     this.workers = new Workers(
         host.startWorker("loader", runner -> Runnable::run),
         host.startWorker("bulk-loader", runner -> Runnable::run),
@@ -121,7 +122,7 @@ public final class Engine {
   /** Adds what an earlier process left on disk. Call this before any operation. Reads the disk. */
   public void load(SavedCopies saved) {
     StoredReplicas stored = scope.durability().stored();
-    table.start(stored).forEach(scope.replication()::held);
+    table.start().forEach(scope.replication()::held);
     Map<ObjectKey, Map<String, List<SavedCrdt>>> objects = new LinkedHashMap<>();
     for (SavedCrdt each : saved.copies()) {
       objects

@@ -96,6 +96,7 @@ final class IdleCoreTest {
 
     objects.way().retainSessions(session -> false);
     time.passes(3_600_000);
+    storage.commit();
 
     assertThat(objects.table().here(COUNTER)).isNull();
     assertThat(copy(COUNTER).hasContent()).isTrue();

@@ -168,18 +168,10 @@ public final class CrdtTable {
     }
   }
 
-  /** Returns the written replicas of a function, including evicted ones unless they are damaged. They must all fit into memory. */
+  /** Returns the replicas of {@link TableScans#replicas} for one function. They must all fit into memory. */
   public Collection<CrdtHandle> ofFunction(String function) {
-    Set<String> objects = new LinkedHashSet<>(objectsHere(function));
-    scans.objects(function, "", (id, crdts) -> {
-      objects.add(id);
-      return true;
-    });
     List<CrdtHandle> all = new ArrayList<>();
-    for (String id : objects) {
-      ObjectKey object = new ObjectKey(function, id);
-      scans.names(object).forEachRemaining(name -> scans.keys(object, name, all::add));
-    }
+    scans.replicas(List.of(function)).forEachRemaining(all::add);
     return all;
   }
 
@@ -287,12 +279,16 @@ public final class CrdtTable {
     eras.keySet().retainAll(functions.keySet());
   }
 
-  /** Adds the indexed replicas as evicted ones, and returns their functions. Call this before any other change. */
-  public Set<String> start(StoredReplicas disk) {
+  /** Sets the storage to which replicas are evicted. Call this first. */
+  public void attach(StoredReplicas disk) {
     stored = disk;
-    Map<String, StoredReplicas.Totals> all = new TreeMap<>(disk.totals());
+  }
+
+  /** Adds the indexed replicas as evicted ones, and returns their functions. Call this before any other change. */
+  public Set<String> start() {
+    Map<String, StoredReplicas.Totals> all = new TreeMap<>(stored.totals());
     all.forEach((name, totals) -> {
-      FunctionReplicas function = new FunctionReplicas(name, disk);
+      FunctionReplicas function = new FunctionReplicas(name, stored);
       function.evicted.addAll(totals);
       function.count.set(function.evicted.count());
       function.addOccupied(totals.objects());

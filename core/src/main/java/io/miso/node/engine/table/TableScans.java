@@ -5,6 +5,10 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.NoSuchElementException;
+import java.util.function.Function;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -144,12 +148,7 @@ public final class TableScans {
   public Map<ObjectKey, List<String>> someEvicted(
       String function, Predicate<ObjectKey> objects, int max) {
     Map<ObjectKey, List<String>> found = new LinkedHashMap<>();
-    Iterator<String> ids = new MergedCursor(
-        "",
-        List.of(),
-        (from, limit) -> storedObjects(function, from, limit).stream()
-            .map(StoredObject::objectId)
-            .toList());
+    Iterator<String> ids = objectIds(function, List.of());
     for (int left = max; left > 0 && ids.hasNext(); ) {
       ObjectKey object = new ObjectKey(function, ids.next());
       List<String> names = objects.test(object) ? evictedNames(object, "", left) : List.of();
@@ -159,5 +158,57 @@ public final class TableScans {
       }
     }
     return found;
+  }
+
+
+  private Iterator<String> objectIds(String function, List<String> inMemory) {
+    return new MergedCursor(
+        "",
+        inMemory,
+        (from, limit) -> storedObjects(function, from, limit).stream()
+            .map(StoredObject::objectId)
+            .toList());
+  }
+
+  /** Returns the written replicas of some functions, by object and name. It skips damaged ones, which have no state. */
+  public Iterator<CrdtHandle> replicas(Collection<String> functions) {
+    return flatMap(
+        functions.iterator(),
+        function -> flatMap(
+            objectIds(function, table.objectsHere(function)),
+            id -> replicas(new ObjectKey(function, id))));
+  }
+
+  private Iterator<CrdtHandle> replicas(ObjectKey object) {
+    return flatMap(names(object), name -> {
+      try {
+        return table.ofName(object, name).iterator();
+      } catch (DamagedReplicaException damage) {
+        return Collections.emptyIterator();
+      }
+    });
+  }
+
+  /** The iterator of a stream would read each inner iterator to its end. */
+  private static <A, B> Iterator<B> flatMap(Iterator<A> outer, Function<A, Iterator<B>> expand) {
+    return new Iterator<>() {
+      private Iterator<B> inner = Collections.emptyIterator();
+
+      @Override
+      public boolean hasNext() {
+        while (!inner.hasNext() && outer.hasNext()) {
+          inner = expand.apply(outer.next());
+        }
+        return inner.hasNext();
+      }
+
+      @Override
+      public B next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        return inner.next();
+      }
+    };
   }
 }
