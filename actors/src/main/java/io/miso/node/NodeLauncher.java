@@ -161,6 +161,7 @@ final class NodeLauncher {
         operations,
         guard,
         () -> lives.node().directory().view(),
+        () -> lives.node().storage(),
         sessions(lives, operations, guard, address),
         settings.security().isOn() && !settings.security().isOpenTo(OpenTo.PEERS)
             ? request -> CompletableFuture.failedFuture(

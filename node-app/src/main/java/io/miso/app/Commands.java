@@ -1,5 +1,6 @@
 package io.miso.app;
 
+import io.miso.app.backup.BackupCommand;
 import io.miso.app.daemon.NodeCommand;
 import io.miso.app.doctor.DoctorCommand;
 import io.miso.app.object.ChangeCommand;
@@ -62,6 +63,7 @@ final class Commands implements Runnable {
       "expire",
       "export",
       "import",
+      "backup",
       "doctor",
       "ca");
 
@@ -112,6 +114,7 @@ final class Commands implements Runnable {
       case "expire" -> new ExpireCommand();
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
+      case "backup" -> new BackupCommand();
       case "doctor" -> new DoctorCommand();
       case "ca" -> new CaCommand();
       default -> null;

@@ -1,5 +1,6 @@
 package io.miso.app;
 
+import io.miso.app.backup.BackupCommand;
 import io.miso.app.daemon.LogOutput;
 import io.miso.app.doctor.DoctorCommand;
 import io.miso.app.terminal.UserFailure;
@@ -11,7 +12,7 @@ import picocli.CommandLine.Command;
 /** Commands as processes of their own, whatever else {@code miso} has. */
 @Command(
     name = "miso",
-    subcommands = {ExportCommand.class, ImportCommand.class, DoctorCommand.class})
+    subcommands = {ExportCommand.class, ImportCommand.class, BackupCommand.class, DoctorCommand.class})
 final class CommandsOfNodes {
   private CommandsOfNodes() {}
 

@@ -28,6 +28,8 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.transport.ConnectionGuard;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import io.miso.node.storage.Storage;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +66,7 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
       NodeOperations node,
       Guard guard,
       Supplier<FunctionView> view,
+      Supplier<Optional<Storage>> storage,
       Sessions sessions,
       Function<HttpRequest, CompletionStage<HttpResponse>> replication,
       ConnectionGuard connections,
@@ -79,6 +82,7 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
             calls.operations(node),
             calls.operationsOfCaller(node),
             calls.forOperators(view),
+            calls.forOperators(storage),
             mat,
             limits);
     services.put(

@@ -1,67 +1,108 @@
 package io.miso.node.storage;
 
 import io.miso.node.storage.store.DurableFiles;
-import io.miso.node.storage.store.KeyValueStore.Progress;
+import io.miso.node.storage.store.Snapshot;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 
-/** Writes a backup: a data directory that is marked as {@linkplain DataDirectory#isRestored restored}. A node refuses an unfinished one. */
-public final class Backup {
+/**
+ * Writes a {@link Snapshot} as a data directory that is marked as {@linkplain DataDirectory#isRestored restored}. If the process is killed before
+ * {@link #finish}, a node refuses the directory.
+ */
+public final class Backup implements AutoCloseable {
 
-  /** {@link KeyValueStore#copyTo} of the store to back up. */
+  /** Reads the files of a snapshot, like {@link Snapshot#read}. */
   @FunctionalInterface
   public interface Source {
-    void copyTo(Path directory, Progress progress) throws IOException;
+    byte[] read(String file, long offset) throws IOException;
   }
 
-  private Backup() {}
+  private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]*");
 
-  /**
-   * Writes a backup, and removes its files again if that fails.
-   *
-   * @param directory must be empty or not exist
-   */
-  public static void write(Source source, Path directory, Progress progress) throws IOException {
+  /** Unsynced data can delay the commits of a node on the same disk. */
+  private static final int SYNC_EVERY_BYTES = 8 << 20;
+
+  private final DataDirectory directory;
+  private final Path unfinished;
+  private final boolean existed;
+  private boolean finished;
+
+  private Backup(DataDirectory directory, boolean existed) {
+    this.directory = directory;
+    this.unfinished = directory.path().resolve(DataDirectory.STORE + ".unfinished");
+    this.existed = existed;
+  }
+
+  /** Claims a directory, which must be empty or not exist. */
+  public static Backup into(Path directory) throws IOException {
     boolean existed = Files.exists(directory);
-    if (existed
-        && !(Files.isDirectory(directory) && DurableFiles.list(directory).isEmpty())) {
-      throw new IOException(directory + " is not an empty directory; choose a new one");
+    if (existed && !(Files.isDirectory(directory) && DurableFiles.list(directory).isEmpty())) {
+      throw new IOException("it is not an empty directory; choose a new one");
     }
-    try (DataDirectory backup = DataDirectory.take(directory)) {
-      try {
-        fill(backup, source, progress);
-      } catch (IOException e) {
-        remove(existed ? DurableFiles.list(directory) : List.of(directory), e);
-        throw e;
-      }
+    try {
+      return new Backup(DataDirectory.take(directory), existed);
+    } catch (DiskException e) {
+      throw e.getCause() instanceof IOException cause ? cause : e;
     }
   }
 
-  private static void fill(DataDirectory backup, Source source, Progress progress)
-      throws IOException {
-    Path path = backup.path();
-    Files.createFile(path.resolve(DataDirectory.RESTORED));
-    backup.noteThatDataExists();
-    Path unfinished = path.resolve(DataDirectory.STORE + ".unfinished");
-    source.copyTo(unfinished, progress);
+  /** Copies the files of a snapshot, given their sizes by name. */
+  public void copy(Map<String, Long> sizes, Source source) throws IOException {
+    Files.createFile(directory.path().resolve(DataDirectory.RESTORED));
+    directory.noteThatDataExists();
+    DurableFiles.createPrivateDirectory(unfinished);
+    for (Map.Entry<String, Long> file : sizes.entrySet()) {
+      copy(file.getKey(), file.getValue(), source);
+    }
+  }
+
+  private void copy(String name, long size, Source source) throws IOException {
+    if (!FILE_NAME.matcher(name).matches()) {
+      throw new IOException("the snapshot has an invalid file name");
+    }
+    try (FileOutputStream out = new FileOutputStream(unfinished.resolve(name).toFile())) {
+      for (long offset = 0; offset < size; ) {
+        byte[] part = source.read(name, offset);
+        offset += part.length;
+        if (part.length == 0 || offset > size) {
+          throw new IOException("the file " + name + " of the snapshot has the wrong size");
+        }
+        out.write(part);
+        if (offset % SYNC_EVERY_BYTES < part.length) {
+          out.getFD().sync();
+        }
+      }
+      out.getFD().sync();
+    }
+  }
+
+  /** Makes the backup valid and durable. */
+  public void finish() throws IOException {
+    Path path = directory.path();
+    DurableFiles.syncDirectory(unfinished);
     Files.move(unfinished, path.resolve(DataDirectory.STORE), StandardCopyOption.ATOMIC_MOVE);
     DurableFiles.syncDirectory(path);
     Path parent = path.getParent();
     if (parent != null && Files.isReadable(parent)) {
       DurableFiles.syncDirectory(parent);
     }
+    finished = true;
   }
 
-  private static void remove(List<Path> written, IOException failure) {
-    try {
-      for (Path each : written) {
-        DurableFiles.delete(each);
+  /** Removes what was written, unless the backup is finished. */
+  @Override
+  public void close() throws IOException {
+    directory.close();
+    if (!finished) {
+      for (Path written : existed ? DurableFiles.list(directory.path()) : List.of(directory.path())) {
+        DurableFiles.delete(written);
       }
-    } catch (IOException e) {
-      failure.addSuppressed(e);
     }
   }
 }

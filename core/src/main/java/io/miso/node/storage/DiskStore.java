@@ -6,7 +6,7 @@ import io.miso.node.storage.store.KeyRange;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Loss;
 import java.io.IOException;
-import java.nio.file.Path;
+import io.miso.node.storage.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -118,7 +118,7 @@ public final class DiskStore implements KeyValueStore {
   }
 
   @Override
-  public void copyTo(Path directory, Progress progress) throws IOException {
+  public Snapshot snapshot() throws IOException {
     throw new IOException("this node stores its data on a custom Disk, not in a data directory");
   }
 

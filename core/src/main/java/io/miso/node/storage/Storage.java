@@ -16,7 +16,8 @@ import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import io.miso.node.storage.store.Snapshot;
+import java.util.concurrent.CompletableFuture;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -349,9 +350,20 @@ public final class Storage implements AutoCloseable {
     return commits;
   }
 
-  /** Copies the store into a new directory while the node runs. */
-  public void copyTo(Path directory, KeyValueStore.Progress progress) throws IOException {
-    store().copyTo(directory, progress);
+  /** Returns a future that completes when all changes made before this call are on disk, or when writing them has failed. */
+  public CompletableFuture<Void> committed() {
+    CompletableFuture<Void> attempted = new CompletableFuture<>();
+    whenSafe(saved -> attempted.complete(null));
+    return attempted;
+  }
+
+  /** Takes a snapshot of what is committed; see {@link KeyValueStore#snapshot}. Fails while the node cannot commit. */
+  public Snapshot snapshot() throws IOException {
+    String why = fault;
+    if (why != null) {
+      throw new IOException(why);
+    }
+    return store().snapshot();
   }
 
   /** Asks for a commit that nothing waits for. */

@@ -1,6 +1,8 @@
 package io.miso.app.connection;
 
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.AbstractStub;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -126,8 +128,17 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
    * @throws UserFailure where no answer comes
    */
   public <T> T ask(Function<NodeServiceBlockingStub, T> question) {
+    return ask(NodeServiceGrpc::newBlockingStub, question);
+  }
+
+  /**
+   * Calls any service of the node.
+   *
+   * @throws UserFailure if the node refuses the call or does not answer
+   */
+  public <S extends AbstractStub<S>, T> T ask(Function<Channel, S> service, Function<S, T> question) {
     try {
-      return question.apply(stub());
+      return question.apply(service.apply(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
     } catch (StatusRuntimeException e) {
       throw failure(e);
     }

@@ -36,6 +36,10 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import io.miso.node.storage.Storage;
+import io.miso.grpc.node.v1.BackupService;
+import io.miso.grpc.node.v1.BackupServiceHandlerFactory;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -55,6 +59,7 @@ public final class UnaryServices {
       NodeOperations operations,
       Supplier<NodeOperations> ofCaller,
       Supplier<FunctionView> view,
+      Supplier<Optional<Storage>> storage,
       Materializer mat,
       LimitCounts limits) {
     Requests requests = new Requests(settings.limits(), limits);
@@ -97,6 +102,10 @@ public final class UnaryServices {
         ExpiryService.description,
         ExpiryServiceHandlerFactory::partial,
         new ExpiryEndpoint(crdts, requests, ofCaller));
+    all.add(
+        BackupService.description,
+        BackupServiceHandlerFactory::partial,
+        new BackupEndpoint(storage, settings.connections().replyBytes(), mat));
     return all.handlers;
   }
 

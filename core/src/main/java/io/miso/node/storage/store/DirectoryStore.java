@@ -296,23 +296,22 @@ final class DirectoryStore implements KeyValueStore {
   }
 
   @Override
-  public void copyTo(Path target, Progress progress) throws IOException {
+  public Snapshot snapshot() throws IOException {
     requireOpen();
     Path scratch = files.newScratchDirectory();
-    try {
+    boolean taken = false;
+    // The check has its own backend, so that it neither delays close() nor evicts the cache.
+    try (Backend verifier = backend.independent()) {
       Path checkpoint = scratch.resolve("checkpoint");
       checkpoint(checkpoint);
-      DurableFiles.createPrivateDirectory(target);
-      DurableFiles.copyFiles(checkpoint, target, (bytes, totalBytes) -> {
-        requireOpen();
-        progress.copied(bytes, totalBytes);
-      });
+      AcknowledgedSequence.create(checkpoint, verifier.check(checkpoint, true));
+      Snapshot snapshot = new Snapshot(checkpoint, scratch);
+      taken = true;
+      return snapshot;
     } finally {
-      DurableFiles.delete(scratch);
-    }
-    // A backend of its own: the check takes long, and must not hold up close() or evict the cache.
-    try (Backend verifier = backend.independent()) {
-      AcknowledgedSequence.create(target, verifier.check(target, true));
+      if (!taken) {
+        DurableFiles.delete(scratch);
+      }
     }
   }
 

@@ -1,6 +1,5 @@
 package io.miso.node.storage.store;
 
-import io.miso.node.storage.store.KeyValueStore.Progress;
 import io.miso.surroundings.OwnerAlone;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -21,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** File operations that survive a power loss. None of them fails because the thread is interrupted. */
 public final class DurableFiles {
-  private static final int COPY_BUFFER_BYTES = 256 * 1024;
-
-  /** Unsynced data of a copy can delay the journal's fsync on the same disk. */
-  private static final int SYNC_EVERY_BYTES = 8 << 20;
-
   private DurableFiles() {}
 
   public static void createPrivateDirectory(Path directory) throws IOException {
@@ -81,33 +75,6 @@ public final class DurableFiles {
     try (InputStream in = new FileInputStream(file.toFile())) {
       return in.readAllBytes();
     }
-  }
-
-  /** Copies the files of one directory into another. */
-  static void copyFiles(Path from, Path to, Progress progress) throws IOException {
-    List<Path> files = list(from);
-    long total = 0;
-    for (Path file : files) {
-      total += Files.size(file);
-    }
-    long copied = 0;
-    byte[] buffer = new byte[COPY_BUFFER_BYTES];
-    for (Path file : files) {
-      try (InputStream in = new FileInputStream(file.toFile());
-          FileOutputStream out =
-              new FileOutputStream(to.resolve(file.getFileName()).toFile())) {
-        for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-          out.write(buffer, 0, length);
-          copied += length;
-          if (copied % SYNC_EVERY_BYTES < length) {
-            out.getFD().sync();
-          }
-          progress.copied(copied, total);
-        }
-        out.getFD().sync();
-      }
-    }
-    syncDirectory(to);
   }
 
   /** Returns the entries of a directory, sorted by name. */

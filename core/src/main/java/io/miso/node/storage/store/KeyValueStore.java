@@ -1,14 +1,13 @@
 package io.miso.node.storage.store;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A durable map whose keys are ordered as unsigned bytes. Keys are not empty; values may be. Neither the caller nor the store modifies an array
  * after passing it to the other.
  *
- * <p><b>Threads.</b> Any thread may read, copy or close at any time. One thread at a time calls {@link #write}, {@link #salvage} and {@link
+ * <p><b>Threads.</b> Any thread may read, take a snapshot or close at any time. One thread at a time calls {@link #write}, {@link #salvage} and {@link
  * #clearLoss}. Only {@link #mayContain} and {@link #loss} never block. Interrupts do no harm. A closed store throws {@link IOException}.
  *
  * <p><b>Damage.</b> A call that meets damaged data throws {@link DamageException}; other keys stay readable. The caller then calls {@link
@@ -21,12 +20,6 @@ public interface KeyValueStore extends AutoCloseable {
   interface Visitor {
     /** Returns whether the scan continues. */
     boolean visit(byte[] key, byte[] value) throws IOException;
-  }
-
-  /** Receives the progress of a copy, on the copying thread. Throwing cancels the copy. */
-  @FunctionalInterface
-  interface Progress {
-    void copied(long bytes, long totalBytes) throws IOException;
   }
 
   /** Returns the value of a key, or null if the key is absent. */
@@ -76,10 +69,10 @@ public interface KeyValueStore extends AutoCloseable {
   void clearLoss() throws IOException;
 
   /**
-   * Copies the store, including its {@link #loss}, into a new directory while reads and writes continue. The copy has all batches up to some point
-   * during the call, and is durable on return.
+   * Takes a snapshot with all batches up to some point during the call, and with the {@link #loss}. Verifying it takes time in proportion to the size
+   * of the store, while reads and writes continue.
    */
-  void copyTo(Path directory, Progress progress) throws IOException;
+  Snapshot snapshot() throws IOException;
 
   /** Waits for calls in progress and releases the store. Never throws, and may be repeated. */
   @Override

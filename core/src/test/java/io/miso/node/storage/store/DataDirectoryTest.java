@@ -11,6 +11,8 @@ import io.miso.node.storage.DiskException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -92,16 +94,19 @@ final class DataDirectoryTest {
     Model model = new Model();
     Random random = new Random(1);
     Path backup = elsewhere.resolve("new/backup");
-    long[] remaining = {-1};
     try (KeyValueStore store = kind.open(path)) {
       model.write(store, Model.randomBatch(random, 500, 500));
-      Backup.write(store::copyTo, backup, (bytes, totalBytes) -> {
-        store.write(Model.randomBatch(random, 500, 10));
-        remaining[0] = totalBytes - bytes;
-      });
+      try (Snapshot snapshot = store.snapshot();
+          Backup written = Backup.into(backup)) {
+        written.copy(snapshot.sizes(), (file, offset) -> {
+          store.write(Model.randomBatch(random, 500, 10));
+          return snapshot.read(file, offset, 16_000);
+        });
+        written.finish();
+      }
     }
 
-    assertThat(remaining[0]).isZero();
+    assertThat(path.resolve("miso.db.tmp")).isEmptyDirectory();
     try (DataDirectory directory = DataDirectory.take(backup);
         KeyValueStore restored = directory.openStore(MEMORY_BYTES)) {
       assertThat(Model.read(restored, KeyRange.ALL)).isEqualTo(model.entries);
@@ -114,20 +119,30 @@ final class DataDirectoryTest {
 
   @Test
   void backup_neverOverwrites_andLeavesNothingIfItFails() throws IOException {
-    try (KeyValueStore store = StoreKind.ROCKS.open(path)) {
-      assertThatThrownBy(() -> Backup.write(store::copyTo, path, (bytes, totalBytes) -> {}))
-          .hasMessageContaining("is not an empty directory");
-      assertThatThrownBy(() -> Backup.write(store::copyTo, elsewhere, (bytes, totalBytes) -> {
-            throw new IOException("cancelled");
-          }))
-          .hasMessage("cancelled");
+    write(path);
+    assertThatThrownBy(() -> Backup.into(path)).hasMessageContaining("not an empty directory");
+
+    for (String name : List.of("short", "../outside")) {
+      try (Backup backup = Backup.into(elsewhere)) {
+        assertThatThrownBy(() -> backup.copy(Map.of(name, 1L), (file, offset) -> new byte[0]))
+            .hasMessageContaining(name.equals("short") ? "wrong size" : "invalid file name");
+      }
+      assertThat(elsewhere).isEmptyDirectory();
     }
-    assertThat(elsewhere).isEmptyDirectory();
-    assertThat(path.resolve("miso.db.tmp")).isEmptyDirectory();
   }
 
   @Test
-  void backupOfADamagedStore_fails() throws IOException {
+  void unfinishedBackup_isRefusedAsADataDirectory() throws IOException {
+    try (Backup backup = Backup.into(elsewhere)) {
+      backup.copy(Map.of(), (file, offset) -> new byte[0]);
+      Files.copy(elsewhere.resolve("miso.lock"), path.resolve("miso.lock"));
+    }
+
+    assertThatThrownBy(() -> read(path)).hasMessageContaining("miso.db is missing");
+  }
+
+  @Test
+  void snapshotOfADamagedStore_fails() throws IOException {
     try (KeyValueStore store = StoreKind.ROCKS.open(path)) {
       store.write(Model.randomBatch(new Random(1), 500, 500));
     }
@@ -138,10 +153,9 @@ final class DataDirectoryTest {
       bytes[100] ^= 1;
       Files.write(table, bytes);
 
-      assertThatThrownBy(() -> Backup.write(store::copyTo, elsewhere, (copied, total) -> {}))
-          .isInstanceOf(DamageException.class);
+      assertThatThrownBy(store::snapshot).isInstanceOf(DamageException.class);
     }
-    assertThat(elsewhere).isEmptyDirectory();
+    assertThat(path.resolve("miso.db.tmp")).isEmptyDirectory();
   }
 
   private static void write(Path path) throws IOException {
