@@ -163,6 +163,11 @@ public final class MeasuredProcess implements AutoCloseable {
         .orElseThrow();
   }
 
+  /** Ends it with SIGKILL, and waits until it is gone. */
+  public void kill() {
+    process.destroyForcibly().onExit().join();
+  }
+
   /** Ends it before this JVM does. */
   @Override
   public void close() {

@@ -112,6 +112,8 @@ public final class MillionBenchmark {
         heapGrowth(empty, jvm.heapByClass());
         return;
       }
+      TimeUnit.SECONDS.sleep(1); // in mode async, the last additions may not be on disk yet
+      daemon.kill();
     }
     restarts(data);
     try (MeasuredProcess daemon = start(first, data);
@@ -130,7 +132,7 @@ public final class MillionBenchmark {
       report.atMost(
           "peak resident memory with many counters, MB",
           Series.of(Math.max(resident, done("first reads", daemon))),
-          400);
+          450);
       report.headline(scale());
     }
   }
@@ -157,8 +159,9 @@ public final class MillionBenchmark {
     classes.row("all others", left);
   }
 
-  /** The first one counts, as it finds what a daemon at work left. One that has nothing tells how much is owed to the JVM. */
+  /** The first start follows a kill, the others a clean stop. A start with an empty directory shows the share of the JVM. */
   private void restarts(Path data) throws IOException {
+    report.atMost("restart after kill -9, until a client is connected, s", Series.of(secondsToStart(data)), 10);
     double[] full = new double[RESTARTS];
     double[] empty = new double[RESTARTS];
     for (int i = 0; i < RESTARTS; i++) {

@@ -10,8 +10,9 @@ import io.miso.bench.report.Report;
 import io.miso.bench.report.Turns;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeMetrics;
-import io.miso.node.storage.Disk;
-import io.miso.node.storage.MvDisk;
+import io.miso.node.storage.DataDirectory;
+import io.miso.node.storage.store.Batch;
+import io.miso.node.storage.store.KeyValueStore;
 import io.miso.sdk.Miso;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.embedded.EmbeddedMiso;
@@ -21,10 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.LongStream;
 
 /** Callers that each add to a counter of their own on a node in storage mode sync, beside the bare store, which commits a record for each of them at a time. */
 public final class DurableBenchmark {
@@ -65,10 +64,11 @@ public final class DurableBenchmark {
               "miso.storage.directory",
               Daemon.directory().toString()));
           Miso miso = EmbeddedMiso.of(node, "bench");
-          Disk disk = MvDisk.open(Daemon.directory())) {
+          DataDirectory directory = DataDirectory.take(Daemon.directory());
+ KeyValueStore store = directory.openStore(node.settings().storage().memoryBytes())) {
         Turns<String, Turn> turns = new Turns<String, Turn>()
             .add(MISO, () -> add(node, miso))
-            .add(BARE, () -> commit(disk))
+            .add(BARE, () -> commit(store))
             .run(report, 6, rounds);
         Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
         columns.put("durable writes/s", Turn::perSecond);
@@ -126,13 +126,15 @@ public final class DurableBenchmark {
     });
   }
 
-  private static Turn commit(Disk disk) throws IOException {
-    Map<Long, byte[]> records = new TreeMap<>();
-    LongStream.range(0, CALLERS).forEach(number -> records.put(number, new byte[RECORD_BYTES]));
+  private static Turn commit(KeyValueStore store) throws IOException {
+    Batch records = new Batch();
+    for (int caller = 0; caller < CALLERS; caller++) {
+      records.put(new byte[] {(byte) caller}, new byte[RECORD_BYTES]);
+    }
     long processor = LocalNodes.processorNanos();
     long began = System.nanoTime();
     for (int i = 0; i < COMMITS; i++) {
-      disk.commit(records, List.of());
+      store.write(records);
     }
     return Turn.of(Wait.millisSince(began), LocalNodes.processorNanos() - processor, COMMITS);
   }

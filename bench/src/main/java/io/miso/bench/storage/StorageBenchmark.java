@@ -2,184 +2,87 @@ package io.miso.bench.storage;
 
 import io.miso.bench.comparison.Arguments;
 import io.miso.bench.comparison.Daemon;
-import io.miso.bench.comparison.Series;
-import io.miso.bench.report.Plot;
+import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.report.Report;
-import io.miso.bench.report.Table;
-import io.miso.node.storage.Disk;
-import io.miso.node.storage.MvDisk;
+import io.miso.bench.report.Turns;
+import io.miso.bench.session.Outstanding;
+import io.miso.node.MisoNode;
+import io.miso.sdk.Miso;
+import io.miso.sdk.PNCounter;
+import io.miso.sdk.embedded.EmbeddedMiso;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import java.util.stream.LongStream;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
-/**
- * The file of a node that holds small counters, and how long commits take, while some counters are changed at random every 50 ms, and while as many
- * are deleted. Then all but a few are deleted at once.
- */
+/** What storage costs an embedded node: additions to random counters in mode {@code async}, compared with mode {@code none}. */
 public final class StorageBenchmark {
-  private static final List<Integer> SIZES = List.of(10_000, 100_000, 1_000_000);
+  private static final int WARMUP_ROUNDS = 3;
+  private static final int IN_FLIGHT = 128;
+  private static final String ASYNC = "async";
+  private static final String NONE = "none";
 
-  /** Of a counter that three nodes wrote, with its name. */
-  private static final int RECORD_BYTES = 150;
+  private record Turn(double perSecond, double cpuMicros) {}
 
-  private static final int LOADED_AT_ONCE = 10_000;
-  private static final int CHANGED_AT_ONCE = 100;
-  private static final long INTERVAL_NANOS = 50_000_000;
-  private static final int COMMITS = 600;
+  private StorageBenchmark() {}
 
-  /** One of so many is left in the end. */
-  private static final int LEFT = 100;
-
-  private static final Path PROCESS = Path.of("/proc/self/io");
-  private static final String WRITTEN = "wchar: ";
-
-  private final Random random = new Random(1);
-  private final Path directory;
-  private final Disk disk;
-  private final int counters;
-  private final List<Long> nanos = new ArrayList<>();
-  private long mostBytes;
-  private long due;
-  private long writtenBefore;
-
-  private StorageBenchmark(Path directory, int counters) throws IOException {
-    this.directory = directory;
-    this.disk = MvDisk.open(directory);
-    this.counters = counters;
-  }
-
-  /**
-   * Runs it.
-   *
-   * @param args how many counters, for each line; 10,000, 100,000 and 1,000,000 where there are none
-   */
   public static void main(String[] args) {
     Report.of(report -> {
-      Table table = report.table(
-          "counters",
-          "",
-          "live data, MB",
-          "file, MB",
-          "peak file size, MB",
-          "after compaction, MB",
-          "commits",
-          "written per commit, KB",
-          "commit, p50, ms",
-          "p99, ms",
-          "maximum, ms");
-      Plot plot = report.plot("commits", new Plot("Commit time, p50, ms", "counters"));
-      for (int size : report.setting("sizes", Arguments.sizes(2 * CHANGED_AT_ONCE, SIZES, args))) {
-        report.progress(size + " counters");
-        new StorageBenchmark(Daemon.directory(), size)
-            .run(
-                table,
-                (what, millis) -> plot.add(
-                    what,
-                    Table.text(size),
-                    report.samples(size + "; " + what, millis).median()));
+      Arguments arguments = new Arguments(Set.of("--counters", "--operations", "--rounds"), args);
+      int count = report.setting("counters", arguments.number("--counters", 1, 100_000));
+      int operations =
+          report.setting("additions per round", arguments.number("--operations", 1, 1_000_000));
+      int rounds = report.setting("rounds", arguments.number("--rounds", 1, 11));
+      try (MisoNode stored = start(ASYNC);
+          MisoNode inMemory = start(NONE);
+          Miso withStorage = EmbeddedMiso.of(stored, "bench");
+          Miso without = EmbeddedMiso.of(inMemory, "bench")) {
+        Map<String, List<PNCounter>> counters =
+            Map.of(ASYNC, counters(withStorage, count), NONE, counters(without, count));
+        Turns<String, Turn> turns = new Turns<>();
+        for (String mode : List.of(ASYNC, NONE)) {
+          turns.add(mode, () -> add(counters.getOrDefault(mode, List.of()), operations));
+        }
+        turns.run(report, WARMUP_ROUNDS, rounds);
+        counters.forEach((mode, all) -> Report.require(
+            "the sum in mode " + mode,
+            all.stream().mapToLong(PNCounter::getValue).sum(),
+            (long) operations * (WARMUP_ROUNDS + rounds)));
+        summarize(report, turns);
       }
     });
   }
 
-  private void run(Table table, BiConsumer<String, Series> commits)
-      throws IOException, InterruptedException {
-    try (disk) {
-      for (long first = 0; first < counters; first += LOADED_AT_ONCE) {
-        disk.commit(
-            records(LongStream.range(first, Math.min(counters, first + LOADED_AT_ONCE))),
-            List.of());
-        disk.compact();
-      }
-      begin();
-      for (int i = 0; i < COMMITS; i++) {
-        commit(records(random.longs(CHANGED_AT_ONCE, 0, counters)), List.of());
-      }
-      commits.accept("changed", row(table, "changed", counters));
-
-      List<Long> numbers = new ArrayList<>(LongStream.range(0, counters).boxed().toList());
-      Collections.shuffle(numbers, random);
-      int left = counters / LEFT;
-      int last = counters;
-      begin();
-      for (int i = 0; i < COMMITS && last - CHANGED_AT_ONCE >= left; i++) {
-        commit(Map.of(), numbers.subList(last - CHANGED_AT_ONCE, last));
-        last -= CHANGED_AT_ONCE;
-      }
-      disk.commit(Map.of(), numbers.subList(left, last));
-      commits.accept("deleted", row(table, "deleted", left));
-    }
+  private static MisoNode start(String mode) throws IOException {
+    return LocalNodes.start(Map.of(
+        "miso.storage.mode", mode, "miso.storage.directory", Daemon.directory().toString()));
   }
 
-  private Map<Long, byte[]> records(LongStream numbers) {
-    Map<Long, byte[]> records = new TreeMap<>();
-    numbers.forEach(number -> {
-      byte[] record = new byte[RECORD_BYTES];
-      random.nextBytes(record);
-      records.put(number, record);
-    });
-    return records;
+  private static List<PNCounter> counters(Miso miso, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(number -> miso.statefulObject().getPNCounter("counter-" + number))
+        .toList();
   }
 
-  private void begin() throws IOException {
-    nanos.clear();
-    mostBytes = size();
-    writtenBefore = written();
+  private static Turn add(List<PNCounter> counters, int operations) throws InterruptedException {
+    long cpu = LocalNodes.processorNanos();
+    double seconds = new Outstanding(
+            () -> counters.get(ThreadLocalRandom.current().nextInt(counters.size())).addAsync(1),
+            operations)
+        .run(IN_FLIGHT);
+    return new Turn(operations / seconds, (LocalNodes.processorNanos() - cpu) / 1e3 / operations);
   }
 
-  /** As a node does it: the file is compacted by steps until the next commit is due, which waits for the end of a step. */
-  private void commit(Map<Long, byte[]> written, Collection<Long> removed)
-      throws IOException, InterruptedException {
-    due = Math.max(due + INTERVAL_NANOS, System.nanoTime());
-    while (disk.compact() && System.nanoTime() < due) {
-      mostBytes = Math.max(mostBytes, size());
-    }
-    TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
-    disk.commit(written, removed);
-    nanos.add(System.nanoTime() - due);
-    mostBytes = Math.max(mostBytes, size());
-  }
-
-  private long size() throws IOException {
-    return Files.size(directory.resolve("miso.store"));
-  }
-
-  /** By this process, to anything. */
-  private static long written() throws IOException {
-    return Files.readAllLines(PROCESS).stream()
-        .filter(line -> line.startsWith(WRITTEN))
-        .mapToLong(line -> Long.parseLong(line.substring(WRITTEN.length())))
-        .sum();
-  }
-
-  /** Answers the milliseconds of each commit. */
-  private Series row(Table table, String what, int left) throws IOException {
-    double state = (double) left * RECORD_BYTES / 1e6;
-    double busy = size() / 1e6;
-    double written = written() - writtenBefore;
-    while (disk.compact()) {}
-    Series millis = Series.of(nanos, each -> each / 1e6);
-    table.row(
-        counters,
-        what,
-        state,
-        busy,
-        mostBytes / 1e6,
-        size() / 1e6,
-        millis.size(),
-        written / 1e3 / millis.size(),
-        millis.median(),
-        millis.quantile(0.99),
-        millis.most());
-    return millis;
+  private static void summarize(Report report, Turns<String, Turn> turns) {
+    Map<String, ToDoubleFunction<Turn>> columns = new LinkedHashMap<>();
+    columns.put("additions/s", Turn::perSecond);
+    columns.put("CPU per addition, µs", Turn::cpuMicros);
+    turns.show(report, "additions", "storage mode", columns);
+    report.atLeast(
+        "throughput: mode `async` / mode `none`", turns.ratio(ASYNC, NONE, Turn::perSecond), 0.7);
   }
 }

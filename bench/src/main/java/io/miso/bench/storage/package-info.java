@@ -1,4 +1,4 @@
-/** What many copies on disk cost a node that writes there; run by {@code bench/storage}. */
+/** What storage costs in throughput and in bytes written; run by {@code bench/storage}, {@code bench/durable} and {@code bench/wear}. */
 @NullMarked
 package io.miso.bench.storage;
 

@@ -1,0 +1,180 @@
+package io.miso.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miso.app.DaemonCluster.Daemon;
+import io.miso.sdk.Miso;
+import io.miso.sdk.MisoException;
+import io.miso.sdk.PNCounter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A daemon in mode sync loses no acknowledged write if it is killed under load, or if its disk fills up. */
+@Tag("system")
+@Tag("long")
+final class StorageFaultsIT {
+  private static final int KILLS = Integer.getInteger("miso.kills", 20);
+  private static final int FULL_DISKS = 4;
+  private static final int COUNTERS = 2_000;
+  private static final int CALLERS = 8;
+  private static final String FUNCTION = "kept";
+
+  @TempDir
+  private Path directory;
+
+  /** For each counter, the additions that were acknowledged, and those that were not refused. */
+  private final AtomicLongArray acknowledged = new AtomicLongArray(COUNTERS);
+
+  private final AtomicLongArray possible = new AtomicLongArray(COUNTERS);
+  private final AtomicLong answers = new AtomicLong();
+  private final ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
+  private final Random random = new Random(1);
+
+  @AfterEach
+  void stopCallers() {
+    threads.shutdownNow();
+  }
+
+  @Test
+  void killsUnderLoad_loseNothingAcknowledged() throws Exception {
+    try (DaemonCluster cluster = start(directory.resolve("data"))) {
+      Daemon daemon = cluster.daemon(0);
+      String id = daemon.status().getNode();
+      for (int round = 0; round < KILLS; round++) {
+        List<Future<?>> callers;
+        try (Miso miso = daemon.open(FUNCTION)) {
+          callers = write(miso, 1 + random.nextInt(3_000));
+          daemon.process().kill();
+        }
+        await(callers);
+        daemon = cluster.restart(daemon);
+        check(daemon);
+      }
+      assertThat(daemon.status().getNode()).isEqualTo(id);
+    }
+  }
+
+  @Test
+  void fullDisk_refusesWrites_untilThereIsSpaceAgain() throws Exception {
+    Path disk = Files.createDirectory(directory.resolve("disk"));
+    run("mount", "-t", "tmpfs", "-o", "size=32m", "tmpfs", disk.toString());
+    try (DaemonCluster cluster = start(disk.resolve("data"))) {
+      Daemon daemon = cluster.daemon(0);
+      for (int round = 0; round < FULL_DISKS; round++) {
+        try (Miso miso = daemon.open(FUNCTION)) {
+          List<Future<?>> callers = write(miso, 1 + random.nextInt(3_000));
+          fill(disk.resolve("filler"));
+          await(callers);
+        }
+        assertThat(daemon.status().getStorage().getFault()).contains("No space left");
+        // In every other round the daemon is killed while the disk is full.
+        if (round % 2 == 0) {
+          Files.delete(disk.resolve("filler"));
+          awaitRecovery(daemon);
+          check(daemon);
+        }
+        daemon.process().kill();
+        daemon.process().awaitExit();
+        Files.deleteIfExists(disk.resolve("filler"));
+        daemon = cluster.restart(daemon);
+        check(daemon);
+      }
+    } finally {
+      run("umount", "--lazy", disk.toString());
+    }
+  }
+
+  private DaemonCluster start(Path data) {
+    return DaemonCluster.start(
+        1, directory, Map.of("MISO_STORAGE_MODE", "sync", "MISO_DATA_DIR", data.toString()));
+  }
+
+  /** Starts callers that each add until a call fails, and waits for some answers. */
+  private List<Future<?>> write(Miso miso, int awaitedAnswers) {
+    long goal = answers.get() + awaitedAnswers;
+    List<Future<?>> callers = new ArrayList<>();
+    for (int caller = 0; caller < CALLERS; caller++) {
+      Random own = new Random(random.nextLong());
+      callers.add(threads.submit(() -> addUntilFailure(miso, own)));
+    }
+    MisoProcess.await(awaitedAnswers + " answers", () -> answers.get() >= goal);
+    return callers;
+  }
+
+  private void addUntilFailure(Miso miso, Random own) {
+    while (true) {
+      int number = own.nextInt(COUNTERS);
+      possible.incrementAndGet(number);
+      try {
+        counter(miso, number).add(1);
+      } catch (MisoException.Unconfirmed e) {
+        return;
+      } catch (MisoException.Unavailable | IllegalStateException notApplied) {
+        possible.decrementAndGet(number);
+        return;
+      }
+      acknowledged.incrementAndGet(number);
+      answers.incrementAndGet();
+    }
+  }
+
+  /** A value that was read is on disk, so later rounds must find it too. */
+  private void check(Daemon daemon) {
+    try (Miso miso = daemon.open(FUNCTION)) {
+      for (int number = 0; number < COUNTERS; number++) {
+        long value = counter(miso, number).getValue();
+        assertThat(value)
+            .as("counter %d", number)
+            .isBetween(acknowledged.get(number), possible.get(number));
+        acknowledged.set(number, value);
+        possible.set(number, value);
+      }
+    }
+    assertThat(daemon.process().output()).doesNotContain("damaged");
+  }
+
+  private static void awaitRecovery(Daemon daemon) {
+    MisoProcess.await("the fault is gone", () -> daemon.status().getStorage().getFault().isEmpty());
+  }
+
+  private static void await(List<Future<?>> callers) throws Exception {
+    for (Future<?> caller : callers) {
+      caller.get();
+    }
+  }
+
+  private static void fill(Path file) {
+    assertThatThrownBy(() -> {
+          try (OutputStream out = Files.newOutputStream(file)) {
+            while (true) {
+              out.write(new byte[4096]);
+            }
+          }
+        })
+        .hasMessageContaining("No space left");
+  }
+
+  private static void run(String... command) throws IOException, InterruptedException {
+    assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
+  }
+
+  private static PNCounter counter(Miso miso, int number) {
+    return miso.statefulObject("object-" + number % 10).getPNCounter("counter-" + number);
+  }
+}
