@@ -12,7 +12,12 @@ import picocli.CommandLine.Command;
 /** Commands as processes of their own, whatever else {@code miso} has. */
 @Command(
     name = "miso",
-    subcommands = {ExportCommand.class, ImportCommand.class, BackupCommand.class, DoctorCommand.class})
+    subcommands = {
+      ExportCommand.class,
+      ImportCommand.class,
+      BackupCommand.class,
+      DoctorCommand.class
+    })
 final class CommandsOfNodes {
   private CommandsOfNodes() {}
 

@@ -113,8 +113,10 @@ final class DamagedDirectoryIT {
     Random random = new Random(new Random(seed).nextLong());
     List<Path> files = new ArrayList<>();
     try (Stream<Path> all = Files.list(data.resolve("miso.db"))) {
-      all.sorted().filter(file -> file.toFile().length() > 0).forEach(file -> files.addAll(
-          Collections.nCopies(file.toString().matches(".*\\.(sst|log)") ? 8 : 1, file)));
+      all.sorted()
+          .filter(file -> file.toFile().length() > 0)
+          .forEach(file -> files.addAll(
+              Collections.nCopies(file.toString().matches(".*\\.(sst|log)") ? 8 : 1, file)));
     }
     Path file = files.get(random.nextInt(files.size()));
     byte[] bytes = Files.readAllBytes(file);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.app.DaemonCluster.Daemon;
+import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
@@ -55,7 +56,7 @@ final class StorageFaultsIT {
   void killsUnderLoad_loseNothingAcknowledged() throws Exception {
     try (DaemonCluster cluster = start(directory.resolve("data"))) {
       Daemon daemon = cluster.daemon(0);
-      String id = daemon.status().getNode();
+      NodeLabel id = daemon.status().getNode();
       for (int round = 0; round < KILLS; round++) {
         List<Future<?>> callers;
         try (Miso miso = daemon.open(FUNCTION)) {
@@ -150,7 +151,8 @@ final class StorageFaultsIT {
   }
 
   private static void awaitRecovery(Daemon daemon) {
-    MisoProcess.await("the fault is gone", () -> daemon.status().getStorage().getFault().isEmpty());
+    MisoProcess.await(
+        "the fault is gone", () -> daemon.status().getStorage().getFault().isEmpty());
   }
 
   private static void await(List<Future<?>> callers) throws Exception {

@@ -161,7 +161,10 @@ public final class MillionBenchmark {
 
   /** The first start follows a kill, the others a clean stop. A start with an empty directory shows the share of the JVM. */
   private void restarts(Path data) throws IOException {
-    report.atMost("restart after kill -9, until a client is connected, s", Series.of(secondsToStart(data)), 10);
+    report.atMost(
+        "restart after kill -9, until a client is connected, s",
+        Series.of(secondsToStart(data)),
+        10);
     double[] full = new double[RESTARTS];
     double[] empty = new double[RESTARTS];
     for (int i = 0; i < RESTARTS; i++) {

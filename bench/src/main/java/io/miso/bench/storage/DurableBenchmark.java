@@ -65,7 +65,7 @@ public final class DurableBenchmark {
               Daemon.directory().toString()));
           Miso miso = EmbeddedMiso.of(node, "bench");
           DataDirectory directory = DataDirectory.take(Daemon.directory());
- KeyValueStore store = directory.openStore(node.settings().storage().memoryBytes())) {
+          KeyValueStore store = directory.openStore(node.settings().storage().memoryBytes())) {
         Turns<String, Turn> turns = new Turns<String, Turn>()
             .add(MISO, () -> add(node, miso))
             .add(BARE, () -> commit(store))

@@ -71,7 +71,9 @@ public final class StorageBenchmark {
   private static Turn add(List<PNCounter> counters, int operations) throws InterruptedException {
     long cpu = LocalNodes.processorNanos();
     double seconds = new Outstanding(
-            () -> counters.get(ThreadLocalRandom.current().nextInt(counters.size())).addAsync(1),
+            () -> counters
+                .get(ThreadLocalRandom.current().nextInt(counters.size()))
+                .addAsync(1),
             operations)
         .run(IN_FLIGHT);
     return new Turn(operations / seconds, (LocalNodes.processorNanos() - cpu) / 1e3 / operations);

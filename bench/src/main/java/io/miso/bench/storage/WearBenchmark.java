@@ -65,7 +65,8 @@ public final class WearBenchmark {
       try (MeasuredProcess daemon = Daemon.start(command, Daemon.directory(), Map.of());
           Miso miso = Daemon.connect("127.0.0.1", daemon.port())) {
         AtomicInteger next = new AtomicInteger();
-        var unused = new Outstanding(() -> counter(miso, next.getAndIncrement()).addAsync(1), COUNTERS)
+        var unused = new Outstanding(
+                () -> counter(miso, next.getAndIncrement()).addAsync(1), COUNTERS)
             .run(100);
         settle(report);
         Written before = Written.by(daemon);

@@ -42,7 +42,8 @@ public final class Backup implements AutoCloseable {
   /** Claims a directory, which must be empty or not exist. */
   public static Backup into(Path directory) throws IOException {
     boolean existed = Files.exists(directory);
-    if (existed && !(Files.isDirectory(directory) && DurableFiles.list(directory).isEmpty())) {
+    if (existed
+        && !(Files.isDirectory(directory) && DurableFiles.list(directory).isEmpty())) {
       throw new IOException("it is not an empty directory; choose a new one");
     }
     try {
@@ -100,7 +101,8 @@ public final class Backup implements AutoCloseable {
   public void close() throws IOException {
     directory.close();
     if (!finished) {
-      for (Path written : existed ? DurableFiles.list(directory.path()) : List.of(directory.path())) {
+      for (Path written :
+          existed ? DurableFiles.list(directory.path()) : List.of(directory.path())) {
         DurableFiles.delete(written);
       }
     }

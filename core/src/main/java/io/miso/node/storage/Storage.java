@@ -14,15 +14,15 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.session.SessionsOnDisk;
 import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.KeyValueStore;
+import io.miso.node.storage.store.Snapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import io.miso.node.storage.store.Snapshot;
-import java.util.concurrent.CompletableFuture;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -363,7 +363,14 @@ public final class Storage implements AutoCloseable {
     if (why != null) {
       throw new IOException(why);
     }
-    return store().snapshot();
+    int epoch = writer.repairEpoch();
+    try {
+      return store().snapshot();
+    } catch (DamageException e) {
+      // Otherwise every backup would fail until something reads the damaged data.
+      repair(epoch, e);
+      throw e;
+    }
   }
 
   /** Asks for a commit that nothing waits for. */

@@ -48,7 +48,8 @@ public final class BackupCommand implements Callable<Integer> {
         return part;
       });
       backup.finish();
-      progress.note(String.format(Locale.ROOT, "backed up %,d kB to %s", total / KILOBYTE, directory));
+      progress.note(
+          String.format(Locale.ROOT, "backed up %,d kB to %s", total / KILOBYTE, directory));
       return 0;
     } catch (IOException e) {
       throw new UserFailure("cannot back up to " + directory + ": " + FileError.reason(e), e);

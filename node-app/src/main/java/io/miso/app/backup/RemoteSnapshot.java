@@ -35,8 +35,11 @@ record RemoteSnapshot(NodeConnection connection, BackupId id) implements AutoClo
   }
 
   byte[] read(String file, long offset) throws IOException {
-    ReadBackupRequest request =
-        ReadBackupRequest.newBuilder().setId(id.getId()).setFile(file).setOffset(offset).build();
+    ReadBackupRequest request = ReadBackupRequest.newBuilder()
+        .setId(id.getId())
+        .setFile(file)
+        .setOffset(offset)
+        .build();
     BackupPart part = ask(connection, stub -> stub.read(request));
     byte[] data = part.getData().toByteArray();
     CRC32C crc = new CRC32C();

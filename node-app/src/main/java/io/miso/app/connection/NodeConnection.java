@@ -2,12 +2,12 @@ package io.miso.app.connection;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.stub.AbstractStub;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.UserFailure;
@@ -136,9 +136,11 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
    *
    * @throws UserFailure if the node refuses the call or does not answer
    */
-  public <S extends AbstractStub<S>, T> T ask(Function<Channel, S> service, Function<S, T> question) {
+  public <S extends AbstractStub<S>, T> T ask(
+      Function<Channel, S> service, Function<S, T> question) {
     try {
-      return question.apply(service.apply(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
+      return question.apply(
+          service.apply(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS));
     } catch (StatusRuntimeException e) {
       throw failure(e);
     }

@@ -86,17 +86,19 @@ final class BackupEndpoint implements BackupService {
     if (running != null) {
       throw refusal("another backup is in progress; if it was interrupted, retry in a minute");
     }
-    Running started = new Running(source.committed().thenApplyAsync(done -> take(source), blocking));
+    Running started =
+        new Running(source.committed().thenApplyAsync(done -> take(source), blocking));
     running = started;
     abandonIfIdle(started);
-    return CompletableFuture.completedFuture(BackupId.newBuilder().setId(started.id).build());
+    return CompletableFuture.completedFuture(
+        BackupId.newBuilder().setId(started.id).build());
   }
 
   private static Snapshot take(Storage source) {
     try {
       return source.snapshot();
     } catch (DamageException e) {
-      throw failure(Status.DATA_LOSS, "the store is damaged: " + e.getMessage());
+      throw failure(Status.DATA_LOSS, "the node found damage in its store and has set it aside. Check the node's status, then run the backup again");
     } catch (IOException e) {
       throw refusal("cannot take a snapshot: " + e.getMessage());
     }
@@ -106,14 +108,18 @@ final class BackupEndpoint implements BackupService {
   public CompletionStage<BackupFiles> list(BackupId request) {
     return use(request.getId())
         .snapshot
-        .thenApply(snapshot ->
-            BackupFiles.newBuilder().setReady(true).putAllSizes(snapshot.sizes()).build())
+        .thenApply(snapshot -> BackupFiles.newBuilder()
+            .setReady(true)
+            .putAllSizes(snapshot.sizes())
+            .build())
         .completeOnTimeout(BackupFiles.getDefaultInstance(), LIST_WAIT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override
   public CompletionStage<BackupPart> read(ReadBackupRequest request) {
-    return use(request.getId()).snapshot.thenApplyAsync(snapshot -> read(snapshot, request), blocking);
+    return use(request.getId())
+        .snapshot
+        .thenApplyAsync(snapshot -> read(snapshot, request), blocking);
   }
 
   private BackupPart read(Snapshot snapshot, ReadBackupRequest request) {
@@ -134,13 +140,15 @@ final class BackupEndpoint implements BackupService {
 
   @Override
   public CompletionStage<FinishBackupResponse> finish(BackupId request) {
-    return release(use(request.getId())).thenApply(done -> FinishBackupResponse.getDefaultInstance());
+    return release(use(request.getId()))
+        .thenApply(done -> FinishBackupResponse.getDefaultInstance());
   }
 
   private synchronized Running use(String id) {
     var unused = storage.get(); // checks the caller's permission
     if (running == null || !running.id.equals(id)) {
-      throw Statuses.notFound("the backup has timed out, or the node has restarted; start it again");
+      throw Statuses.notFound(
+          "the backup has timed out, or the node has restarted; start it again");
     }
     running.calls++;
     return running;

@@ -67,7 +67,8 @@ final class BackupEndpointTest {
 
   @Test
   void reads_fitAReply_andStayInTheSnapshot() throws IOException {
-    ReadBackupRequest.Builder read = ReadBackupRequest.newBuilder().setId(start().getId());
+    ReadBackupRequest.Builder read =
+        ReadBackupRequest.newBuilder().setId(start().getId());
     read.setFile("copy-of-manifest");
     assertThat(endpoint.read(read.build()).toCompletableFuture().join().getData())
         .hasSize(REPLY_BYTES / 2);
@@ -85,8 +86,10 @@ final class BackupEndpointTest {
   }
 
   private BackupId start() throws IOException {
-    BackupId id =
-        endpoint.start(StartBackupRequest.getDefaultInstance()).toCompletableFuture().join();
+    BackupId id = endpoint
+        .start(StartBackupRequest.getDefaultInstance())
+        .toCompletableFuture()
+        .join();
     storage.commit();
     return id;
   }

@@ -7,15 +7,15 @@ import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.NoSuchElementException;
-import java.util.function.Function;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -159,7 +159,6 @@ public final class TableScans {
     }
     return found;
   }
-
 
   private Iterator<String> objectIds(String function, List<String> inMemory) {
     return new MergedCursor(

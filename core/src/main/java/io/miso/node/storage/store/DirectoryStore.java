@@ -1,7 +1,6 @@
 package io.miso.node.storage.store;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DirectoryStore implements KeyValueStore {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryStore.class);
-
-  /** Reopening blocks readers, so a store on a full disk does not try before this much is free. */
-  private static final long MIN_FREE_BYTES = 256 * 1024;
 
   private final StoreFiles files;
   private final Path directory;
@@ -150,11 +146,10 @@ final class DirectoryStore implements KeyValueStore {
     }
   }
 
+  /** Reopens the database after a failed write. That blocks readers, so a cheap test of the disk comes first. */
   private AcknowledgedSequence resume() throws IOException {
     files.finishReplacement();
-    if (Files.getFileStore(directory).getUsableSpace() < MIN_FREE_BYTES) {
-      throw new IOException("No space left on device");
-    }
+    files.requireWritable();
     return reopen(false);
   }
 

@@ -13,6 +13,8 @@ import java.util.List;
  * <p>Invariant: if {@code NAME.ready} exists, it is the store, whatever is left of {@code NAME}. Everything in {@code NAME.tmp} is disposable.
  */
 final class StoreFiles {
+  private static final int PROBE_BYTES = 256 * 1024;
+
   private final Path current;
   private final Path ready;
   private final Path scratch;
@@ -43,6 +45,16 @@ final class StoreFiles {
   Path newScratchDirectory() throws IOException {
     Files.createDirectories(scratch);
     return Files.createTempDirectory(scratch, "");
+  }
+
+  /** Fails if the disk is full or read-only. */
+  void requireWritable() throws IOException {
+    Path probe = newScratchDirectory();
+    try {
+      DurableFiles.replace(probe.resolve("probe"), new byte[PROBE_BYTES]);
+    } finally {
+      DurableFiles.delete(probe);
+    }
   }
 
   /** Makes a scratch directory the store. */
