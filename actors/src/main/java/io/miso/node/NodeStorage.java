@@ -4,7 +4,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Storage.Mode;
-import io.miso.node.storage.MvDisk;
+import io.miso.node.storage.DataDirectory;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.Turns;
 import io.miso.surroundings.Address;
@@ -41,19 +41,15 @@ final class NodeStorage {
     }
     try {
       Turns.Taken taken = settings.takeOver().isZero()
-          ? new Turns.Taken(MvDisk.open(settings.directory()), false)
+          ? new Turns.Taken(DataDirectory.take(settings.directory()), false)
           : turns(settings).take(address, settings.takeOver(), clock, withheld);
-      boolean read = false;
-      try {
-        Storage storage = new Storage(
-            taken.disk(), settings.mode() == Mode.SYNC, NodeId.random(), clock.millis());
-        read = true;
-        return Optional.of(new Opened(storage, taken.wasHandedOver()));
-      } finally {
-        if (!read) {
-          taken.disk().close();
-        }
-      }
+      Storage storage = Storage.open(
+          taken.directory(),
+          settings.memoryBytes(),
+          settings.mode() == Mode.SYNC,
+          NodeId.random(),
+          clock.millis());
+      return Optional.of(new Opened(storage, taken.wasHandedOver()));
     } catch (IOException e) {
       throw new NodeStartException(
           "cannot use the data directory " + settings.directory() + ": " + e.getMessage(), e);

@@ -5,18 +5,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of records cannot be used; the message is one line for whoever runs the node and says what to do. */
+/** A data directory cannot be used. The message is one line that tells the operator what to do. */
 public final class DiskException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** What has to be done about it differs. */
+  /** The cause, which determines the remedy. */
   public enum Reason {
     /** Another running node keeps its records there. */
     IN_USE,
     /** Something other than a node changed the files. Nothing was written to them since that was seen. */
     DAMAGED,
     /** Full, read-only, without permission, or broken. The same call may succeed later. */
-    NOT_WRITABLE
+    NOT_WRITABLE,
+    /** The files need native code that this process cannot load. */
+    UNSUPPORTED
   }
 
   private static final String REMEDY =
@@ -69,7 +71,16 @@ public final class DiskException extends IOException {
         cause);
   }
 
-  /** The system's own words, which are in the innermost exception. */
+  static DiskException needsNativeCode(Path store, String why) {
+    return new DiskException(
+        Reason.UNSUPPORTED,
+        store + " was written by RocksDB, whose native library cannot be loaded (" + why
+            + "): run the node on the platform that wrote it, or move all miso.* files out of the"
+            + " directory to start empty and fetch the data from peers",
+        null);
+  }
+
+  /** Returns the operating system's message, which is in the innermost exception. */
   private static String origin(Throwable failure) {
     Throwable origin = failure;
     while (origin.getCause() != null) {

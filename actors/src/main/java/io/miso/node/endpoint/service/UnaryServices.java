@@ -23,6 +23,8 @@ import io.miso.grpc.middleware.SetService;
 import io.miso.grpc.middleware.SetServiceHandlerFactory;
 import io.miso.grpc.middleware.StatefulObjectService;
 import io.miso.grpc.middleware.StatefulObjectServiceHandlerFactory;
+import io.miso.grpc.node.v1.BackupService;
+import io.miso.grpc.node.v1.BackupServiceHandlerFactory;
 import io.miso.grpc.node.v1.ExpiryService;
 import io.miso.grpc.node.v1.ExpiryServiceHandlerFactory;
 import io.miso.grpc.node.v1.NodeService;
@@ -34,8 +36,10 @@ import io.miso.node.function.FunctionView;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.storage.Storage;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -55,6 +59,7 @@ public final class UnaryServices {
       NodeOperations operations,
       Supplier<NodeOperations> ofCaller,
       Supplier<FunctionView> view,
+      Supplier<Optional<Storage>> storage,
       Materializer mat,
       LimitCounts limits) {
     Requests requests = new Requests(settings.limits(), limits);
@@ -97,6 +102,10 @@ public final class UnaryServices {
         ExpiryService.description,
         ExpiryServiceHandlerFactory::partial,
         new ExpiryEndpoint(crdts, requests, ofCaller));
+    all.add(
+        BackupService.description,
+        BackupServiceHandlerFactory::partial,
+        new BackupEndpoint(storage, settings.connections().replyBytes(), mat));
     return all.handlers;
   }
 

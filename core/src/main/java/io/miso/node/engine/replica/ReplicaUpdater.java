@@ -188,8 +188,10 @@ public final class ReplicaUpdater {
     }
     Published before = target.published();
     Published next = before.after(changes, nextVersion(before), quietAtMs());
+    boolean isJoin = true;
     if (next.nextMs() <= changes.nowMs()) {
       Crdt<?> purged = purged(changes.state());
+      isJoin = purged.equals(changes.state());
       next = new Published(
           purged,
           before.restored(),
@@ -198,7 +200,7 @@ public final class ReplicaUpdater {
           replicaIdAfterPurge(changes.replica(), changes.state(), purged),
           next.quietAtMs());
     }
-    publish(next, delta);
+    publish(next, isJoin ? delta : null);
     sendWithheldTombstone(before);
     target.replicate(delta, new Versions(before.version(), next.version()));
   }
@@ -225,7 +227,8 @@ public final class ReplicaUpdater {
     }
     long version = nextVersion(before);
     publish(
-        new Published(joined, before.restored(), version, version, replica, quietAtMs()), theirs);
+        new Published(joined, before.restored(), version, version, replica, quietAtMs()),
+        joined.equals(all) ? theirs : null);
     sendWithheldTombstone(before);
   }
 
