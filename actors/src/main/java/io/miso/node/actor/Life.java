@@ -15,7 +15,11 @@ import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Mailbox;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.CrdtTable;
+import java.util.Iterator;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,15 +75,24 @@ public record Life(
     return new Life(node, objects, host.started(), peers, functions, nodes);
   }
 
-  /** The latest states of all CRDTs that are not empty, sorted. */
-  Map<CrdtKey, Crdt<?>> held() {
-    Map<CrdtKey, Crdt<?>> held = new LinkedHashMap<>();
-    node.crdts().functions().stream()
-        .flatMap(function -> node.crdts().ofFunction(function).stream())
-        .filter(handle -> !handle.published().state().isEmpty())
-        .sorted(Comparator.comparing(handle -> handle.key().toString()))
-        .forEach(handle -> held.put(handle.key(), handle.published().state()));
-    return held;
+  /** Returns the latest states of all replicas, by object and name. Evicted ones are read as they are iterated. */
+  Iterable<Map.Entry<CrdtKey, Crdt<?>>> held() {
+    CrdtTable table = node.crdts();
+    return () -> {
+      Iterator<CrdtHandle> replicas = table.scans().replicas(new TreeSet<>(table.functions()));
+      return new Iterator<>() {
+        @Override
+        public boolean hasNext() {
+          return replicas.hasNext();
+        }
+
+        @Override
+        public Map.Entry<CrdtKey, Crdt<?>> next() {
+          CrdtHandle replica = replicas.next();
+          return Map.entry(replica.key(), replica.published().state());
+        }
+      };
+    };
   }
 
   /** Stops the actors. */

@@ -128,8 +128,8 @@ public final class Lives implements Present {
 
   @Override
   public boolean hasFromOthers(CrdtKey key) {
-    @Nullable CrdtHandle handle = table().get(key);
-    return handle != null && handle.published().joinedVersion() > 0;
+    @Nullable CrdtHandle handle = table().here(key);
+    return handle == null ? table().isEvicted(key) : handle.published().joinedVersion() > 0;
   }
 
   /** Where the function runs here, or is kept, the others find what they lack when they compare; else nobody would. */

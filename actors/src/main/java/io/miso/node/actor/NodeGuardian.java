@@ -189,12 +189,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     if (!ending.remove(old)) {
       return;
     }
-    Map<CrdtKey, Crdt<?>> held = old.held();
     old.end(getContext());
-    giveBack(old.node().id(), held, old.node());
+    giveBack(old.node().id(), old.held(), old.node());
   }
 
-  private void giveBack(NodeId heldAs, Map<CrdtKey, Crdt<?>> held, NodeAssembly node) {
+  private void giveBack(NodeId heldAs, Iterable<Map.Entry<CrdtKey, Crdt<?>>> held, NodeAssembly node) {
     ActorRef<Consumer<ReturnCore>> actor = getContext()
         .spawn(
             Behaviors.supervise(CoreActor.create(ReturnCore.of(

@@ -35,7 +35,10 @@ final class Backlog {
     private final List<Runnable> afterLoad = new ArrayList<>(0);
 
     private boolean loading;
+
+    /** The disk need not be asked again. */
     private boolean loaded;
+
     private boolean fetching;
     private boolean throttled;
 
@@ -126,6 +129,7 @@ final class Backlog {
           && shard.throttle.holds(object, name)) {
         entry = entry(name);
         entry.throttled = true;
+        entry.loaded = true;
         shard.throttle.add(object, name);
       } else {
         return true;
@@ -297,6 +301,7 @@ final class Backlog {
   private Name fetch(String name) {
     Name entry = entry(name);
     entry.fetching = true;
+    entry.loaded = true;
     shard.fetches++;
     shard
         .scope

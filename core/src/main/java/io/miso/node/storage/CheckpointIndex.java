@@ -135,10 +135,7 @@ final class CheckpointIndex implements StoredReplicas {
   public List<String> names(ObjectKey object, String from, int limit) {
     List<String> names = new ArrayList<>();
     scan(keys.states(object, from), limit, (key, value) -> {
-      Keys.Name name = Keys.nameOf(key);
-      if (Checkpoint.decode(name, value).stream().anyMatch(Checkpoint::isIndexed)) {
-        names.add(name.name());
-      }
+      names.add(Keys.nameOf(key).name());
       return names.size() < limit;
     });
     return names;

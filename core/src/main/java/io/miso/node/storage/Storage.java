@@ -71,8 +71,9 @@ public final class Storage implements AutoCloseable {
    * The states of an earlier life that are neither merged nor exported yet (docs/adr/0015-forgotten-nodes.md).
    *
    * @param node the node's id in that life
+   * @param states read from disk as they are iterated
    */
-  public record Left(NodeId node, Map<CrdtKey, Crdt<?>> states) {}
+  public record Left(NodeId node, Iterable<Map.Entry<CrdtKey, Crdt<?>>> states) {}
 
   /**
    * A store and its surroundings.
@@ -243,8 +244,8 @@ public final class Storage implements AutoCloseable {
 
   private void loadEarlierLives() {
     for (LifeStorage life : lives.subList(0, lives.size() - 1)) {
-      Map<CrdtKey, Crdt<?>> states = read(life.checkpoints::loadAll);
-      if (states.isEmpty()) {
+      Iterable<Map.Entry<CrdtKey, Crdt<?>>> states = () -> new CheckpointedStates(this, life.checkpoints);
+      if (!states.iterator().hasNext()) {
         life.end();
       } else {
         left.add(new Left(life.node, states));

@@ -43,6 +43,7 @@ public final class CrdtTable {
   /** No evicted replica has an expiry event before this time. */
   private final AtomicLong nextEvictedDueMs = new AtomicLong(Deadlines.NEVER);
 
+  private final AtomicLong evictions = new AtomicLong();
   private volatile StoredReplicas stored = StoredReplicas.NONE;
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
@@ -352,7 +353,7 @@ public final class CrdtTable {
     FunctionReplicas function = object.function();
     Digest digest = new Digest(key, KeyHash.of(key), StoredReplicas.digestOf(replica.published()));
     synchronized (function.evicted) {
-      function.evicted.add(digest, fetchedInEra);
+      function.evicted.add(digest, evictions.incrementAndGet(), fetchedInEra);
       object.setEvicted(object.evicted() + 1);
       object.remove(replica);
       function.digests.note(key);

@@ -26,7 +26,6 @@ final class EvictedReplicas {
   private final Map<CrdtType, Integer> counts = new EnumMap<>(CrdtType.class);
   private volatile List<CrdtType> types = List.of();
   private volatile Trie<Range> ranges = Trie.empty();
-  private long evictions;
 
   /** Adds the replicas that were on disk at startup. */
   synchronized void addAll(Totals totals) {
@@ -37,14 +36,19 @@ final class EvictedReplicas {
     }
   }
 
-  /** @param fetchedInEra the {@link CrdtTable#era} of the replica's last initial fetch */
-  synchronized void add(Digest replica, int fetchedInEra) {
+  /**
+   * Adds a replica.
+   *
+   * @param eviction a number above 0 that never repeats while the node runs
+   * @param fetchedInEra the {@link CrdtTable#era} of the replica's last initial fetch
+   */
+  synchronized void add(Digest replica, long eviction, int fetchedInEra) {
     Range range = rangeOf(replica.hash());
     ranges = ranges.plus(new Range(
         range.key(),
         range.count() + 1,
         range.sum() + KeyHash.with(replica.hash(), replica.digest()),
-        ++evictions,
+        eviction,
         range.count() == 0 ? fetchedInEra : Math.min(range.fetchedInEra(), fetchedInEra)));
     count(replica.key().type(), 1);
   }

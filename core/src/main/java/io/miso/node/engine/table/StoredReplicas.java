@@ -127,14 +127,15 @@ public interface StoredReplicas {
   List<SavedCrdt> read(ObjectKey object, String name);
 
   /**
-   * Returns the first names of an object's indexed replicas, each once, in the order of their UTF-8
-   * bytes. Returns fewer than the limit only if there are no more. Reads the disk.
+   * Returns the first names of an object's checkpoints, each once, in the order of their UTF-8
+   * bytes. It includes those that are not indexed, so that a scan finds a replica that is loaded and
+   * checkpointed again meanwhile. Returns fewer than the limit only if there are no more. Reads the disk.
    *
    * @param from the lowest name to return
    */
   List<String> names(ObjectKey object, String from, int limit);
 
-  /** Like {@link #names}, for the ids of a function's objects. */
+  /** Like {@link #names}, for the ids of a function's objects that have indexed replicas. */
   List<StoredObject> objects(String function, String from, int limit);
 
   /**

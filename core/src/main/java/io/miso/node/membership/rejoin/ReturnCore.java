@@ -10,14 +10,16 @@ import io.miso.node.runtime.Runner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one {@link Return}: its timers, its way to the node as it is, and its file. It blocks while it writes that. */
+/** Recovers the states of a previous identity. They may not fit into memory, so it runs one {@link Return} per part, each with its own export file. It blocks on the disk. */
 public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effects {
   /** What a failed one waits before it begins anew, at least and at most. */
   public static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
@@ -27,46 +29,94 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
   /** Large states take their time; nobody waits for this. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
+  private static final int MAX_PART_STATES = 20_000;
+  private static final long MAX_PART_BYTES = 8 << 20;
+
   private static final String LOOK = "look";
   private static final Logger LOG = LoggerFactory.getLogger(ReturnCore.class);
 
   private final NodeId heldAs;
   private final Present present;
-  private final Path file;
+  private final Iterator<Map.Entry<CrdtKey, Crdt<?>>> held;
+  private final Path directory;
+  private final long startedMs;
   private final Runner<Consumer<ReturnCore>> runner;
-  private final Return returning;
   private final NodeClock clock;
+  private Return returning;
+  private boolean leaving;
 
-  /** How many CRDTs the file has: expired ones are left out. */
+  /** The last object of the current part, which may continue in the next one. */
+  private @Nullable ObjectKey lastObject;
+
+  /** The object that the previous part has fetched already. */
+  private @Nullable ObjectKey fetched;
+
+  private int files;
+  private int joined;
+  private int unreached;
+
+  /** The number of CRDTs in the files. Expired ones are left out. */
   private int exported;
 
   private ReturnCore(
       NodeId heldAs,
-      Map<CrdtKey, Crdt<?>> held,
-      Path file,
+      Iterable<Map.Entry<CrdtKey, Crdt<?>>> held,
+      Path directory,
+      long startedMs,
       NodeClock clock,
       Present present,
       Runner<Consumer<ReturnCore>> runner) {
     this.heldAs = heldAs;
+    this.held = held.iterator();
     this.present = present;
-    this.file = file;
+    this.directory = directory;
+    this.startedMs = startedMs;
     this.clock = clock;
     this.runner = runner;
-    this.returning = new Return(held, this);
+    this.returning = new Return(readPart(), this);
     runner.tellEvery(LOOK, LOOK_INTERVAL, ReturnCore::look);
     runner.tell(ReturnCore::look);
+  }
+
+  private Map<CrdtKey, Crdt<?>> readPart() {
+    Map<CrdtKey, Crdt<?>> part = new LinkedHashMap<>();
+    fetched = lastObject;
+    for (long bytes = 0;
+        bytes < MAX_PART_BYTES && part.size() < MAX_PART_STATES && held.hasNext(); ) {
+      Map.Entry<CrdtKey, Crdt<?>> next = held.next();
+      if (!next.getValue().isEmpty()) {
+        part.put(next.getKey(), next.getValue());
+        bytes += next.getValue().weight();
+        lastObject = next.getKey().object();
+      }
+    }
+    return part;
+  }
+
+  private void nextPart() {
+    returning = new Return(readPart(), this);
+    if (leaving) {
+      returning.leaving();
+    } else {
+      returning.begin();
+    }
+  }
+
+  /** The names of the files differ by a millisecond each. */
+  private Path file(int index) {
+    return ExportFile.in(directory, heldAs, startedMs + index);
   }
 
   /**
    * Gives back what a node held under an id that the others forgot. After a failure it all begins anew: to join twice changes nothing.
    *
-   * @param held by CRDT, none of them empty
+   * @param held grouped by object
    * @param directory for the file, if one is needed
    */
   public static Function<Runner<Consumer<ReturnCore>>, Core<Consumer<ReturnCore>>> of(
-      NodeId heldAs, Map<CrdtKey, Crdt<?>> held, Path directory, NodeClock clock, Present present) {
-    Path file = ExportFile.in(directory, heldAs, clock.millis());
-    return runner -> new ReturnCore(heldAs, held, file, clock, present, runner);
+      NodeId heldAs, Iterable<Map.Entry<CrdtKey, Crdt<?>>> held, Path directory, NodeClock clock, Present present) {
+    long startedMs = clock.millis();
+    return runner -> new ReturnCore(heldAs, held, directory, startedMs, clock, present, runner);
   }
 
   @Override
@@ -77,6 +127,7 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
   /** The node leaves: what is left to do is to be done at once. */
   public void leave() {
     runner.cancel(LOOK);
+    leaving = true;
     returning.leaving();
   }
 
@@ -89,16 +140,20 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
 
   @Override
   public void ask(ObjectKey object) {
-    var unused = present.ask(object).handle((unreached, failure) -> {
-      runner.tell(core -> core.answered(object, failure == null ? unreached : 1));
+    if (object.equals(fetched)) {
+      runner.tell(core -> core.answered(object, 0));
+      return;
+    }
+    var unused = present.ask(object).handle((missed, failure) -> {
+      runner.tell(core -> core.answered(object, failure == null ? missed : 1));
       return null;
     });
     runner.tellAfter(object, ANSWER_TIMEOUT, core -> core.answered(object, 1));
   }
 
-  private void answered(ObjectKey object, int unreached) {
+  private void answered(ObjectKey object, int missed) {
     runner.cancel(object);
-    returning.answered(object, unreached, present::hasFromOthers);
+    returning.answered(object, missed, present::hasFromOthers);
   }
 
   @Override
@@ -112,16 +167,18 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
     long nowMs = clock.millis();
     states.forEach((key, state) -> unexpired.put(key, state.at(nowMs)));
     unexpired.values().removeIf(state -> !state.isLive());
-    exported = unexpired.size();
+    Path file = file(files);
     try {
-      if (exported > 0) {
+      if (!unexpired.isEmpty()) {
         ExportFile.write(file, unexpired);
+        exported += unexpired.size();
+        files++;
       }
     } catch (IOException e) {
       LOG.error(
           "{} CRDTs of previous identity {} cannot be exported to {}: {}. No peer has them, and a node without storage loses them"
               + " if it stops. Retrying every {} s; check MISO_EXPORT_DIR.",
-          exported,
+          unexpired.size(),
           heldAs,
           file,
           e.toString(),
@@ -139,15 +196,21 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
 
   @Override
   public void over(Return.Outcome outcome) {
+    joined += outcome.joined();
+    unreached = Math.max(unreached, outcome.unreached());
+    if (held.hasNext()) {
+      runner.tell(ReturnCore::nextPart);
+      return;
+    }
     runner.stop();
     LOG.warn(
         "recovered the data of previous identity {}: merged {} CRDTs that peers also have, exported {} that no peer has{}{}",
         heldAs,
-        outcome.joined(),
+        joined,
         exported,
-        exported == 0 ? "" : " to " + file,
-        outcome.unreached() == 0
+        exported == 0 ? "" : " to " + file(0) + (files > 1 ? " and " + (files - 1) + " more files" : ""),
+        unreached == 0
             ? ""
-            : " (" + outcome.unreached() + " peers that may have some of them were unreachable)");
+            : " (" + unreached + " peers that may have some of them were unreachable)");
   }
 }

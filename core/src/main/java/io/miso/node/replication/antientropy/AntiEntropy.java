@@ -266,7 +266,7 @@ public final class AntiEntropy {
     outbox
         .undelivered()
         .caughtUp(function -> sharing.compared().contains(function)
-            ? reconciliation.findsNoMore()
+            ? reconciliation.findsNoMore() && isFullyCompared(function)
             : !sharing.offers(function));
     differing.letGo(function -> copies.digests(function).live());
     if (outbox.known().size() + withheld.size() > remembered + maxEvicted) {
@@ -280,6 +280,14 @@ public final class AntiEntropy {
       leftovers.acknowledge(union(sharing.compared(), union(sharing.offered(), broughtTo())));
       forgetDropped();
     }
+  }
+
+  /** With many evicted replicas, a round examines only some of the ranges that differ, so finding nothing proves nothing. */
+  private boolean isFullyCompared(String function) {
+    long evicted =
+        sharing.compared().stream().mapToLong(each -> copies.digests(each).evicted().count()).sum();
+    return evicted <= Reconciliation.ALWAYS_EXAMINED
+        || settled.unsettled(function, copies.digests(function).evicted()).isEmpty();
   }
 
   /** Returns a test for the key hashes of the evicted replicas that the peer may lack; empty if it has all of the object's. */

@@ -61,6 +61,9 @@ public final class Reconciliation {
   /** The digests that one frame may read from disk, which takes about a tenth of a second. */
   private static final long MAX_DISK_COST = 200_000;
 
+  /** This many evicted replicas are within the disk budget of a frame, even if each needs a scan of its own. */
+  static final long ALWAYS_EXAMINED = MAX_DISK_COST / 20;
+
   /** The fractions of its multiples spread evenly, whichever of them are taken in step. */
   private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
