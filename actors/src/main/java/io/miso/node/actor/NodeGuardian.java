@@ -193,7 +193,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     giveBack(old.node().id(), old.held(), old.node());
   }
 
-  private void giveBack(NodeId heldAs, Iterable<Map.Entry<CrdtKey, Crdt<?>>> held, NodeAssembly node) {
+  private void giveBack(
+      NodeId heldAs, Iterable<Map.Entry<CrdtKey, Crdt<?>>> held, NodeAssembly node) {
     ActorRef<Consumer<ReturnCore>> actor = getContext()
         .spawn(
             Behaviors.supervise(CoreActor.create(ReturnCore.of(

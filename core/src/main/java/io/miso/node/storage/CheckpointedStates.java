@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointedStates implements Iterator<Map.Entry<CrdtKey, Crdt<?>>> {
   private static final int NAMES_PER_PAGE = 16;
 
-  private record Page(List<Map.Entry<CrdtKey, Crdt<?>>> states, @Nullable KeyRange rest) {}
+  private record Page(
+      List<Map.Entry<CrdtKey, Crdt<?>>> states, @Nullable KeyRange rest) {}
 
   private final Storage storage;
   private final Checkpoints checkpoints;

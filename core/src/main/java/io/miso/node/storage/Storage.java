@@ -244,7 +244,8 @@ public final class Storage implements AutoCloseable {
 
   private void loadEarlierLives() {
     for (LifeStorage life : lives.subList(0, lives.size() - 1)) {
-      Iterable<Map.Entry<CrdtKey, Crdt<?>>> states = () -> new CheckpointedStates(this, life.checkpoints);
+      Iterable<Map.Entry<CrdtKey, Crdt<?>>> states =
+          () -> new CheckpointedStates(this, life.checkpoints);
       if (!states.iterator().hasNext()) {
         life.end();
       } else {

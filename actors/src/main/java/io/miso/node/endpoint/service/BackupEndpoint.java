@@ -98,7 +98,9 @@ final class BackupEndpoint implements BackupService {
     try {
       return source.snapshot();
     } catch (DamageException e) {
-      throw failure(Status.DATA_LOSS, "the node found damage in its store and has set it aside. Check the node's status, then run the backup again");
+      throw failure(
+          Status.DATA_LOSS,
+          "the node found damage in its store and has set it aside. Check the node's status, then run the backup again");
     } catch (IOException e) {
       throw refusal("cannot take a snapshot: " + e.getMessage());
     }

@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,7 +114,11 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
    * @param directory for the file, if one is needed
    */
   public static Function<Runner<Consumer<ReturnCore>>, Core<Consumer<ReturnCore>>> of(
-      NodeId heldAs, Iterable<Map.Entry<CrdtKey, Crdt<?>>> held, Path directory, NodeClock clock, Present present) {
+      NodeId heldAs,
+      Iterable<Map.Entry<CrdtKey, Crdt<?>>> held,
+      Path directory,
+      NodeClock clock,
+      Present present) {
     long startedMs = clock.millis();
     return runner -> new ReturnCore(heldAs, held, directory, startedMs, clock, present, runner);
   }
@@ -208,7 +212,9 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
         heldAs,
         joined,
         exported,
-        exported == 0 ? "" : " to " + file(0) + (files > 1 ? " and " + (files - 1) + " more files" : ""),
+        exported == 0
+            ? ""
+            : " to " + file(0) + (files > 1 ? " and " + (files - 1) + " more files" : ""),
         unreached == 0
             ? ""
             : " (" + unreached + " peers that may have some of them were unreachable)");

@@ -284,8 +284,9 @@ public final class AntiEntropy {
 
   /** With many evicted replicas, a round examines only some of the ranges that differ, so finding nothing proves nothing. */
   private boolean isFullyCompared(String function) {
-    long evicted =
-        sharing.compared().stream().mapToLong(each -> copies.digests(each).evicted().count()).sum();
+    long evicted = sharing.compared().stream()
+        .mapToLong(each -> copies.digests(each).evicted().count())
+        .sum();
     return evicted <= Reconciliation.ALWAYS_EXAMINED
         || settled.unsettled(function, copies.digests(function).evicted()).isEmpty();
   }

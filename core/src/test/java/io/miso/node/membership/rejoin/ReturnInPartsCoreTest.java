@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReturnInPartsCoreTest implements Present {
   private static final int STATES = 20_010;
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
-  private static final Crdt<?> STATE = GCounter.empty().add(new ReplicaId(1, 1, 1), 1).state();
+  private static final Crdt<?> STATE =
+      GCounter.empty().add(new ReplicaId(1, 1, 1), 1).state();
 
   private final CompletableFuture<Integer> answer = new CompletableFuture<>();
   private int read;
