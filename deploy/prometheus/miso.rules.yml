@@ -43,6 +43,14 @@ groups:
           summary: "{{ $labels.instance }} cannot write to its disk and rejects changes"
           description: "`miso status` shows the error. Reads continue."
 
+      - alert: MisoStorageDamaged
+        expr: miso_storage_damaged > 0 or miso_storage_incomplete == 1
+        for: 30m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged data that no peer has replaced"
+          description: "`miso status` names the CRDTs. Check the disk."
+
       - alert: MisoCertificateEnds
         expr: miso_certificate_left_seconds < 30 * 86400
         for: 1m

@@ -58,6 +58,8 @@ tests:
         values: "100x30"
       - series: 'miso_storage_failing{instance="a:8558"}'
         values: "0x2 1x30"
+      - series: 'miso_storage_damaged{instance="a:8558"}'
+        values: "2x30"
       - series: 'miso_certificate_left_seconds{instance="a:8558"}'
         values: "864000x30"
       - series: 'miso_refusals_total{instance="a:8558", limit="miso.limits.value-bytes"}'
@@ -92,6 +94,13 @@ tests:
             exp_annotations:
               summary: "a:8558 cannot write to its disk and rejects changes"
               description: "`miso status` shows the error. Reads continue."
+      - eval_time: 30m
+        alertname: MisoStorageDamaged
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: "a:8558"}
+            exp_annotations:
+              summary: "a:8558 has damaged data that no peer has replaced"
+              description: "`miso status` names the CRDTs. Check the disk."
       - eval_time: 5m
         alertname: MisoCertificateEnds
         exp_alerts:

@@ -70,9 +70,11 @@ final class Deletion {
         .thenApply(done -> withContent);
   }
 
-  /** A fetch is unavailable only if the name is damaged or the node stops. */
-  private static boolean isDamage(Throwable failure) {
-    return failure instanceof UnavailableException && !(failure instanceof NodeLeftException);
+  /** A fetch is unavailable only if the name is damaged, the node is incomplete, or it stops. */
+  private boolean isDamage(Throwable failure) {
+    return failure instanceof UnavailableException
+        && !(failure instanceof NodeLeftException)
+        && !life.node().durability().isIncomplete();
   }
 
   private CompletionStage<Void> delete(String name, boolean isDamaged) {

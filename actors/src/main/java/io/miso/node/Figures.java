@@ -50,7 +50,7 @@ record Figures(
   }
 
   private static long bytesIn(Path directory) {
-    try (Stream<Path> files = Files.list(directory)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(Files::isRegularFile).mapToLong(Figures::bytesOf).sum();
     } catch (IOException | UncheckedIOException e) {
       return 0; // it is gone, as when the node has left

@@ -34,8 +34,8 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Seed;
-import io.miso.node.storage.KeptNode;
 import io.miso.node.storage.Storage;
+import io.miso.node.storage.StoredNode;
 import io.miso.node.transport.ConnectionGuard;
 import io.miso.node.transport.Descriptors;
 import io.miso.node.transport.GrpcPeerTransport;
@@ -221,7 +221,7 @@ final class NodeLauncher {
     Optional<Storage> storage = opened.map(NodeStorage.Opened::storage);
     try {
       NodeAssembly node = NodeAssembly.of(
-          storage.map(Storage::node).orElseGet(() -> KeptNode.inMemory(NodeId.random())),
+          storage.map(Storage::node).orElseGet(() -> StoredNode.inMemory(NodeId.random())),
           storage,
           settings,
           NodeClock.system(),

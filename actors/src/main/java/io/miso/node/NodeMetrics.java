@@ -199,6 +199,18 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         "1 while the node cannot write to its disk and rejects writes",
         Tags.empty(),
         seen -> seen.status().getStorage().getFault().isEmpty() ? 0 : 1);
+    gauge(
+        into,
+        "miso.storage.damaged",
+        "CRDTs whose stored state is damaged and that no peer has supplied yet",
+        Tags.empty(),
+        seen -> seen.status().getStorage().getDamagedCrdts());
+    gauge(
+        into,
+        "miso.storage.incomplete",
+        "1 while the node lacks data that it cannot name, after damage",
+        Tags.empty(),
+        seen -> seen.status().getStorage().getIncomplete() ? 1 : 0);
     fixed.add(FunctionTimer.builder(
             "miso.storage.commits",
             this,

@@ -15,6 +15,7 @@ import io.miso.node.actor.NodeAssembly;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Storage;
 import java.util.ArrayList;
@@ -75,10 +76,14 @@ public final class StatusReport {
 
   private static StorageStatus storage(NodeAssembly node) {
     NodeSettings.Storage settings = node.settings().storage();
+    Storage.Damage damage = node.storage().map(Storage::damage).orElse(Storage.Damage.NONE);
     return StorageStatus.newBuilder()
         .setMode(settings.mode().name().toLowerCase(Locale.ROOT))
         .setDirectory(settings.directory().toString())
         .setFault(node.storage().flatMap(Storage::fault).orElse(""))
+        .setDamagedCrdts(damage.replicas())
+        .addAllDamaged(damage.examples().stream().map(CrdtKey::toString).toList())
+        .setIncomplete(damage.incomplete())
         .build();
   }
 

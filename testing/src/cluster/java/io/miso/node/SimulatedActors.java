@@ -16,9 +16,9 @@ import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Storage.Mode;
-import io.miso.node.storage.KeptNode;
 import io.miso.node.storage.MemoryDisk;
 import io.miso.node.storage.Storage;
+import io.miso.node.storage.StoredNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -52,7 +52,7 @@ public final class SimulatedActors {
       List<PeerFinder> finders) {
     Optional<Storage> storage = storage(id, disk, settings.storage().mode(), clock.millis());
     SimulatedActors actors = new SimulatedActors(NodeAssembly.of(
-        storage.map(Storage::node).orElseGet(() -> KeptNode.inMemory(id)),
+        storage.map(Storage::node).orElseGet(() -> StoredNode.inMemory(id)),
         storage,
         settings,
         clock,

@@ -22,8 +22,8 @@ import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.runtime.AgreedClock;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.storage.KeptNode;
 import io.miso.node.storage.Storage;
+import io.miso.node.storage.StoredNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -40,7 +40,7 @@ import java.util.random.RandomGenerator;
  * @param heap never full where nobody watches the heap
  */
 public record NodeAssembly(
-    KeptNode kept,
+    StoredNode kept,
     Optional<Storage> storage,
     NodeSettings settings,
     NodeClock clock,
@@ -66,7 +66,7 @@ public record NodeAssembly(
    * @param limits that have been counted since before
    */
   public static NodeAssembly of(
-      KeptNode kept,
+      StoredNode kept,
       Optional<Storage> storage,
       NodeSettings settings,
       NodeClock clock,
@@ -107,8 +107,8 @@ public record NodeAssembly(
    */
   NodeAssembly startedOver(FunctionRow row) {
     NodeId fresh = new NodeId(random.nextLong(), random.nextLong());
-    KeptNode next =
-        storage.map(disk -> disk.startOver(fresh)).orElseGet(() -> KeptNode.inMemory(fresh));
+    StoredNode next =
+        storage.map(disk -> disk.startOver(fresh)).orElseGet(() -> StoredNode.inMemory(fresh));
     FunctionDirectory unknown = directory(next, storage);
     CrdtTable none = new CrdtTable();
     return new NodeAssembly(
@@ -164,7 +164,7 @@ public record NodeAssembly(
   }
 
   /** What a node holds that starts: its first row says so, or others would take it for one that has nothing. */
-  private static FunctionRow held(KeptNode kept) {
+  private static FunctionRow held(StoredNode kept) {
     FunctionRow.Builder row = FunctionRow.newBuilder();
     kept.copies()
         .functions()
@@ -179,13 +179,13 @@ public record NodeAssembly(
     return row.build();
   }
 
-  private static PeerTable peers(KeptNode kept, Optional<Storage> storage) {
+  private static PeerTable peers(StoredNode kept, Optional<Storage> storage) {
     PeerTable peers = new PeerTable();
     storage.ifPresent(disk -> disk.met(() -> peers.some(kept.peers())));
     return peers;
   }
 
-  private static FunctionDirectory directory(KeptNode kept, Optional<Storage> storage) {
+  private static FunctionDirectory directory(StoredNode kept, Optional<Storage> storage) {
     FunctionDirectory directory = new FunctionDirectory(
         kept.id(), kept.known(), kept.absentHours(), () -> storage.ifPresent(Storage::knowsMore));
     storage.ifPresent(disk -> disk.knows(directory::others, directory::absentHours));

@@ -23,7 +23,7 @@ import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Seed;
-import io.miso.node.storage.KeptNode;
+import io.miso.node.storage.StoredNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +95,7 @@ final class NodeGuardianTest {
 
   private static NodeAssembly assembly(PeerTransport transport) {
     return NodeAssembly.of(
-        KeptNode.inMemory(TestNodes.id(1)),
+        StoredNode.inMemory(TestNodes.id(1)),
         Optional.empty(),
         TestNodes.settings(""),
         () -> 0,

@@ -28,6 +28,12 @@ final class Backlog {
   /** A packed state of at most this many bytes is decoded on the event loop. */
   private static final long MAX_DECODED_ON_LOOP = 16 * 1024;
 
+  private static final Refused INCOMPLETE = new Refused(
+      Reason.UNAVAILABLE,
+      "",
+      "this node has lost data in a damaged data directory, and no connected peer has the function. "
+          + "Try again once a peer is connected, or see 'miso status' on this node");
+
   private static final class Name {
     private Deque<Request> requests = new ArrayDeque<>(1);
 
@@ -109,6 +115,9 @@ final class Backlog {
     if (entry == null || !entry.isBlocked()) {
       if (needsLoad(name)) {
         entry = load(name, shard.workers.loader());
+      } else if (needsUnreachablePeer(name)) {
+        request.refuse(INCOMPLETE);
+        return false;
       } else if (!object.isFetched(name) && !object.fetchesAtOnce(name)) {
         if (shard.fetches >= Shard.MAX_FETCHES) {
           request.refuse(new Refused(
@@ -247,6 +256,12 @@ final class Backlog {
   Runnable pin(String name) {
     entry(name).pins++;
     return () -> unpin(name);
+  }
+
+  private boolean needsUnreachablePeer(String name) {
+    return shard.scope.durability().isIncomplete()
+        && !object.isFetched(name)
+        && !shard.scope.replication().canAskHolder(object.key().function());
   }
 
   private boolean needsLoad(String name) {

@@ -184,6 +184,9 @@ public final class Engine {
 
   /** Rewrites damaged replicas from memory, or else fetches them from peers as a read would. */
   private void repairDamaged() {
+    if (scope.durability().isIncomplete() && hasCaughtUp()) {
+      scope.durability().setComplete();
+    }
     for (CrdtKey key : scope.durability().stored().damaged(MAX_REPAIRS)) {
       CrdtHandle intact = table.here(key);
       if (intact != null && intact.durable().version() > 0) {
@@ -195,6 +198,15 @@ public final class Engine {
         });
       }
     }
+  }
+
+  /** Returns true if every function has other holders, and anti-entropy has had time to run with them. */
+  private boolean hasCaughtUp() {
+    Set<String> functions = table.functions();
+    return !functions.isEmpty()
+        && functions.stream()
+            .allMatch(function -> scope.replication().canAskHolder(function)
+                && scope.replication().holdersInSync(function));
   }
 
   /** Deletes the replicas under a name if they are damaged. Completes with false if they are not. */

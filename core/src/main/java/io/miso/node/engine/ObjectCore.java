@@ -443,11 +443,19 @@ final class ObjectCore {
   }
 
   /**
-   * Returns false if no peer needs deltas. A peer that appears later compares digests, and so gets
-   * every state that was published before this call. With storage it would miss the unsaved ones.
+   * Returns false if no peer needs the replica's latest delta. A peer that appears later compares
+   * digests; see also {@link SkippedDeltas}. With storage, a tombstone goes through the debouncer in
+   * any case, which drops it once it is on disk.
    */
-  boolean needsDeltas() {
-    return scope().durability().keeps() || scope().replication().hasTargets(function.name);
+  boolean needsDeltas(Replica replica) {
+    if (scope().replication().hasTargets(function.name)) {
+      return true;
+    }
+    boolean keeps = scope().durability().keeps();
+    if (keeps) {
+      function.skippedDeltas.add();
+    }
+    return keeps && replica.isTombstone();
   }
 
   /** Returns the innermost debouncer that has an actor: the CRDT's, the object's or the shard's. */

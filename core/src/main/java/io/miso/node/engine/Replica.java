@@ -158,7 +158,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
 
   /** Returns true if peers need the next delta. The replica then waits for a debouncer. */
   private boolean isReplicated() {
-    if (pending == null && object.needsDeltas()) {
+    if (pending == null && object.needsDeltas(this)) {
       object.debouncerFor(this).add(this);
     }
     return pending != null;

@@ -44,6 +44,7 @@ final class Shard {
     final Shard shard;
     final String name;
     final FunctionUse use;
+    final SkippedDeltas skippedDeltas;
 
     /** Concurrent only because a sweep iterates over it across messages. */
     final Map<String, ObjectCore> objects = new ConcurrentHashMap<>();
@@ -55,6 +56,7 @@ final class Shard {
       this.shard = shard;
       this.name = name;
       this.use = use;
+      this.skippedDeltas = new SkippedDeltas(shard, name);
       this.era = shard.scope.table().era(name);
     }
   }

@@ -195,7 +195,7 @@ final class CheckpointBatch {
   private List<Checkpoint> ofName(Keys.Name name) throws IOException {
     List<Checkpoint> known = names.get(name);
     if (known == null) {
-      known = checkpoints.ofName(name);
+      known = checkpoints.mayHave(name) ? checkpoints.ofName(name) : List.of();
       names.put(name, known);
     }
     return known;

@@ -1,5 +1,6 @@
 package io.miso.node.storage;
 
+import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.SavedCrdt;
@@ -121,14 +122,16 @@ final class CheckpointIndex implements StoredReplicas {
   private SavedCrdt load(Checkpoint checkpoint) throws IOException {
     StoredState stored = checkpoints.load(checkpoint);
     boolean indexed = checkpoint.isIndexed();
+    int epoch = repairEpoch();
     long dueMs = checkpoint.entry().dueMs();
     return new SavedCrdt(
         checkpoint.key(),
         stored.state(),
         checkpoint.entry().position() < storage.writersFrom() ? null : stored.writer(),
         storage.isStrict() ? stored.sessions() : List.of(),
-        replica ->
-            replica.checkpointState().loaded(indexed ? replica.durable().version() : 0, dueMs));
+        replica -> replica
+            .checkpointState()
+            .loaded(indexed ? replica.durable().version() : 0, dueMs, epoch));
   }
 
   @Override
@@ -201,10 +204,20 @@ final class CheckpointIndex implements StoredReplicas {
     return released;
   }
 
-  /** Returns true if an intact indexed checkpoint has the replica's durable state. */
+  /**
+   * Returns true if an indexed checkpoint has the replica's durable state, and cannot be among the
+   * damaged ones. Otherwise the replica in memory may be the only intact copy.
+   */
   boolean isCurrent(CrdtHandle replica) {
-    return replica.checkpointState().isCurrent(replica.durable())
-        && (damagedCount == 0 || !damaged.contains(replica.key()));
+    CheckpointState state = replica.checkpointState();
+    int epoch = repairEpoch();
+    return state.isCurrent(replica.durable())
+        && epoch % 2 == 0
+        && (damagedCount == 0 || state.repairEpoch() == epoch);
+  }
+
+  int repairEpoch() {
+    return storage.repairEpoch();
   }
 
   @Override

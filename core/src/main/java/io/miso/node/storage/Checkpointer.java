@@ -127,7 +127,9 @@ final class Checkpointer {
         dirty.remove(replica);
       }
       state.checkpointed(
-          written.isIndexed() ? durable.version() : 0, written.entry().dueMs());
+          written.isIndexed() ? durable.version() : 0,
+          written.entry().dueMs(),
+          life.index.repairEpoch());
     });
   }
 

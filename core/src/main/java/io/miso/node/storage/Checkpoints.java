@@ -39,6 +39,11 @@ final class Checkpoints {
     return value == null ? List.of() : Checkpoint.decode(name, value);
   }
 
+  /** Is cheaper than {@link #ofName} for a name that is new. */
+  boolean mayHave(Keys.Name name) {
+    return store.mayContain(keys.state(name.object(), name.name()));
+  }
+
   @Nullable
   Checkpoint find(CrdtKey key) throws IOException {
     return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());

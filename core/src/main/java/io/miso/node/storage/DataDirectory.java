@@ -158,7 +158,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Returns whether the lock file holds a commit number. */
-  public boolean isNoted() throws IOException {
+  private boolean isNoted() throws IOException {
     return lock.length() >= 2 * Long.BYTES;
   }
 
@@ -177,17 +177,6 @@ public final class DataDirectory implements AutoCloseable {
     lock.seek(0);
     lock.write(
         ByteBuffer.allocate(2 * Long.BYTES).putLong(number).putLong(~number).array());
-  }
-
-  /** Returns whether storage format 1 has flagged a damaged record, with a byte after the commit number. */
-  public boolean isDamaged() throws IOException {
-    return lock.length() > 2 * Long.BYTES;
-  }
-
-  public synchronized void noteDamage(boolean isDamaged) throws IOException {
-    if (isDamaged != isDamaged()) {
-      lock.setLength(2 * Long.BYTES + (isDamaged ? 1 : 0));
-    }
   }
 
   /** Makes the commit number and the names of new files durable. */

@@ -99,6 +99,7 @@ final class DirectoryMigration {
       // The previous release may need the space.
       try {
         directory.discardStore();
+        Files.delete(marker);
       } catch (IOException second) {
         e.addSuppressed(second);
       }

@@ -5,10 +5,10 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Records under numbers that outlive the process, and a loss of power. Used by one thread at a time, but for {@link #record}. */
+/** Numbered records that survive a crash and a power loss. One thread at a time uses a disk, apart from {@link #record}. */
 public interface Disk extends AutoCloseable {
 
-  /** Takes in one record. */
+  /** Receives one record. */
   @FunctionalInterface
   interface Reader {
     void record(long number, byte[] record) throws IOException;
@@ -17,11 +17,11 @@ public interface Disk extends AutoCloseable {
   /**
    * Reads all records, by ascending numbers.
    *
-   * @throws IOException where they cannot be read, or what the reader throws
+   * @throws IOException if they cannot be read, or if the reader throws it
    */
   void read(Reader reader) throws IOException;
 
-  /** Takes in the entry that a record has in the index, or else the record. */
+  /** Receives a record's index entry, or else the record. Only storage format 1 used the index. */
   interface IndexReader {
     /** False where the record is to be read all the same. */
     boolean entry(long number, byte[] entry) throws IOException;
@@ -37,7 +37,7 @@ public interface Disk extends AutoCloseable {
     read(reader::record);
   }
 
-  /** Whether {@link #record} may be called. Where not, all that a node holds stays in memory. */
+  /** Returns true if {@link #record} may be called. Otherwise the node keeps all records in memory. */
   default boolean hasRecords() {
     return false;
   }
@@ -57,7 +57,7 @@ public interface Disk extends AutoCloseable {
   void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException;
 
   /**
-   * As above, with entries for the index.
+   * Like the other method, with index entries. Only storage format 1 used the index.
    *
    * @param entries of records as they are before this commit: those that it writes or removes have none after it
    */
@@ -76,7 +76,7 @@ public interface Disk extends AutoCloseable {
     return false;
   }
 
-  /** Rises with each commit, also over starts; 0 where that is not known. */
+  /** Returns a number that rises with each commit, or 0 if that is unknown. Only the migration from storage format 1 uses it. */
   default long version() throws IOException {
     return 0;
   }

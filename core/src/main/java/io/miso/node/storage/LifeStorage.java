@@ -142,6 +142,16 @@ final class LifeStorage implements Durability {
   }
 
   @Override
+  public boolean isIncomplete() {
+    return storage.isIncomplete();
+  }
+
+  @Override
+  public void setComplete() {
+    storage.setComplete();
+  }
+
+  @Override
   public long lastStamp() {
     return lastStamp;
   }
@@ -253,7 +263,7 @@ final class LifeStorage implements Durability {
       } else if (state.exists()) {
         journal.countReplica();
       }
-      state.checkpointed(0, 0);
+      state.checkpointed(0, 0, 0);
     }
     for (int i = 0; i < changes.size(); i++) {
       CrdtHandle replica = taken.changed.get(i);

@@ -72,13 +72,15 @@ final class Recovery {
       replay(journal, life, next - 1);
     }
     Head head = stored.head();
+    boolean incomplete = !restored && (unnamedLoss || head.incomplete());
+    if (incomplete) {
+      LOG.error(
+          "the data directory is damaged, and this node cannot tell which CRDTs are missing or out of date. "
+              + "It writes under new replica ids, and serves a function only while a peer that has it is connected. "
+              + "To accept the loss instead, create an empty file miso.restored in the data directory and restart the node.");
+    }
     if (loss.isEmpty() && !restored && !unnamedLoss && next == head.firstEntry()) {
       return stored;
-    }
-    if (unnamedLoss) {
-      LOG.error(
-          "the data directory is damaged, and the node cannot tell which CRDTs are missing or out of date."
-              + " It writes under new replica ids, and serves data only while it can ask a peer.");
     }
     boolean wentBack = unnamedLoss || restored;
     Metadata recovered = new Metadata(
@@ -90,7 +92,7 @@ final class Recovery {
             head.births() + (wentBack ? LOST_BIRTHS + (fresh.low() & RANDOM_BIRTHS_MASK) : 0),
             head.stamp(),
             wentBack ? next : head.writersFrom(),
-            !restored && (unnamedLoss || head.incomplete())),
+            incomplete),
         wentBack
             ? node.toBuilder().clearStarts().setSessionsOver(Long.MAX_VALUE).build()
             : node,

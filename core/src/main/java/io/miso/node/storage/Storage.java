@@ -105,7 +105,7 @@ public final class Storage implements AutoCloseable {
   private final NodeRecords records;
   private final List<LifeStorage> lives = new CopyOnWriteArrayList<>();
   private final List<Left> left = new ArrayList<>();
-  private final KeptNode node;
+  private final StoredNode node;
 
   /** Is its own lock. */
   private final StoreWriter writer;
@@ -208,7 +208,7 @@ public final class Storage implements AutoCloseable {
     lives.add(life);
     try {
       loadEarlierLives();
-      this.node = new KeptNode(
+      this.node = new StoredNode(
           id,
           incarnation,
           life.births,
@@ -262,14 +262,14 @@ public final class Storage implements AutoCloseable {
   }
 
   /** Starts a new, empty life under another id. The previous life stays on disk until {@link #over}. */
-  public KeptNode startOver(NodeId fresh) {
+  public StoredNode startOver(NodeId fresh) {
     LifeStorage before = present();
     LifeStorage life = new LifeStorage(this, before.number + 1, fresh, 0, before.stamp());
     KnownNodes peers = records.peers();
     lives.add(life);
     records.setComplete();
     knowsMore();
-    return new KeptNode(
+    return new StoredNode(
         fresh,
         incarnation,
         life.births,
@@ -294,7 +294,7 @@ public final class Storage implements AutoCloseable {
   }
 
   /** Returns the node as it was at startup. */
-  public KeptNode node() {
+  public StoredNode node() {
     return node;
   }
 
@@ -441,12 +441,26 @@ public final class Storage implements AutoCloseable {
             Reason.UNAVAILABLE, "", "write rejected: this node cannot write to its disk: " + why));
   }
 
+  boolean isIncomplete() {
+    return records.isIncomplete();
+  }
+
+  void setComplete() {
+    records.setComplete();
+    commitSoon();
+  }
+
   KeyValueStore store() {
     return backend.store();
   }
 
   Journal journal() {
     return journal;
+  }
+
+  /** See {@link StoreWriter#repairEpoch}. */
+  int repairEpoch() {
+    return writer.repairEpoch();
   }
 
   /** See {@link Head#writersFrom}. */

@@ -1,4 +1,7 @@
-/** What a node keeps on disk (docs/adr/0022-durability.md). In: copies that changed. Out: word that they are on disk, and copies at a start or on demand. */
+/**
+ * What a node keeps on disk (docs/adr/0034-journal.md). In: replicas that changed. Out: notice that
+ * they are on disk, and checkpointed replicas at a start or on demand.
+ */
 @NullMarked
 package io.miso.node.storage;
 

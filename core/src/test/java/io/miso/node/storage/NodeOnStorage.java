@@ -25,6 +25,7 @@ final class NodeOnStorage {
 
   private record Timer(long atMs, long number, Runnable action) {}
 
+  final RecordedReplication replication = new RecordedReplication(true);
   final Storage storage;
   final SimulatedObjects objects;
 
@@ -39,7 +40,6 @@ final class NodeOnStorage {
 
   NodeOnStorage(Storage storage) {
     this.storage = storage;
-    RecordedReplication replication = new RecordedReplication(true);
     objects = new SimulatedObjects(
         TestNodes.settings(""),
         storage.node().births(),

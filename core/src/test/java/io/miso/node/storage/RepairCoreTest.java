@@ -12,7 +12,9 @@ import io.miso.crdt.ORSet;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.table.DamagedReplicaException;
 import io.miso.node.engine.table.StoredReplicas;
+import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -128,6 +130,24 @@ final class RepairCoreTest {
   }
 
   @Test
+  void unchangedReplica_isNotEvicted_untilItsDamagedCheckpointIsRewritten() throws IOException {
+    Disk mounted = disk.mount();
+    NodeOnStorage node = new NodeOnStorage(mounted);
+    node.objects.read(COUNTER, outcome -> {});
+    node.storage.commit();
+    flipValue(mounted, numberOf(KEYS.state(COUNTER)));
+    assertThatThrownBy(() -> node.stored().read(OBJECT, COUNTER.name()))
+        .isInstanceOf(DamagedReplicaException.class);
+
+    assertThat(node.stored().release(Objects.requireNonNull(node.objects.table().here(COUNTER))))
+        .isFalse();
+    node.idle();
+
+    assertThat(node.isInMemory(COUNTER)).isFalse();
+    assertThat(node.value(COUNTER)).isEqualTo(5);
+  }
+
+  @Test
   void lostJournalEntry_endsTheReplicaIdsAndSessions_butNotTheNodeId() throws IOException {
     Head head = Metadata.read(DiskStore.open(disk.mount())).head();
     Disk mounted = disk.mount();
@@ -142,6 +162,28 @@ final class RepairCoreTest {
     assertThat(node.stored().read(OBJECT, COUNTER.name()))
         .singleElement()
         .satisfies(saved -> assertThat(saved.replica()).isNull());
+  }
+
+  @Test
+  void afterUnnamedLoss_operationsNeedAPeer_untilAllHoldersHaveBeenInSync() throws IOException {
+    Disk mounted = disk.mount();
+    flipValue(
+        mounted,
+        numberOf(Keys.entry(Metadata.read(DiskStore.open(mounted)).head().firstEntry())));
+    NodeOnStorage node = new NodeOnStorage(mounted);
+    List<Outcome> outcomes = new ArrayList<>();
+
+    node.objects.read(RECENT, outcomes::add);
+    node.replication.holders = new Holders(true, List.of(), List.of(TestNodes.id(2)));
+    node.objects.read(COUNTER, outcomes::add);
+    node.pass(10_000);
+
+    assertThat(outcomes).hasExactlyElementsOfTypes(Outcome.Refused.class, Outcome.Done.class);
+    assertThat(node.storage.damage().incomplete()).isTrue();
+
+    node.replication.holdersInSync = true;
+    node.pass(10_000);
+    assertThat(new NodeOnStorage(disk.mount()).storage.damage()).isEqualTo(Storage.Damage.NONE);
   }
 
   private long numberOf(byte[] key) throws IOException {

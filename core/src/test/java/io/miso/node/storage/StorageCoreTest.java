@@ -62,7 +62,7 @@ final class StorageCoreTest {
       this(storage, storage.node());
     }
 
-    Node(Storage storage, KeptNode kept) {
+    Node(Storage storage, StoredNode kept) {
       this.storage = storage;
       objects = new SimulatedObjects(
           TestNodes.settings(""),
@@ -133,7 +133,7 @@ final class StorageCoreTest {
     first.commit();
 
     assertThat(new Node(disk).storage.node().known()).isEqualTo(known);
-    KeptNode third = new Node(disk).storage.node();
+    StoredNode third = new Node(disk).storage.node();
 
     assertThat(third.known()).isEqualTo(known);
     assertThat(third.absentHours()).containsExactly(Map.entry(TestNodes.id(9), 5));

@@ -40,6 +40,17 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
               + ")",
           "free disk space or make the directory writable; the node then resumes automatically"));
     }
+    if (storage.getIncomplete()) {
+      return List.of(
+          CHECK.fault(
+              "damage in " + directory + " has cost data that the node cannot name",
+              "keep the node connected to its peers for 15 minutes. Without peers, restore a backup, or accept the loss: create an empty file miso.restored in the directory and restart the node"));
+    }
+    if (storage.getDamagedCrdts() > 0) {
+      return List.of(CHECK.fault(
+          "damaged CRDTs in " + directory + ": " + storage.getDamagedCrdts(),
+          "connect a peer that has them, or delete them; miso status names them. Check the disk"));
+    }
     Path path = Path.of(directory);
     return List.of(
         isHere && Files.isDirectory(path)

@@ -32,6 +32,9 @@ record StatusObject(StatusResponse status) {
     storage.put("mode", status.getStorage().getMode());
     storage.put("directory", status.getStorage().getDirectory());
     storage.put("fault", status.getStorage().getFault());
+    storage.put("damagedCrdts", status.getStorage().getDamagedCrdts());
+    storage.put("damaged", status.getStorage().getDamagedList());
+    storage.put("incomplete", status.getStorage().getIncomplete());
     return storage;
   }
 

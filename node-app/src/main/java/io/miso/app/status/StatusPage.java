@@ -65,7 +65,22 @@ public record StatusPage(StatusResponse status) {
     }
     String fault = storage.getFault();
     return storage.getMode() + " in " + storage.getDirectory()
-        + (fault.isEmpty() ? "" : ", CANNOT BE WRITTEN, so this node rejects changes: " + fault);
+        + (fault.isEmpty() ? "" : ", CANNOT BE WRITTEN, so this node rejects changes: " + fault)
+        + damage(storage);
+  }
+
+  private static String damage(StorageStatus storage) {
+    StringBuilder text = new StringBuilder();
+    if (storage.getIncomplete()) {
+      text.append(
+          ", INCOMPLETE after damage, so this node serves only what it can check with a peer (miso doctor says what to do)");
+    }
+    if (storage.getDamagedCrdts() > 0) {
+      text.append(", DAMAGED CRDTs: ").append(storage.getDamagedCrdts()).append(" (");
+      text.append(String.join("; ", storage.getDamagedList()));
+      text.append(storage.getDamagedCrdts() > storage.getDamagedCount() ? "; ...)" : ")");
+    }
+    return text.toString();
   }
 
   /** Empty from a node of an earlier release, and where all is as on a machine of one's own. */

@@ -32,6 +32,9 @@ public abstract class CheckpointState {
 
   private long indexedDueMs;
 
+  /** Counts the repairs of the store before the checkpoint was last read or written. */
+  private int repairEpoch;
+
   CheckpointState() {}
 
   /**
@@ -39,7 +42,8 @@ public abstract class CheckpointState {
    *
    * @param version the replica's version if the checkpoint is indexed; otherwise 0
    */
-  public final void loaded(long version, long dueMs) {
+  public final void loaded(long version, long dueMs, int epoch) {
+    repairEpoch = epoch;
     exists = true;
     indexedDueMs = dueMs;
     indexedVersion = version;
@@ -71,11 +75,11 @@ public abstract class CheckpointState {
   }
 
   /** Notes that a checkpoint of the durable state is on disk. The parameters are those of {@link #loaded}. */
-  public final void checkpointed(long version, long dueMs) {
+  public final void checkpointed(long version, long dueMs, int epoch) {
     neededEntry = 0;
     delta = null;
     replaced = false;
-    loaded(version, dueMs);
+    loaded(version, dueMs, epoch);
   }
 
   /** Returns true if an indexed checkpoint has this state. */
@@ -93,6 +97,10 @@ public abstract class CheckpointState {
 
   public final boolean isReleased() {
     return released;
+  }
+
+  public final int repairEpoch() {
+    return repairEpoch;
   }
 
   public final boolean exists() {

@@ -86,6 +86,14 @@ public interface Durability extends HybridClock.HighWater {
     return Optional.empty();
   }
 
+  /** Returns true if damage has cost data that storage cannot name. Any CRDT may then be missing or out of date. */
+  default boolean isIncomplete() {
+    return false;
+  }
+
+  /** Reports that peers have supplied everything that storage may have lost. */
+  default void setComplete() {}
+
   /** Returns the highest timestamp from before this life or start; 0 if there is none. */
   default long lastStamp() {
     return 0;

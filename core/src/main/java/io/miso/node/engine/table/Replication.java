@@ -78,6 +78,11 @@ public interface Replication {
     return holders(function).holding().isEmpty();
   }
 
+  /** Returns true if a peer that holds the function is connected. */
+  default boolean canAskHolder(String function) {
+    return !holders(function).holding().isEmpty();
+  }
+
   /** Who else has a function, as this node knows it now. */
   Holders holders(String function);
 }

@@ -209,6 +209,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   private void tick(PeerTable table) {
     peer.tick(now());
+    table.setConnected(peer.identity().id(), peer.connectedForMs(now()) > 0);
     table.setInSync(peer.identity().id(), peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
   }
 

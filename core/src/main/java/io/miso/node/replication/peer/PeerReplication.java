@@ -168,6 +168,11 @@ public final class PeerReplication implements Replication {
     return table.inSync.containsAll(directory.view().holdingPeers(function));
   }
 
+  @Override
+  public boolean canAskHolder(String function) {
+    return directory.view().holdingPeers(function).stream().anyMatch(table.connected::contains);
+  }
+
   /** The peers this node knows, for status. */
   public PeerTable table() {
     return table;
@@ -180,6 +185,7 @@ public final class PeerReplication implements Replication {
     private final ConcurrentHashMap<NodeId, Mailbox<PeerCore.Command>> peers =
         new ConcurrentHashMap<>();
     private final ConcurrentHashMap<NodeId, PeerIdentity> identities = new ConcurrentHashMap<>();
+    private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
 
     /** Cached, because every write reads it. */
@@ -234,6 +240,14 @@ public final class PeerReplication implements Replication {
       hasLegacyExpiry = !identities.values().stream().allMatch(PeerIdentity::knowsWriteTimes);
     }
 
+    void setConnected(NodeId node, boolean isConnected) {
+      if (isConnected) {
+        connected.add(node);
+      } else {
+        connected.remove(node);
+      }
+    }
+
     void setInSync(NodeId node, boolean isInSync) {
       if (isInSync) {
         inSync.add(node);
@@ -245,6 +259,7 @@ public final class PeerReplication implements Replication {
     @Nullable
     Mailbox<PeerCore.Command> remove(NodeId node) {
       identities.remove(node);
+      connected.remove(node);
       inSync.remove(node);
       identitiesChanged();
       return peers.remove(node);

@@ -9,16 +9,16 @@ import io.miso.node.identity.NodeId;
 import java.util.Map;
 
 /**
- * A node under one id, with what it has of itself from before.
+ * A node under one id, as it begins: with what storage has of it, or empty.
  *
- * @param incarnation counts its starts under that id
- * @param births gives out its replica ids
- * @param known what it knew of other nodes
- * @param absentHours for how long it had heard nothing of some of them
- * @param peers where some of them were
- * @param copies what it held
+ * @param incarnation rises with each start
+ * @param births allocates its replica ids
+ * @param known its membership table
+ * @param absentHours for how long some nodes have been offline
+ * @param peers the addresses of some peers
+ * @param copies the replicas that have to be in memory, and the functions that have others
  */
-public record KeptNode(
+public record StoredNode(
     NodeId id,
     long incarnation,
     Births births,
@@ -28,9 +28,9 @@ public record KeptNode(
     KnownNodes peers,
     SavedCopies copies) {
 
-  /** A node that has nothing from before, and keeps nothing. */
-  public static KeptNode inMemory(NodeId id) {
-    return new KeptNode(
+  /** Returns a new node without storage. */
+  public static StoredNode inMemory(NodeId id) {
+    return new StoredNode(
         id,
         1,
         new Births(id),
