@@ -9,6 +9,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.Packing;
 import io.miso.node.replication.outbox.Packing.Outgoing;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,9 @@ public final class RestoreExchange {
   /** Of one answer; a frame of a small node is smaller. */
   private static final long MOST_BYTES = 1 << 20;
 
+  /** Beyond this many open questions, {@link #forgetOverdue} gives up on a slow peer. */
+  public static final int MAX_OVERDUE = 2_000;
+
   private record Question(ObjectKey object, String name, Consumer<Boolean> answered) {
     private boolean covers(CrdtKey key) {
       return key.object().equals(object) && (name.isEmpty() || key.name().equals(name));
@@ -39,6 +43,11 @@ public final class RestoreExchange {
 
   private final Map<Long, Question> open = new TreeMap<>();
   private long lastRequest;
+
+  /** The last request at the previous check, and the time of that check. */
+  private long checkedRequest;
+
+  private long checkedAtMs;
 
   /**
    * The frame that asks.
@@ -70,6 +79,31 @@ public final class RestoreExchange {
   /** Whether the peer has not answered yet what it has of a CRDT. */
   public boolean isAsked(CrdtKey key) {
     return open.values().stream().anyMatch(question -> question.covers(key));
+  }
+
+  /**
+   * Answers the oldest questions about single names with "nothing", if too many are open although
+   * their callers have timed out. Otherwise a slow peer would cost memory for every new name. A late
+   * answer is still joined.
+   */
+  public void forgetOverdue(long nowMs, long timeoutMs) {
+    if (nowMs - checkedAtMs < timeoutMs) {
+      return;
+    }
+    for (Iterator<Map.Entry<Long, Question>> all = open.entrySet().iterator();
+        all.hasNext() && open.size() > MAX_OVERDUE; ) {
+      Map.Entry<Long, Question> oldest = all.next();
+      Question question = oldest.getValue();
+      if (oldest.getKey() > checkedRequest) {
+        break;
+      }
+      if (!question.name().isEmpty()) {
+        all.remove();
+        question.answered().accept(false);
+      }
+    }
+    checkedRequest = lastRequest;
+    checkedAtMs = nowMs;
   }
 
   public void streamLost() {

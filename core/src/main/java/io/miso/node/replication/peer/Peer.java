@@ -98,6 +98,7 @@ public final class Peer {
   private final AntiEntropy antiEntropy;
   private final RestoreExchange restores = new RestoreExchange();
   private final RightsExchange rights = new RightsExchange();
+  private final long restoreTimeoutMs;
   private final RowExchange rows;
   private final TheirRow theirRow;
   private PeerIdentity identity;
@@ -113,6 +114,7 @@ public final class Peer {
       Effects effects) {
     NodeSettings.Replication replication = settings.replication();
     this.identity = identity;
+    this.restoreTimeoutMs = settings.restore().timeout().toMillis();
     this.theirRow = new TheirRow(view);
     this.rows = new RowExchange(settings, view, identity.rowReceiver());
     this.copies = copies;
@@ -415,6 +417,7 @@ public final class Peer {
   /** The heartbeat is due. The stream of a peer that was silent for too long is taken for broken instead, which leads to a new one. */
   public void tick(long nowMs) {
     outbox.shed(copies::isHere);
+    restores.forgetOverdue(nowMs, restoreTimeoutMs);
     StreamLink open = stream.link();
     if (open == null) {
       if (stream.isNextMissing(nowMs)) {
