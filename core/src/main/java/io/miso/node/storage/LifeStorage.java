@@ -44,6 +44,7 @@ final class LifeStorage implements Durability {
   private final Storage storage;
   private final Journal journal;
   private final DirtyReplicas dirty = new DirtyReplicas();
+  private final CommitPrefetcher prefetcher = new CommitPrefetcher();
   private final long lastStamp;
   private final AtomicLong stamp;
 
@@ -190,8 +191,9 @@ final class LifeStorage implements Durability {
       queuedChanges = 0;
     }
     changes = new ArrayList<>(taken.changed.size());
-    for (CrdtHandle replica : taken.changed) {
-      changes.add(replica.takeUnsaved());
+    for (int i = 0; i < taken.changed.size(); i++) {
+      prefetcher.beforeTaking(taken.changed, i);
+      changes.add(taken.changed.get(i).takeUnsaved());
     }
   }
 
@@ -200,9 +202,10 @@ final class LifeStorage implements Durability {
     // Removals come first, because a new replica may have the same key.
     stageRemovals(entry, write);
     for (int i = 0; i < changes.size(); i++) {
+      prefetcher.beforeEncoding(taken.changed, changes, i);
       CrdtHandle replica = taken.changed.get(i);
       Published published = changes.get(i).published();
-      if (isRecorded(replica, published)) {
+      if (isRecorded(replica, changes.get(i))) {
         Crdt<?> delta = changes.get(i).delta();
         entry.add(
             number,
@@ -244,9 +247,8 @@ final class LifeStorage implements Durability {
     write.whenWritten(() -> index.repaired(changed.repaired()));
   }
 
-  private static boolean isRecorded(CrdtHandle replica, Published published) {
-    return published.version() != replica.durable().version()
-        && !replica.checkpointState().isReleased();
+  private static boolean isRecorded(CrdtHandle replica, Unsaved.Change change) {
+    return change.isNewVersion() && !replica.checkpointState().isReleased();
   }
 
   /** Sessions survive a restart only in mode {@code sync}. */
@@ -268,7 +270,7 @@ final class LifeStorage implements Durability {
     for (int i = 0; i < changes.size(); i++) {
       CrdtHandle replica = taken.changed.get(i);
       Unsaved.Change change = changes.get(i);
-      if (isRecorded(replica, change.published())) {
+      if (isRecorded(replica, change)) {
         journaled(replica, change, position);
       }
       replica.saved(change.published());

@@ -167,6 +167,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   }
 
   public final void saved(Published latest) {
+    requireNonNull(unsaved).savedVersion = latest.version();
     durable = latest;
     notifyDigests();
     if (durability().isStrict()) {

@@ -28,8 +28,9 @@ public final class Unsaved extends CheckpointState {
    *
    * @param published the replica's durable state after the commit
    * @param delta leads there from the previous durable state; null if the whole state is written
+   * @param isNewVersion false if there is nothing to write
    */
-  public record Change(Published published, @Nullable Crdt<?> delta) {}
+  public record Change(Published published, @Nullable Crdt<?> delta, boolean isNewVersion) {}
 
   // Each replica has an instance, so the atomic fields are not separate objects.
   private static final AtomicIntegerFieldUpdater<Unsaved> QUEUED =
@@ -41,10 +42,14 @@ public final class Unsaved extends CheckpointState {
   private volatile @Nullable Collected collected;
   private volatile boolean collects;
 
+  /** The version of the durable state, which would be a cache miss away. Only the thread that commits uses it. */
+  long savedVersion;
+
   final Durability durability;
 
   Unsaved(Durability durability, Published saved) {
     this.durability = durability;
+    this.savedVersion = saved.version();
     this.collects = saved.weight() > MAX_SMALL_WEIGHT;
   }
 
@@ -80,14 +85,13 @@ public final class Unsaved extends CheckpointState {
       // The latest state may differ in its fetch status, without a new version.
       Published reached =
           changes.latest().version() == latest.version() ? latest : changes.latest();
-      long saved = replica.durable().version();
-      if (changes.versions().from() <= saved
-          && reached.version() > saved
+      if (changes.versions().from() <= savedVersion
+          && reached.version() > savedVersion
           && 2 * changes.delta().weight() < weight) {
-        return new Change(reached, changes.delta());
+        return new Change(reached, changes.delta(), true);
       }
     }
-    return new Change(latest, null);
+    return new Change(latest, null, latest.version() != savedVersion);
   }
 
   private static Collected join(@Nullable Collected before, Collected next) {

@@ -1,0 +1,57 @@
+package io.miso.node.storage;
+
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Unsaved;
+import java.util.List;
+
+/**
+ * Loads the next replicas of a commit into the CPU's cache. With many replicas a commit mostly waits
+ * for memory. Following the references of a whole group, one level at a time, makes the waits overlap.
+ */
+final class CommitPrefetcher {
+  private static final int GROUP = 64;
+
+  /** Receives the loaded values, so that the compiler cannot remove the loads. */
+  @SuppressWarnings("UnusedVariable")
+  private long sink;
+
+  /** Prefetches what {@link CrdtHandle#takeUnsaved} reads, if a group begins at the index. */
+  void beforeTaking(List<CrdtHandle> replicas, int index) {
+    if (index % GROUP != 0) {
+      return;
+    }
+    int end = Math.min(replicas.size(), index + GROUP);
+    long sum = 0;
+    for (int i = index; i < end; i++) {
+      sum += replicas.get(i).checkpointState().lastEntry() + replicas.get(i).published().version();
+    }
+    for (int i = index; i < end; i++) {
+      sum += replicas.get(i).published().weight();
+    }
+    sink = sum;
+  }
+
+  /** Prefetches what a journal record is made of, if a group begins at the index. */
+  void beforeEncoding(List<CrdtHandle> replicas, List<Unsaved.Change> changes, int index) {
+    if (index % GROUP != 0) {
+      return;
+    }
+    int end = Math.min(replicas.size(), index + GROUP);
+    long sum = 0;
+    for (int i = index; i < end; i++) {
+      sum += replicas.get(i).checkpointState().lastEntry() + replicas.get(i).key().type().number();
+    }
+    for (int i = index; i < end; i++) {
+      sum += replicas.get(i).key().name().length();
+    }
+    for (int i = index; i < end; i++) {
+      ReplicaId writer = changes.get(i).published().replica();
+      sum += writer == null ? 0 : writer.birth();
+    }
+    for (int i = index; i < end; i++) {
+      sum += changes.get(i).published().weight();
+    }
+    sink = sum;
+  }
+}
