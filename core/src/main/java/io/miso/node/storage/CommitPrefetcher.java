@@ -24,7 +24,8 @@ final class CommitPrefetcher {
     int end = Math.min(replicas.size(), index + GROUP);
     long sum = 0;
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).checkpointState().lastEntry() + replicas.get(i).published().version();
+      sum += replicas.get(i).checkpointState().lastEntry()
+          + replicas.get(i).published().version();
     }
     for (int i = index; i < end; i++) {
       sum += replicas.get(i).published().weight();
@@ -40,7 +41,8 @@ final class CommitPrefetcher {
     int end = Math.min(replicas.size(), index + GROUP);
     long sum = 0;
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).checkpointState().lastEntry() + replicas.get(i).key().type().number();
+      sum += replicas.get(i).checkpointState().lastEntry()
+          + replicas.get(i).key().type().number();
     }
     for (int i = index; i < end; i++) {
       sum += replicas.get(i).key().name().length();

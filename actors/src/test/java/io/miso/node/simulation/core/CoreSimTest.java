@@ -49,21 +49,21 @@ final class CoreSimTest {
   /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
   private static final Map<Class<?>, Integer> KNOWN_SEEDS = Map.of(
       BrokenCores.RawClocks.class,
-      8,
+      23,
       BrokenCores.GoneByAge.class,
       134,
       BrokenCores.EndlessCopies.class,
       15,
       BrokenCores.ForgetfulDisk.class,
-      68,
+      86,
       BrokenCores.TrustedBackup.class,
       24,
       BrokenCores.LostResend.class,
       7,
       BrokenCores.HastyReturn.class,
-      16,
+      37,
       BrokenCores.OtherSettings.class,
-      10);
+      20);
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;

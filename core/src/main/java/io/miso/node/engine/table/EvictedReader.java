@@ -16,7 +16,7 @@ record EvictedReader(StoredReplicas stored, FunctionReplicas function) {
 
   /** Reads the replicas of all types under a name. They stay evicted. */
   StoredName read(ObjectKey object, String name) {
-    if (function.evicted.types().isEmpty()) {
+    if (function.evicted.types().isEmpty() || !stored.mayContain(object, name)) {
       return StoredName.NONE;
     }
     // Before the read, because a replica stops being hidden as soon as its checkpoint is removed.
