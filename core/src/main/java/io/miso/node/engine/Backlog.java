@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.StoredName;
+import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.runtime.Mailbox;
@@ -294,9 +295,11 @@ final class Backlog {
               var unused = packed.published().state();
               return new Loaded(0, StoredName.NONE);
             }
+            StoredReplicas stored = shard.scope.durability().stored();
+            boolean isNew = needsCount && !stored.mayContain(object.key(), name);
             return new Loaded(
-                needsCount ? shard.scope.durability().stored().count(object.key()) : 0,
-                shard.scope.table().read(object.key(), name));
+                needsCount ? stored.count(object.key()) : 0,
+                isNew ? StoredName.NONE : shard.scope.table().read(object.key(), name));
           },
           loaded -> {
             object.countEvicted(loaded.evicted());

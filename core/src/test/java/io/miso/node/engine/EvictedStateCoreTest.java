@@ -147,7 +147,7 @@ final class EvictedStateCoreTest {
   }
 
   @Test
-  void newName_needsNoDiskRead() {
+  void newName_isNotLookedUpOnDisk() {
     node.increment(counter("old"));
     evictAll();
 
