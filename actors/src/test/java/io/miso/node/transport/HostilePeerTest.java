@@ -186,6 +186,7 @@ final class HostilePeerTest {
       neighbourIsServed();
     }
 
+    log.await("is unreachable");
     assertThat(log.lines()).noneMatch(line -> !line.startsWith("INFO"));
   }
 
@@ -247,6 +248,8 @@ final class HostilePeerTest {
       log.await("have the same name");
     }
 
+    // The node logs the disconnection later, and the next test would count that line.
+    log.await("is unreachable");
     assertThat(log.about("have the same name")).hasSize(1);
   }
 
