@@ -23,6 +23,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,6 +129,7 @@ final class KubernetesFinderTest {
 
   /** The server replaces the token when it is asked for the first time, as Kubernetes does every hour. */
   @Test
+  @Tag("long")
   void tokenThatIsReplaced_isTheOneThatIsUsedNext() throws Exception {
     replaced = "the-next-token";
 

@@ -44,6 +44,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -364,6 +365,7 @@ class CertificatesTest {
 
   /** All have the third as their seed, which stays away. */
   @Test
+  @Tag("long")
   void nodesThatStartAgain_meet_withNothingElseToReach() throws Exception {
     Path third = files(authority, "seed");
     Path[] files = {first, second, third};

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -68,6 +69,7 @@ final class SessionLimitsTest {
   /** The stream of whoever goes beyond it ends. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("edges")
+  @Tag("long")
   void limitOfAStream_isExact_namesItsSetting_andIsCounted(
       String what, Limit limit, String value, int taken, Behaviour behaviour) throws Exception {
     LimitEdge.assertExact(limit, value, taken, (node, i) -> {

@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -66,6 +67,7 @@ final class HostileAcceptorTest {
 
   @ParameterizedTest
   @EnumSource(Manner.class)
+  @Tag("long")
   void seedThatIsNoNode_isToldOfOnce_andTheNodeServesAndFindsOthers(Manner manner)
       throws Exception {
     CountDownLatch dialled = new CountDownLatch(DIALS);

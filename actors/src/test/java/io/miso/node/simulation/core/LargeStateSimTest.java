@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes with far more counters on disk than may wait for a peer. */
@@ -66,6 +67,7 @@ final class LargeStateSimTest {
   }
 
   @Test
+  @Tag("long")
   void peerWhoseMemoryIsTight_getsAllWithoutAnActor() {
     start(one);
     addToAll(one);

@@ -6,6 +6,7 @@ import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.settings.NodeSettings;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Large clusters of cores: whether they form and stay, and what that costs. {@code -Dmiso.nodes} takes another number. */
@@ -30,6 +31,7 @@ final class ManyNodesSimTest {
   }
 
   @Test
+  @Tag("long")
   void whatANodeSendsAtRest_growsNoFasterThanTheNumberOfItsPeers() {
     double few = bytesPerPeerAtRest(5);
     double many = bytesPerPeerAtRest(NODES);
