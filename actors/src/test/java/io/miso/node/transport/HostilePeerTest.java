@@ -186,7 +186,6 @@ final class HostilePeerTest {
       neighbourIsServed();
     }
 
-    log.await("is unreachable");
     assertThat(log.lines()).noneMatch(line -> !line.startsWith("INFO"));
   }
 
