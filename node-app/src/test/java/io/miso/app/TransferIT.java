@@ -106,6 +106,7 @@ final class TransferIT {
   }
 
   @Test
+  @Tag("long")
   void doctor_findsThatAPeerIsGone() throws Exception {
     try (DaemonCluster both = start(2, "both")) {
       MisoProcess.await(
