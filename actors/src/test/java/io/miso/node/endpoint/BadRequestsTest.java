@@ -130,6 +130,9 @@ final class BadRequestsTest {
         wrong("podName", REGISTER, REQUESTS.register().toBuilder().clearPodName()),
         wrong("podName", UNREGISTER, REQUESTS.unregister().toBuilder().clearPodName()),
         wrong("object.function", NODE_SERVICE + "List", ListRequest.newBuilder()),
+        wrong("limit", NODE_SERVICE + "List", list().setLimit(-1)),
+        wrong("after", NODE_SERVICE + "List", list().setAfter("a")),
+        wrong("names", NODE_SERVICE + "List", list().addNames("a").setLimit(1)),
         wrong("function", INTERVAL, SetReplicationIntervalRequest.newBuilder()),
         wrong("crdt.name", INTERVAL, interval().setCrdt(selector("", "PNCOUNTER"))),
         wrong("crdt.type", INTERVAL, interval().setCrdt(selector("x", ""))),
@@ -279,5 +282,9 @@ final class BadRequestsTest {
         .as("details of %s of %s", method, what)
         .extracting(violation -> violation.getField() + ": " + violation.getDescription())
         .containsExactly(status.getDescription());
+  }
+
+  private static ListRequest.Builder list() {
+    return ListRequest.newBuilder().setObject(ObjectAddress.newBuilder().setFunction("f"));
   }
 }

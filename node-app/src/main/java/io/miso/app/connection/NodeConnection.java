@@ -20,6 +20,7 @@ import io.miso.grpc.node.v1.StatusRequest;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoBuilder;
+import io.miso.sdk.MisoException;
 import io.miso.surroundings.Address;
 import io.miso.surroundings.Route;
 import io.miso.surroundings.TokenFile;
@@ -31,10 +32,11 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to a node, for questions that are no use of a function. */
@@ -106,20 +108,23 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
   }
 
   /**
-   * The objects of a function that have content, sorted by id.
+   * Returns the objects of a function that have content, sorted by id. The stream requests a page at a time.
    *
-   * @throws UserFailure where no answer comes
+   * @throws UserFailure if the node does not answer
    */
-  public List<ObjectEntry> objects(String function) {
-    List<ObjectEntry> objects = new ArrayList<>();
-    ListObjectsResponse part;
-    do {
-      String last = objects.isEmpty() ? "" : objects.get(objects.size() - 1).getObjectId();
-      part = ask(stub -> stub.listObjects(
-          ListObjectsRequest.newBuilder().setFunction(function).setAfter(last).build()));
-      objects.addAll(part.getObjectsList());
-    } while (part.getMore() && part.getObjectsCount() > 0);
-    return objects;
+  public Stream<ObjectEntry> objects(String function) {
+    return Stream.iterate(
+            objects(function, ""),
+            Objects::nonNull,
+            page -> page.getMore() && page.getObjectsCount() > 0
+                ? objects(function, page.getObjects(page.getObjectsCount() - 1).getObjectId())
+                : null)
+        .flatMap(page -> page.getObjectsList().stream());
+  }
+
+  private ListObjectsResponse objects(String function, String after) {
+    return ask(stub -> stub.listObjects(
+        ListObjectsRequest.newBuilder().setFunction(function).setAfter(after).build()));
   }
 
   /**
@@ -154,7 +159,10 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
   private UserFailure failure(StatusRuntimeException e) {
     Status.Code code = e.getStatus().getCode();
     return switch (code) {
-      case UNAVAILABLE -> noAnswer(address, e);
+      case UNAVAILABLE ->
+        answers(address)
+            ? new UserFailure(String.valueOf(e.getStatus().getDescription()), e)
+            : noAnswer(address, e);
       case DEADLINE_EXCEEDED ->
         new UserFailure(
             "the node at " + address + " did not answer within " + DEADLINE_SECONDS
@@ -173,6 +181,25 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
       default ->
         new UserFailure(address + " refused: " + code + ": " + e.getStatus().getDescription(), e);
     };
+  }
+
+  /** Explains a call that failed because the node is gone, or because it cannot serve this data, for example after damage. */
+  public static UserFailure unavailable(Address address, MisoException.Unavailable failure) {
+    return answers(address) ? UserFailure.from(failure) : noAnswer(address, failure);
+  }
+
+  /** Returns true if a node at this address responds to calls now. */
+  public static boolean answers(Address address) {
+    try (NodeConnection connection = new NodeConnection(address)) {
+      var unused = connection
+          .stub()
+          .withDeadlineAfter(LISTENER_LIMIT_MS, TimeUnit.MILLISECONDS)
+          .status(StatusRequest.getDefaultInstance());
+      return true;
+    } catch (StatusRuntimeException e) {
+      Status.Code code = e.getStatus().getCode();
+      return code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
+    }
   }
 
   /** Nothing listens there, or the name leads nowhere. */

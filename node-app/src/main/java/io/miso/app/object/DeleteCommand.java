@@ -58,7 +58,7 @@ public final class DeleteCommand implements Callable<Integer> {
   }
 
   private int all(FunctionObject object) {
-    object.entries();
+    object.awaitContent();
     int deleted = object.object().delete();
     return report(object.object(), List.of(Integer.toString(deleted)), "deleted", deleted);
   }

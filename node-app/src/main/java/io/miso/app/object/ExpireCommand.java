@@ -98,7 +98,7 @@ public final class ExpireCommand implements Callable<Integer> {
   }
 
   private int all(FunctionObject object, @Nullable End wanted) {
-    int there = object.entries().size();
+    int there = Math.toIntExact(object.entries().count());
     int crdts = wanted == null ? there : wanted.setOfAll(object.object());
     if (crdts == 0) {
       throw new UserFailure("this object of function '%s' has no CRDT that can expire on %s"

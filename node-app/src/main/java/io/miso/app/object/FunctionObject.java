@@ -1,6 +1,7 @@
 package io.miso.app.object;
 
 import io.miso.app.connection.NodeConnection;
+import io.miso.app.connection.ObjectNames;
 import io.miso.app.object.FunctionArguments.ObjectArguments;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.Launcher;
@@ -29,10 +30,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An object of a function on one node, for a person who does not say which type a name has. */
-record FunctionObject(Address address, StatefulObject object) {
+record FunctionObject(Address address, StatefulObject object, ObjectNames names) {
   /** A node that is new to the function is sent its states as soon as it is asked; this is how long to wait for them. */
   private static final Duration ARRIVAL_LIMIT = Duration.ofSeconds(1);
 
@@ -46,12 +48,13 @@ record FunctionObject(Address address, StatefulObject object) {
   static <T> T use(ObjectArguments arguments, Function<FunctionObject, T> use) {
     Address address = arguments.address();
     NodeConnection.requireListener(address);
-    try (Miso miso = NodeConnection.ofFunction(address, arguments.function).connect()) {
+    try (Miso miso = NodeConnection.ofFunction(address, arguments.function).connect();
+        NodeConnection node = new NodeConnection(address)) {
       @Nullable String id = arguments.object;
-      return use.apply(new FunctionObject(
-          address, id == null ? miso.statefulObject() : miso.statefulObject(id)));
+      StatefulObject object = id == null ? miso.statefulObject() : miso.statefulObject(id);
+      return use.apply(new FunctionObject(address, object, new ObjectNames(node, object)));
     } catch (MisoException.Unavailable e) {
-      throw NodeConnection.noAnswer(address, e);
+      throw NodeConnection.unavailable(address, e);
     } catch (MisoException e) {
       throw UserFailure.from(e);
     }
@@ -88,10 +91,15 @@ record FunctionObject(Address address, StatefulObject object) {
     return asked.or(() -> there.stream().findFirst());
   }
 
-  /** Everything in the object, by name. */
-  List<CrdtEntry> entries() {
-    await(() -> !object.list().isEmpty());
-    return object.list();
+  /** Returns all CRDTs of the object, sorted by name. */
+  Stream<CrdtEntry> entries() {
+    awaitContent();
+    return names.all();
+  }
+
+  /** Waits briefly for peers' states if the object is empty. */
+  void awaitContent() {
+    await(() -> !names.isEmpty());
   }
 
   /** The value at a place. It has to be there, unless somebody says its type: then it is what was never written. */
@@ -111,7 +119,7 @@ record FunctionObject(Address address, StatefulObject object) {
 
   /** A place to which something is to be written, whether it is there or not. */
   Place<?> toWrite(String name, PathOptions path) {
-    if (object.list().isEmpty() && path.type().isEmpty()) {
+    if (path.type().isEmpty() && names.isEmpty()) {
       await(() -> entry(name).isPresent());
     }
     return place(name, path);
@@ -164,7 +172,7 @@ record FunctionObject(Address address, StatefulObject object) {
   }
 
   private Optional<CrdtEntry> entry(String name) {
-    return object.list().stream().filter(entry -> entry.name().equals(name)).findFirst();
+    return names.find(Set.of(name)).stream().findFirst();
   }
 
   /** Waits for what other nodes may be sending; no node is waited for that works alone. */

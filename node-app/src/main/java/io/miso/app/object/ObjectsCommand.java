@@ -42,7 +42,7 @@ public final class ObjectsCommand implements Callable<Integer> {
 
   private List<ObjectEntry> objects(Address address) {
     try (NodeConnection connection = new NodeConnection(address)) {
-      return connection.objects(where.function);
+      return connection.objects(where.function).toList();
     }
   }
 

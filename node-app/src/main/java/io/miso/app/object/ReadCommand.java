@@ -73,7 +73,7 @@ public abstract class ReadCommand implements Callable<Integer> {
     }
 
     private int all(FunctionObject object) {
-      List<CrdtEntry> entries = object.entries();
+      List<CrdtEntry> entries = object.entries().toList();
       output.print(
           () -> table(object, entries),
           () -> entries.stream()

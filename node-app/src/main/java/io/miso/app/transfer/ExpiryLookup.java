@@ -1,8 +1,10 @@
 package io.miso.app.transfer;
 
+import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content;
 import io.miso.app.value.TypedPlace;
 import io.miso.sdk.Batch;
+import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
@@ -10,10 +12,10 @@ import io.miso.sdk.ORMap;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -28,12 +31,18 @@ import java.util.function.ToLongFunction;
  *
  * <p>A node returns no expiry time both for permanent data and for data that has expired. Each lookup therefore checks in the same batch whether the
  * data exists. A result has an entry only for existing data, and an empty time means that the data is permanent.
+ *
+ * @param find see {@link ObjectNames#find}
  */
-record ExpiryLookup(StatefulObject object) {
+record ExpiryLookup(StatefulObject object, Function<Set<String>, List<CrdtEntry>> find) {
   private static final long MAX_BATCH_BYTES = 1 << 20;
 
   /** Each subject takes two operations: one for its expiry time and one for its existence. */
   private static final int MAX_SUBJECTS = ObjectSnapshot.MAX_CRDTS / 2;
+
+  ExpiryLookup(ObjectNames names) {
+    this(names.object(), names::find);
+  }
 
   /** Returns the expiry times of the CRDTs that exist. */
   Map<String, Optional<Instant>> ofCrdts(Map<String, CrdtKind> kinds) {
@@ -51,7 +60,9 @@ record ExpiryLookup(StatefulObject object) {
     Map<String, CrdtKind> rest = new HashMap<>(kinds);
     rest.keySet().removeAll(found);
     if (!rest.isEmpty()) {
-      rest.keySet().retainAll(ObjectSnapshot.kinds(object, new ArrayList<>()).keySet());
+      rest.keySet()
+          .retainAll(
+              ObjectSnapshot.kinds(find.apply(rest.keySet()), unknown -> {}).keySet());
     }
     return rest;
   }

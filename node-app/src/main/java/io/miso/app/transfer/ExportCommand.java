@@ -76,7 +76,7 @@ public final class ExportCommand implements Callable<Integer> {
         return 0;
       }
     } catch (MisoException.Unavailable e) {
-      throw NodeConnection.noAnswer(address, e);
+      throw NodeConnection.unavailable(address, e);
     } catch (MisoException e) {
       throw UserFailure.from(e);
     } catch (IOException e) {

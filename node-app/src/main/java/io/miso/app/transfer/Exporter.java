@@ -1,6 +1,7 @@
 package io.miso.app.transfer;
 
 import io.miso.app.connection.NodeConnection;
+import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportWriter;
 import io.miso.app.process.Stopwatch;
@@ -9,16 +10,16 @@ import io.miso.app.terminal.ProgressLine;
 import io.miso.grpc.node.v1.ObjectEntry;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Miso;
+import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 
 /** Writes what functions have on a node. */
 final class Exporter {
@@ -86,13 +87,13 @@ final class Exporter {
         .ifPresent(doubt -> progress.note(
             "function '" + function + "' does not run on " + address + ", and " + doubt));
     try (Miso miso = open(address, function)) {
-      Stopwatch.await(ARRIVAL_LIMIT, () -> !node.objects(function).isEmpty());
-      List<ObjectEntry> objects = node.objects(function);
-      long all = objects.stream().mapToLong(ObjectEntry::getCrdts).sum();
+      Stopwatch.await(ARRIVAL_LIMIT, () -> node.objects(function).findAny().isPresent());
+      long all = node.objects(function).mapToLong(ObjectEntry::getCrdts).sum();
       long before = written;
       long omittedBefore = untold;
-      for (ObjectEntry object : objects) {
-        export(miso.statefulObject(object.getObjectId()));
+      for (Iterator<ObjectEntry> objects = node.objects(function).iterator(); objects.hasNext(); ) {
+        ObjectEntry object = objects.next();
+        export(new ObjectNames(node, miso.statefulObject(object.getObjectId())), object.getCrdts());
         progress.count(
             "exporting " + function + ":", Math.min(all, written - before), Math.max(1, all));
       }
@@ -101,31 +102,52 @@ final class Exporter {
     }
   }
 
-  private void export(StatefulObject object) throws IOException {
-    List<CrdtEntry> unknown = new ArrayList<>();
-    SortedMap<String, CrdtKind> kinds = ObjectSnapshot.kinds(object, unknown);
-    for (CrdtEntry entry : unknown) {
-      leaveOut(object, entry.name(), "this release does not know the type " + entry.type());
-    }
-    if (kinds.size() > ObjectSnapshot.MAX_CRDTS) {
+  private void export(ObjectNames names, int crdts) throws IOException {
+    StatefulObject object = names.object();
+    if (crdts > ObjectSnapshot.MAX_CRDTS) {
       progress.note("object '" + object.id() + "' of '" + object.function() + "' has "
-          + kinds.size() + " CRDTs, too many for one snapshot: each group of "
+          + crdts + " CRDTs, too many for one snapshot: each group of "
           + ObjectSnapshot.MAX_CRDTS + " is read at a different time");
     }
-    Map<String, CrdtKind> part = new LinkedHashMap<>();
-    for (Map.Entry<String, CrdtKind> each : kinds.entrySet()) {
-      part.put(each.getKey(), each.getValue());
-      if (part.size() == ObjectSnapshot.MAX_CRDTS) {
-        write(object, part);
-        part.clear();
+    List<CrdtEntry> group = new ArrayList<>();
+    for (Iterator<CrdtEntry> all = names.all().iterator(); all.hasNext(); ) {
+      CrdtEntry entry = all.next();
+      if (group.size() >= ObjectSnapshot.MAX_CRDTS
+          && !entry.name().equals(group.get(group.size() - 1).name())) {
+        write(names, group);
+        group.clear();
       }
+      group.add(entry);
     }
-    write(object, part);
+    write(names, group);
   }
 
-  private void write(StatefulObject object, Map<String, CrdtKind> kinds) throws IOException {
+  /** A damaged CRDT fails the read of its whole group. The group is then halved until that CRDT is alone. */
+  private void write(ObjectNames names, List<CrdtEntry> group) throws IOException {
+    long before = written + untold;
+    try {
+      writeSnapshot(names, group);
+    } catch (MisoException.Unavailable e) {
+      if (written + untold > before || !NodeConnection.answers(address)) {
+        throw e;
+      }
+      if (group.size() == 1) {
+        leaveOut(names.object(), group.get(0).name(), String.valueOf(e.getMessage()));
+      } else {
+        write(names, group.subList(0, group.size() / 2));
+        write(names, group.subList(group.size() / 2, group.size()));
+      }
+    }
+  }
+
+  private void writeSnapshot(ObjectNames names, List<CrdtEntry> group) throws IOException {
+    StatefulObject object = names.object();
+    Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(
+        group,
+        unknown -> leaveOut(
+            object, unknown.name(), "this release does not know the type " + unknown.type()));
     long before = alone;
-    ObjectSnapshot.read(object, kinds, (name, kind, reading) -> {
+    ObjectSnapshot.read(new ExpiryLookup(names), kinds, (name, kind, reading) -> {
       if (reading instanceof ObjectSnapshot.Reading.Shown shown) {
         writer.write(new ExportedCrdt(
             0, object.function(), object.id(), name, kind, shown.content(), shown.expiry()));

@@ -1,5 +1,7 @@
 package io.miso.app.transfer;
 
+import io.miso.app.connection.NodeConnection;
+import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportReader;
 import io.miso.app.terminal.ProgressLine;
@@ -26,10 +28,12 @@ record Importer(
     ImportTally tally = new ImportTally();
     ExportedCrdt next = reader.next();
     while (next != null) {
-      try (Miso miso = Exporter.open(address, next.function())) {
+      try (Miso miso = Exporter.open(address, next.function());
+          NodeConnection node = new NodeConnection(address)) {
         String function = next.function();
         while (next != null && next.function().equals(function)) {
-          next = object(miso, next, reader, tally, all);
+          next = object(
+              new ObjectNames(node, miso.statefulObject(next.object())), next, reader, tally, all);
         }
       }
     }
@@ -39,10 +43,9 @@ record Importer(
 
   /** Answers the first CRDT of the next object. */
   private @Nullable ExportedCrdt object(
-      Miso miso, ExportedCrdt first, ExportReader reader, ImportTally tally, long all)
+      ObjectNames stored, ExportedCrdt first, ExportReader reader, ImportTally tally, long all)
       throws IOException {
-    ObjectImport object = new ObjectImport(
-        miso.statefulObject(first.object()), choice, tally, progress::note, planned);
+    ObjectImport object = new ObjectImport(stored, choice, tally, progress::note, planned);
     ExportedCrdt next = first;
     while (next != null && next.isOfObject(first)) {
       object.add(next);

@@ -1,12 +1,12 @@
 package io.miso.app.transfer;
 
+import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.Expiry;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.transfer.ObjectSnapshot.Reading.Shown;
-import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Brings one object to what a file says of it, some CRDTs at a time. */
@@ -41,8 +43,11 @@ final class ObjectImport {
   private final ImportTally tally;
   private final Consumer<String> notes;
   private final Consumer<String> planned;
-  private final Map<String, CrdtKind> kinds;
-  private final Set<String> names = new HashSet<>();
+  private final ObjectNames stored;
+
+  /** The names that an exact import has yet to find in the file. */
+  private final Set<String> surplus = new LinkedHashSet<>();
+
   private final List<ExportedCrdt> waiting = new ArrayList<>();
   private final Set<String> refused = new HashSet<>();
   private long bytes;
@@ -54,23 +59,24 @@ final class ObjectImport {
    * @param planned told what a dry run would change
    */
   ObjectImport(
-      StatefulObject object,
+      ObjectNames stored,
       Choice choice,
       ImportTally tally,
       Consumer<String> notes,
       Consumer<String> planned) {
-    this.object = object;
+    this.stored = stored;
+    this.object = stored.object();
     this.choice = choice;
     this.tally = tally;
     this.notes = notes;
     this.planned = planned;
-    List<CrdtEntry> unknown = new ArrayList<>();
-    this.kinds = ObjectSnapshot.kinds(object, unknown);
-    if (choice.isExact() && !unknown.isEmpty()) {
-      throw new UserFailure("cannot compare " + place(unknown.get(0).name())
-          + " with the file: this release does not know the type "
-          + unknown.get(0).type()
-          + ". Use the command line of the node's release");
+    if (choice.isExact()) {
+      surplus.addAll(ObjectSnapshot.kinds(stored.all().toList(), unknown -> {
+            throw new UserFailure("cannot compare " + place(unknown.name())
+                + " with the file: this release does not know the type " + unknown.type()
+                + ". Use the command line of the node's release");
+          })
+          .keySet());
     }
   }
 
@@ -84,26 +90,20 @@ final class ObjectImport {
     ExportedCrdt crdt = unexpired.get();
     waiting.add(crdt);
     bytes += Weight.of(crdt.content());
-    if (choice.isExact()) {
-      names.add(crdt.name());
-    }
+    surplus.remove(crdt.name());
     if (waiting.size() == MOST_AT_ONCE || bytes > MOST_BYTES_AT_ONCE) {
       apply();
     }
   }
 
-  /** The file has no more of the object. */
+  /** Completes the import after the object's last line. */
   void end() throws IOException {
     apply();
-    if (choice.isExact()) {
-      for (String name : kinds.keySet()) {
-        if (!names.contains(name)) {
-          delete(name);
-          tally.deleted++;
-          if (choice.isDryRun()) {
-            planned.accept("delete " + place(name));
-          }
-        }
+    for (String name : surplus) {
+      delete(name);
+      tally.deleted++;
+      if (choice.isDryRun()) {
+        planned.accept("delete " + place(name));
       }
     }
   }
@@ -157,6 +157,9 @@ final class ObjectImport {
 
   /** What is there of the CRDTs that wait, without those that are deleted or refused for their type. */
   private Map<String, Shown> present() throws IOException {
+    Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(
+        stored.find(waiting.stream().map(ExportedCrdt::name).collect(Collectors.toSet())),
+        unknown -> {});
     Map<String, CrdtKind> reading = new LinkedHashMap<>();
     Map<String, ExportedCrdt> crdts = new HashMap<>();
     for (ExportedCrdt crdt : waiting) {
@@ -174,7 +177,7 @@ final class ObjectImport {
       }
     }
     Map<String, Shown> present = new HashMap<>();
-    ObjectSnapshot.read(object, reading, (name, kind, shown) -> {
+    ObjectSnapshot.read(new ExpiryLookup(stored), reading, (name, kind, shown) -> {
       if (shown instanceof Shown content) {
         present.put(name, content);
       } else if (shown instanceof ObjectSnapshot.Reading.Untold untold) {

@@ -23,9 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Reads CRDTs of an object together, so that what others change in one batch is read as a whole. */
 final class ObjectSnapshot {
@@ -55,16 +54,16 @@ final class ObjectSnapshot {
     record Untold(String reason) implements Reading {}
   }
 
-  /** The types of the names that have content, sorted by name; what is of a type that is not known here is left to the caller. */
-  static SortedMap<String, CrdtKind> kinds(StatefulObject object, List<CrdtEntry> unknown) {
-    SortedMap<String, CrdtKind> kinds = new TreeMap<>();
-    for (CrdtEntry entry : object.list()) {
-      // Where two types are under a name, it answers for the first.
+  /** Returns the types of listed CRDTs by name, in the same order. The entries of unknown types go to the consumer. */
+  static Map<String, CrdtKind> kinds(List<CrdtEntry> listed, Consumer<CrdtEntry> unknown) {
+    Map<String, CrdtKind> kinds = new LinkedHashMap<>();
+    for (CrdtEntry entry : listed) {
+      // If a name has two types, the node serves the first.
       ValueLines.kind(entry.type())
           .ifPresentOrElse(
               kind -> kinds.merge(
                   entry.name(), kind, (one, other) -> one.compareTo(other) < 0 ? one : other),
-              () -> unknown.add(entry));
+              () -> unknown.accept(entry));
     }
     return kinds;
   }
@@ -81,15 +80,15 @@ final class ObjectSnapshot {
    *
    * @param kinds at most {@link #MAX_CRDTS}
    */
-  static void read(StatefulObject object, Map<String, CrdtKind> kinds, Receiver receiver)
+  static void read(ExpiryLookup lookup, Map<String, CrdtKind> kinds, Receiver receiver)
       throws IOException {
-    read(object, kinds, receiver, true);
+    read(lookup, kinds, receiver, true);
   }
 
   private static void read(
-      StatefulObject object, Map<String, CrdtKind> kinds, Receiver receiver, boolean mayRepeat)
+      ExpiryLookup lookup, Map<String, CrdtKind> kinds, Receiver receiver, boolean mayRepeat)
       throws IOException {
-    ExpiryLookup lookup = new ExpiryLookup(object);
+    StatefulObject object = lookup.object();
     Map<String, Map<Content.Field, Optional<Instant>>> fieldsBefore = fieldTimes(lookup, kinds);
     Map<String, Optional<Instant>> before = lookup.ofCrdts(kinds);
     Map<String, CompletionStage<Content>> contents = readTogether(object, kinds);
@@ -117,7 +116,7 @@ final class ObjectSnapshot {
       if (mayRepeat
           && (crdts.mayBeRecreated(name, now)
               || keys.stream().anyMatch(field -> fields.mayBeRecreated(field, now)))) {
-        read(object, Map.of(name, kind), receiver, false);
+        read(lookup, Map.of(name, kind), receiver, false);
       } else {
         receiver.take(name, kind, withExpiry(shown, crdts.time(name), fields));
       }

@@ -255,7 +255,9 @@ final class BackupTest {
 
       List<String> read = new ArrayList<>();
       ObjectSnapshot.read(
-          object, Map.of("n", CrdtKind.PNCOUNTER), (name, kind, reading) -> read.add(name));
+          new ExpiryLookup(object, names -> object.list()),
+          Map.of("n", CrdtKind.PNCOUNTER),
+          (name, kind, reading) -> read.add(name));
 
       assertThat(read).isEmpty();
     }

@@ -89,15 +89,18 @@ final class ObjectSnapshotTest {
         });
     List<Counter> found = new ArrayList<>();
     CrdtKind type = place == Place.CRDT ? CrdtKind.PNCOUNTER : CrdtKind.OR_MAP;
-    ObjectSnapshot.read(interleaved, Map.of("n", type), (name, kind, reading) -> {
-      Shown shown = (Shown) reading;
-      if (shown.content() instanceof Content.Count count) {
-        found.add(new Counter(count.value(), shown.expiry().crdt()));
-      } else if (((Content.Entries) shown.content()).all().get(FIELD)
-          instanceof Content.Count count) {
-        found.add(new Counter(count.value(), shown.expiry().of(FIELD)));
-      }
-    });
+    ObjectSnapshot.read(
+        new ExpiryLookup(interleaved, names -> interleaved.list()),
+        Map.of("n", type),
+        (name, kind, reading) -> {
+          Shown shown = (Shown) reading;
+          if (shown.content() instanceof Content.Count count) {
+            found.add(new Counter(count.value(), shown.expiry().crdt()));
+          } else if (((Content.Entries) shown.content()).all().get(FIELD)
+              instanceof Content.Count count) {
+            found.add(new Counter(count.value(), shown.expiry().of(FIELD)));
+          }
+        });
     return found;
   }
 

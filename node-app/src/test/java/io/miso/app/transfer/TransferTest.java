@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -111,6 +112,19 @@ final class TransferTest {
       told.toString(StandardCharsets.UTF_8).lines().forEach(notes::add);
       return tally.line(choice.isDryRun());
     }
+  }
+
+  @Test
+  void objectWithSeveralPagesOfNames_isExportedCompletely() throws IOException {
+    String file = file(
+        "paged",
+        IntStream.range(10_000, 14_500)
+            .mapToObj(number -> "{\"name\":\"%d\",\"type\":\"PNCounter\",\"value\":%d}"
+                .formatted(number, number % 100))
+            .toList());
+    give(source, USUAL, file);
+
+    assertThat(taken(source, "paged")).isEqualTo(file);
   }
 
   private static ExportReader reader(String file) throws IOException {

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperations> ofCaller)
     implements ExpiryService {
+
+  private static final int PAGE = 1_000;
   private static final GetEndResponse STAYS =
       GetEndResponse.newBuilder().setFound(true).build();
 
@@ -81,16 +83,41 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperation
     ObjectKey object = requests.object(request.getObject());
     CrdtCalls calls = new CrdtCalls(ofCaller.get(), requests);
     Deadline deadline = CallDeadline.current();
-    return calls.operations().list(object).thenCompose(keys -> {
-      CompletionStage<GetEndResponse> all =
-          CompletableFuture.completedFuture(GetEndResponse.getDefaultInstance());
-      for (CrdtKey key : keys) {
-        all = all.thenCompose(latest -> latest.equals(STAYS)
-            ? CompletableFuture.completedFuture(latest)
-            : calls.read(key, deadline, state -> later(latest, endOf(state))));
-      }
-      return all;
-    });
+    CompletableFuture<GetEndResponse> reply = new CompletableFuture<>();
+    readEnds(calls, object, "", deadline, GetEndResponse.getDefaultInstance(), reply);
+    return reply;
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // a failure completes the reply
+  private static void readEnds(
+      CrdtCalls calls,
+      ObjectKey object,
+      String cursor,
+      Deadline deadline,
+      GetEndResponse before,
+      CompletableFuture<GetEndResponse> reply) {
+    calls
+        .operations()
+        .names(object, "", cursor, PAGE)
+        .thenCompose(page -> {
+          CompletionStage<GetEndResponse> all = CompletableFuture.completedFuture(before);
+          for (CrdtKey key : page.crdts()) {
+            all = all.thenCompose(latest -> latest.equals(STAYS)
+                ? CompletableFuture.completedFuture(latest)
+                : calls.read(key, deadline, state -> later(latest, endOf(state))));
+          }
+          return all.thenAccept(latest -> {
+            if (latest.equals(STAYS) || page.next().isEmpty()) {
+              reply.complete(latest);
+            } else {
+              readEnds(calls, object, page.next().get(), deadline, latest, reply);
+            }
+          });
+        })
+        .exceptionally(failure -> {
+          reply.completeExceptionally(failure);
+          return null;
+        });
   }
 
   private static GetEndResponse later(GetEndResponse latest, GetEndResponse next) {

@@ -19,10 +19,13 @@ import io.miso.node.codec.SyncCodec;
 import io.miso.node.endpoint.call.CallDeadline;
 import io.miso.node.endpoint.call.Statuses;
 import io.miso.node.engine.debounce.ReplicationIntervals;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -52,12 +55,47 @@ record NodeEndpoint(NodeOperations operations, Requests requests, Duration defau
 
   @Override
   public CompletionStage<ListResponse> list(ListRequest request) {
-    return operations.list(requests.object(request.getObject())).thenApply(keys -> {
-      ListResponse.Builder response = ListResponse.newBuilder();
-      keys.forEach(key -> response.addCrdts(
-          CrdtEntry.newBuilder().setName(key.name()).setType(key.type().name())));
-      return response.build();
-    });
+    ObjectKey object = requests.object(request.getObject());
+    if (Integer.toUnsignedLong(request.getLimit()) > NamePage.MAX_SIZE) {
+      throw Statuses.invalid("limit", "must be at most " + NamePage.MAX_SIZE);
+    }
+    if (request.getLimit() == 0 && !request.getAfter().isEmpty()) {
+      throw Statuses.invalid("after", "requires a limit");
+    }
+    if (request.getNamesCount() > (request.getLimit() == 0 ? NamePage.MAX_SIZE : 0)) {
+      throw Statuses.invalid(
+          "names",
+          "must be at most " + NamePage.MAX_SIZE + ", and cannot be combined with a limit");
+    }
+    if (request.getLimit() > 0) {
+      return operations
+          .names(object, "", request.getAfter(), request.getLimit())
+          .thenApply(
+              page -> listed(page.crdts()).setNext(page.next().orElse("")).build());
+    }
+    return (request.getNamesCount() == 0
+            ? operations.list(object)
+            : find(object, request.getNamesList()))
+        .thenApply(keys -> listed(keys).build());
+  }
+
+  /** Looks up one name after the other. A name is the first of all that start with it. */
+  private CompletionStage<List<CrdtKey>> find(ObjectKey object, List<String> names) {
+    List<CrdtKey> found = new ArrayList<>();
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (String name : names.stream().filter(requests::isValidName).toList()) {
+      done = done.thenCompose(previous -> operations.names(object, name, "", 1))
+          .thenAccept(page ->
+              page.crdts().stream().filter(key -> key.name().equals(name)).forEach(found::add));
+    }
+    return done.thenApply(all -> found);
+  }
+
+  private static ListResponse.Builder listed(List<CrdtKey> keys) {
+    ListResponse.Builder response = ListResponse.newBuilder();
+    keys.forEach(key -> response.addCrdts(
+        CrdtEntry.newBuilder().setName(key.name()).setType(key.type().name())));
+    return response;
   }
 
   @Override

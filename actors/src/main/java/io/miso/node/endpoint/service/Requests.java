@@ -126,6 +126,10 @@ final class Requests {
     return name;
   }
 
+  boolean isValidName(String name) {
+    return names.faultOf(name).isEmpty();
+  }
+
   long amount(long amount) {
     if (amount <= 0) {
       throw Statuses.invalid("value", "must be above 0, not " + amount);
