@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.Outcome.Reason;
@@ -16,6 +17,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,10 +139,8 @@ final class Backlog {
       } else if (writes
           && (entry == null || !entry.overdue)
           && shard.throttle.holds(object, name)) {
-        entry = entry(name);
-        entry.throttled = true;
+        entry = throttle(name);
         entry.loaded = true;
-        shard.throttle.add(object, name);
       } else {
         return true;
       }
@@ -321,19 +321,38 @@ final class Backlog {
     entry.fetching = true;
     entry.loaded = true;
     shard.fetches++;
-    shard
-        .scope
-        .replication()
-        .restore(
-            object.key(),
-            name,
-            () -> shard.tell(() -> {
-              shard.fetches--;
-              entry.fetching = false;
-              entry.fetched = true;
-              object.fetched(name);
-              resume(name, entry);
-            }));
+    shard.scope.replication().restore(object.key(), name, new Replication.FetchEnd() {
+      @Override
+      public void run() {
+        shard.tell(() -> fetchEnded(name, entry, true));
+      }
+
+      @Override
+      public void unanswered() {
+        shard.tell(() -> fetchEnded(name, entry, !shard.scope.durability().isIncomplete()));
+      }
+    });
+    return entry;
+  }
+
+  /** @param mayServe false if this node's own state may be out of date, and no peer has answered */
+  private void fetchEnded(String name, Name entry, boolean mayServe) {
+    shard.fetches--;
+    entry.fetching = false;
+    if (mayServe) {
+      entry.fetched = true;
+      object.fetched(name);
+    }
+    resume(
+        name,
+        entry,
+        mayServe ? request -> request.run(object) : request -> request.refuse(INCOMPLETE));
+  }
+
+  private Name throttle(String name) {
+    Name entry = entry(name);
+    entry.throttled = true;
+    shard.throttle.add(object, name);
     return entry;
   }
 
@@ -347,6 +366,10 @@ final class Backlog {
 
   /** Runs the waiting work again. Requests that still cannot run queue up again, in the same order. */
   private void resume(String name, Name entry) {
+    resume(name, entry, request -> request.run(object));
+  }
+
+  private void resume(String name, Name entry, Consumer<Request> action) {
     entry.pins++;
     if (!entry.loading) {
       List<Runnable> joins = List.copyOf(entry.afterLoad);
@@ -355,7 +378,7 @@ final class Backlog {
     }
     Deque<Request> requests = entry.requests;
     entry.requests = new ArrayDeque<>(0);
-    requests.forEach(request -> request.run(object));
+    requests.forEach(action);
     entry.overdue = false;
     unpin(name);
   }

@@ -338,7 +338,7 @@ final class BrokenCores {
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {
         @Override
-        public void restore(ObjectKey object, String name, Runnable proceed) {
+        public void restore(ObjectKey object, String name, FetchEnd proceed) {
           proceed.run();
         }
       };
@@ -391,7 +391,7 @@ final class BrokenCores {
     }
 
     @Override
-    public void restore(ObjectKey object, String name, Runnable proceed) {
+    public void restore(ObjectKey object, String name, FetchEnd proceed) {
       sound.restore(object, name, proceed);
     }
 

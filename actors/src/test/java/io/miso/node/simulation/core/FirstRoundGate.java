@@ -57,12 +57,21 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
-  public void restore(ObjectKey object, String name, Runnable proceed) {
+  public void restore(ObjectKey object, String name, FetchEnd proceed) {
     Name asked = new Name(object, name);
     asking.add(asked);
-    Runnable ask = () -> peers.restore(object, name, () -> {
-      asking.remove(asked);
-      proceed.run();
+    Runnable ask = () -> peers.restore(object, name, new FetchEnd() {
+      @Override
+      public void run() {
+        asking.remove(asked);
+        proceed.run();
+      }
+
+      @Override
+      public void unanswered() {
+        asking.remove(asked);
+        proceed.unanswered();
+      }
     });
     if (open) {
       ask.run();

@@ -8,8 +8,16 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.Map;
 
-/** What objects ask of the overlay. Thread-safe, nothing blocks. */
+/** The engine's interface to replication. Thread-safe, nothing blocks. */
 public interface Replication {
+
+  /** Runs when an initial fetch ends. */
+  interface FetchEnd extends Runnable {
+    /** Runs instead of {@link #run} if the fetch timed out, or if no holder answered. */
+    default void unanswered() {
+      run();
+    }
+  }
 
   /**
    * Hands deltas of local updates to the peers that run the function.
@@ -32,7 +40,7 @@ public interface Replication {
    *
    * @param name a CRDT's name; empty for everything in the object
    */
-  void restore(ObjectKey object, String name, Runnable proceed);
+  void restore(ObjectKey object, String name, FetchEnd proceed);
 
   /** Whether there is nobody to ask about a function, so that a {@link #restore} is over before it began; it is counted as one then. */
   default boolean restoresAtOnce(String function) {

@@ -17,17 +17,23 @@ public final class Restore {
     /** Has {@link #deadlinePassed} called, unless the restore is over before. */
     void startDeadline(Duration timeout);
 
-    /** Asks one holder; ends with {@link #answered}, also where it cannot be reached. */
+    /** Asks one holder; ends with {@link #answered} or {@link #unreachable}. */
     void ask(NodeId holder);
 
     /** Whoever waits may go on. Called once. */
     void proceed();
+
+    /** Is called instead of {@link #proceed} after a timeout, or if no holder answered. */
+    default void proceedUnanswered() {
+      proceed();
+    }
   }
 
   private final Duration timeout;
   private final Effects effects;
   private int open;
   private Restored result = Restored.NOTHING;
+  private boolean anyAnswer;
   private boolean over;
 
   public Restore(Duration timeout, Effects effects) {
@@ -49,10 +55,18 @@ public final class Restore {
   /** A holder answered, and what it sent is joined. */
   public void answered(boolean hadFullState) {
     open--;
+    anyAnswer = true;
     if (hadFullState && !over) {
       result = Restored.FOUND;
     }
     if (hadFullState || open == 0) {
+      end();
+    }
+  }
+
+  /** A holder will not answer. */
+  public void unreachable() {
+    if (--open == 0) {
       end();
     }
   }
@@ -76,7 +90,11 @@ public final class Restore {
   private void end() {
     if (!over) {
       over = true;
-      effects.proceed();
+      if (anyAnswer && result != Restored.TIMEOUT) {
+        effects.proceed();
+      } else {
+        effects.proceedUnanswered();
+      }
     }
   }
 }

@@ -22,6 +22,14 @@ import java.util.function.Consumer;
  */
 public final class RestoreExchange {
 
+  /** Receives whether the peer had a full state. */
+  public interface Listener extends Consumer<Boolean> {
+    /** Is called instead if the peer will not answer. */
+    default void unanswered() {
+      accept(false);
+    }
+  }
+
   /**
    * The answer to a peer.
    *
@@ -35,7 +43,7 @@ public final class RestoreExchange {
   /** Beyond this many open questions, {@link #forgetOverdue} gives up on a slow peer. */
   public static final int MAX_OVERDUE = 2_000;
 
-  private record Question(ObjectKey object, String name, Consumer<Boolean> answered) {
+  private record Question(ObjectKey object, String name, Listener answered) {
     private boolean covers(CrdtKey key) {
       return key.object().equals(object) && (name.isEmpty() || key.name().equals(name));
     }
@@ -54,7 +62,7 @@ public final class RestoreExchange {
    *
    * @param answered told whether the peer had something, which is all joined
    */
-  public PeerFrame ask(ObjectKey object, String name, Consumer<Boolean> answered) {
+  public PeerFrame ask(ObjectKey object, String name, Listener answered) {
     long request = ++lastRequest;
     open.put(request, new Question(object, name, answered));
     return Frames.restoreRequest(request, object, name);
@@ -99,7 +107,7 @@ public final class RestoreExchange {
       }
       if (!question.name().isEmpty()) {
         all.remove();
-        question.answered().accept(false);
+        question.answered().unanswered();
       }
     }
     checkedRequest = lastRequest;
@@ -107,7 +115,7 @@ public final class RestoreExchange {
   }
 
   public void streamLost() {
-    open.values().forEach(question -> question.answered().accept(false));
+    open.values().forEach(question -> question.answered().unanswered());
     open.clear();
   }
 

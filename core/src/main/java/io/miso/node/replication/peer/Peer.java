@@ -292,13 +292,13 @@ public final class Peer {
   }
 
   /** Asks the peer for what it holds; without a stream it has nothing. A suspected one is asked, but nobody waits for its answer. */
-  public void ask(ObjectKey object, String name, Consumer<Boolean> answered, long nowMs) {
+  public void ask(ObjectKey object, String name, RestoreExchange.Listener answered, long nowMs) {
     boolean waits = reachable(nowMs);
     if (stream.isOpen() || waits) {
       send(restores.ask(object, name, waits ? answered : late -> {}));
     }
     if (!waits) {
-      answered.accept(false);
+      answered.unanswered();
     }
   }
 

@@ -28,6 +28,7 @@ import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.RestoreExchange;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
@@ -136,7 +137,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {}
 
   /** Asks the peer for what it holds; the answer says whether it had anything, after it was joined. */
-  record Ask(ObjectKey object, String name, Consumer<Boolean> answered) implements Command {
+  record Ask(ObjectKey object, String name, RestoreExchange.Listener answered) implements Command {
     @Override
     public void on(PeerCore core) {
       core.peer.ask(object, name, answered, core.now());

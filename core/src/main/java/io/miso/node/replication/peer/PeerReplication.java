@@ -108,7 +108,7 @@ public final class PeerReplication implements Replication {
 
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
-  public void restore(ObjectKey object, String name, Runnable proceed) {
+  public void restore(ObjectKey object, String name, FetchEnd proceed) {
     peers.thenAccept(all -> all.tell(core -> core.restore(object, name, proceed)));
   }
 

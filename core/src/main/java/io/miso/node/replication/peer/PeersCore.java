@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.engine.table.Replication;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
@@ -110,7 +111,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   }
 
   /** See {@link io.miso.node.engine.table.Replication#restore}. */
-  void restore(ObjectKey object, String name, Runnable proceed) {
+  void restore(ObjectKey object, String name, Replication.FetchEnd proceed) {
     var unused = runner.<Consumer<Restore>>start(
         "restore", own -> new RestoreCore(scope, table, object, name, proceed, own));
   }

@@ -1,8 +1,10 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.engine.table.Replication;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Restore;
+import io.miso.node.replication.exchange.RestoreExchange;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
@@ -18,7 +20,7 @@ final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
   private final PeerTable table;
   private final ObjectKey object;
   private final String name;
-  private final Runnable proceed;
+  private final Replication.FetchEnd proceed;
   private final Runner<Consumer<Restore>> runner;
   private final Restore restore;
 
@@ -28,7 +30,7 @@ final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
       PeerTable table,
       ObjectKey object,
       String name,
-      Runnable proceed,
+      Replication.FetchEnd proceed,
       Runner<Consumer<Restore>> runner) {
     this.scope = scope;
     this.table = table;
@@ -68,10 +70,20 @@ final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
 
   @Override
   public void ask(NodeId holder) {
-    Consumer<Boolean> answered = hadState -> runner.tell(asking -> asking.answered(hadState));
+    RestoreExchange.Listener answered = new RestoreExchange.Listener() {
+      @Override
+      public void accept(Boolean hadState) {
+        runner.tell(asking -> asking.answered(hadState));
+      }
+
+      @Override
+      public void unanswered() {
+        runner.tell(Restore::unreachable);
+      }
+    };
     @Nullable Mailbox<PeerCore.Command> peer = table.get(holder);
     if (peer == null) {
-      answered.accept(false);
+      answered.unanswered();
     } else {
       peer.tell(new PeerCore.Ask(object, name, answered));
     }
@@ -80,5 +92,10 @@ final class RestoreCore implements Core<Consumer<Restore>>, Restore.Effects {
   @Override
   public void proceed() {
     proceed.run();
+  }
+
+  @Override
+  public void proceedUnanswered() {
+    proceed.unanswered();
   }
 }

@@ -73,6 +73,16 @@ public class ForwardingDurability implements Durability {
   }
 
   @Override
+  public boolean isIncomplete() {
+    return sound.isIncomplete();
+  }
+
+  @Override
+  public void setComplete() {
+    sound.setComplete();
+  }
+
+  @Override
   public long lastStamp() {
     return sound.lastStamp();
   }

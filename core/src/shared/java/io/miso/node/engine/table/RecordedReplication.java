@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Keeps what objects asked of replication, for tests to look at and to answer. */
 public final class RecordedReplication implements Replication {
   /** A restore that was asked for. */
-  public record Asked(ObjectKey object, String name, Runnable proceed) {}
+  public record Asked(ObjectKey object, String name, FetchEnd proceed) {}
 
   /** A request for rights. */
   public record AskedForRights(RightsQuestion question, Runnable answered) {}
@@ -70,7 +70,7 @@ public final class RecordedReplication implements Replication {
   }
 
   @Override
-  public void restore(ObjectKey object, String name, Runnable proceed) {
+  public void restore(ObjectKey object, String name, FetchEnd proceed) {
     asked.add(new Asked(object, name, proceed));
     if (answering) {
       proceed.run();

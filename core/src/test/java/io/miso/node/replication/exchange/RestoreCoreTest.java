@@ -29,6 +29,12 @@ final class RestoreCoreTest {
     public void proceed() {
       effects.add("proceed");
     }
+
+    @Override
+    public void proceedUnanswered() {
+      effects.add("unanswered");
+      proceed();
+    }
   });
 
   @Test
@@ -40,7 +46,7 @@ final class RestoreCoreTest {
   @Test
   void nobodyToAsk_endsIt() {
     restore.begin(List.of());
-    assertThat(effects).containsExactly("proceed");
+    assertThat(effects).containsExactly("unanswered", "proceed");
   }
 
   @Test
@@ -68,7 +74,23 @@ final class RestoreCoreTest {
     restore.begin(HOLDERS);
     restore.answered(false);
     restore.deadlinePassed();
-    assertThat(effects).endsWith("proceed");
+    assertThat(effects).endsWith("unanswered", "proceed");
     assertThat(restore.result()).isEqualTo(Restored.TIMEOUT);
+  }
+
+  @Test
+  void unreachableHolders_areNoAnswer() {
+    restore.begin(HOLDERS);
+    restore.unreachable();
+    restore.unreachable();
+    assertThat(effects).endsWith("unanswered", "proceed");
+  }
+
+  @Test
+  void oneAnswer_isEnough_ifTheOtherHolderIsUnreachable() {
+    restore.begin(HOLDERS);
+    restore.answered(false);
+    restore.unreachable();
+    assertThat(effects).endsWith("proceed").doesNotContain("unanswered");
   }
 }
