@@ -106,6 +106,9 @@ public final class Engine {
   private final Set<CompletableFuture<?>> scans = ConcurrentHashMap.newKeySet();
   private volatile boolean scannerStopped;
 
+  /** Where the next repair continues, so that damage which no peer can repair does not block the rest. Only the scanner uses it. */
+  private @Nullable CrdtKey lastDamaged;
+
   /** Starts the engine's actors. */
   public Engine(EngineScope scope, FunctionUses uses, Host host) {
     this.scope = scope;
@@ -171,6 +174,7 @@ public final class Engine {
         } catch (NodeLeftException closed) {
           // Storage is closed, and the node is stopping.
           runner.cancel("expire");
+          runner.cancel("repair");
         }
       }
 
@@ -187,7 +191,9 @@ public final class Engine {
     if (scope.durability().isIncomplete() && hasCaughtUp()) {
       scope.durability().setComplete();
     }
-    for (CrdtKey key : scope.durability().stored().damaged(MAX_REPAIRS)) {
+    List<CrdtKey> page = scope.durability().stored().damaged(lastDamaged, MAX_REPAIRS);
+    lastDamaged = page.size() < MAX_REPAIRS ? null : page.get(MAX_REPAIRS - 1);
+    for (CrdtKey key : page) {
       CrdtHandle intact = table.here(key);
       if (intact != null && intact.durable().version() > 0) {
         scope.durability().stored().checkpoint(List.of(intact), () -> {});
@@ -366,8 +372,17 @@ public final class Engine {
     }));
   }
 
-  /** Joins the states of one frame. A transaction sees all or none of those for its object. */
+  /** Joins states that this node does not acknowledge. */
   public void join(Collection<Incoming> states, Runnable joined) {
+    join(states, damaged -> {}, joined);
+  }
+
+  /**
+   * Joins the states of one frame. A transaction sees all or none of those for its object.
+   *
+   * @param rejected receives, on any event loop and before {@code joined} runs, the key of each state that was not joined because its name is damaged
+   */
+  public void join(Collection<Incoming> states, Consumer<CrdtKey> rejected, Runnable joined) {
     Map<ObjectKey, List<Incoming>> byObject = new LinkedHashMap<>();
     for (Incoming state : states) {
       byObject
@@ -375,7 +390,8 @@ public final class Engine {
           .add(state);
     }
     Runnable next = countdown(byObject.size() + 1, joined);
-    byObject.forEach((key, ofObject) -> onObject(key, object -> object.join(ofObject, next)));
+    byObject.forEach(
+        (key, ofObject) -> onObject(key, object -> object.join(ofObject, rejected, next)));
     next.run();
   }
 

@@ -179,12 +179,12 @@ final class ObjectCore {
     replica.updater().resend();
   }
 
-  /** Joins states of a peer. No transaction sees only some of them. */
-  void join(List<Incoming> states, Runnable joined) {
+  /** Joins states of a peer. No transaction sees only some of them. The callbacks are those of {@link Engine#join}. */
+  void join(List<Incoming> states, Consumer<CrdtKey> rejected, Runnable joined) {
     Runnable joinAll = () -> {
       boolean all = true;
       for (Incoming state : states) {
-        all &= joinNow(state);
+        all &= joinNow(state, rejected);
       }
       if (all) {
         joined.run();
@@ -193,15 +193,17 @@ final class ObjectCore {
     whenLoaded(states.stream().map(state -> state.key().name()).toList(), joinAll);
   }
 
-  private boolean joinNow(Incoming theirs) {
+  private boolean joinNow(Incoming theirs, Consumer<CrdtKey> rejected) {
     StoredName damaged = backlog == null ? null : backlog.damaged(theirs.key().name());
     if (damaged == null) {
       return joinIntact(theirs);
     }
-    // A delta is no value. The full state that repairs the replica, or anti-entropy, includes it.
+    // A delta is not the value, so only a full state repairs the replica.
     boolean[] joined = {true};
     if (theirs.isFull() && damaged.keys().contains(theirs.key())) {
       replaceDamaged(theirs.key().name(), () -> joined[0] = joinIntact(theirs));
+    } else {
+      rejected.accept(theirs.key());
     }
     return joined[0];
   }

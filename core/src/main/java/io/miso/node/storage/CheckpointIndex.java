@@ -16,18 +16,15 @@ import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The indexed checkpoints of one life, as the engine reads them. Thread-safe. */
 final class CheckpointIndex implements StoredReplicas {
-  /** At most this many of the damaged replicas are known in memory. The others follow as these are repaired. */
-  private static final int MAX_KNOWN_DAMAGED = 10_000;
+  private static final int MAX_DAMAGE_EXAMPLES = 20;
 
   /** The first page of a scan is small, because most visitors stop early. */
   private static final int FIRST_PAGE = 64;
@@ -43,7 +40,7 @@ final class CheckpointIndex implements StoredReplicas {
   private final KeyValueStore store;
   private final Keys keys;
 
-  private final Set<CrdtKey> damaged = Collections.synchronizedSet(new LinkedHashSet<>());
+  private volatile List<CrdtKey> damageExamples = List.of();
   private volatile int damagedCount;
 
   CheckpointIndex(Storage storage, LifeStorage life, Checkpoints checkpoints) {
@@ -221,10 +218,21 @@ final class CheckpointIndex implements StoredReplicas {
   }
 
   @Override
-  public List<CrdtKey> damaged(int limit) {
-    synchronized (damaged) {
-      return damaged.stream().limit(limit).toList();
+  public List<CrdtKey> damaged(@Nullable CrdtKey after, int limit) {
+    List<CrdtKey> page = new ArrayList<>();
+    if (damagedCount > 0) {
+      KeyRange all = keys.all(Keys.Family.DAMAGED);
+      scan(after == null ? all : all.after(keys.damaged(after)), limit, (key, value) -> {
+        page.add(Keys.replicaOf(key));
+        return page.size() < limit;
+      });
     }
+    return page;
+  }
+
+  /** Returns the first few damaged replicas, without reading the disk. */
+  List<CrdtKey> damageExamples() {
+    return damageExamples;
   }
 
   int damagedCount() {
@@ -236,31 +244,37 @@ final class CheckpointIndex implements StoredReplicas {
     life.discard(key);
   }
 
-  /** Reads which replicas are damaged. Only the thread that writes calls this. */
+  /** Counts the damaged replicas. Only the thread that writes calls this. */
   void loadDamaged() throws IOException {
-    Set<CrdtKey> some = new LinkedHashSet<>();
     int[] count = {0};
-    Scans.forEach(store, keys.all(Keys.Family.DAMAGED), (key, value) -> {
-      if (count[0]++ < MAX_KNOWN_DAMAGED) {
-        some.add(Keys.replicaOf(key));
-      }
-    });
-    synchronized (damaged) {
-      damaged.clear();
-      damaged.addAll(some);
-    }
+    Scans.forEach(store, keys.all(Keys.Family.DAMAGED), (key, value) -> count[0]++);
     damagedCount = count[0];
+    loadDamageExamples();
   }
 
-  /** Returns true if more replicas are damaged than the few that are still known. */
-  boolean needsMoreDamaged() {
-    return damagedCount > 0 && damaged.size() < Math.min(damagedCount, MAX_KNOWN_DAMAGED / 2);
+  /** Replaces the examples that have been repaired. Only the thread that writes calls this. */
+  void refillDamageExamples() throws IOException {
+    if (damageExamples.size() < Math.min(damagedCount, MAX_DAMAGE_EXAMPLES)) {
+      loadDamageExamples();
+    }
+  }
+
+  private void loadDamageExamples() throws IOException {
+    List<CrdtKey> first = new ArrayList<>();
+    for (Map.Entry<byte[], byte[]> entry :
+        Scans.page(store, keys.all(Keys.Family.DAMAGED), MAX_DAMAGE_EXAMPLES).entries()) {
+      first.add(Keys.replicaOf(entry.getKey()));
+    }
+    damageExamples = List.copyOf(first);
   }
 
   /** Notes that damaged replicas were replaced or removed. Only the thread that writes calls this. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer
   void repaired(List<CrdtKey> replicas) {
-    replicas.forEach(damaged::remove);
-    damagedCount -= replicas.size();
+    if (!replicas.isEmpty()) {
+      damageExamples =
+          damageExamples.stream().filter(key -> !replicas.contains(key)).toList();
+      damagedCount -= replicas.size();
+    }
   }
 }

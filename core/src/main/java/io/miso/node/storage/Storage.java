@@ -89,10 +89,9 @@ public final class Storage implements AutoCloseable {
       StoreWriter.Step<Boolean> compaction,
       Runnable release) {}
 
-  private static final int MAX_DAMAGE_EXAMPLES = 20;
   private static final int MAX_REPAIRS = 3;
 
-  /** What the committer has been asked for since the last commit began. */
+  /** The values of {@link #asked}: the most urgent request to the committer since the last commit began. */
   private static final int SOON = 1;
 
   private static final int NOW = 2;
@@ -343,8 +342,7 @@ public final class Storage implements AutoCloseable {
 
   public Damage damage() {
     CheckpointIndex index = present().index;
-    return new Damage(
-        index.damagedCount(), index.damaged(MAX_DAMAGE_EXAMPLES), records.isIncomplete());
+    return new Damage(index.damagedCount(), index.damageExamples(), records.isIncomplete());
   }
 
   /** Returns the timed commits since startup. */

@@ -129,9 +129,7 @@ final class StoreWriter {
   boolean maintain() throws IOException {
     return repairing(() -> {
       for (LifeStorage life : lives) {
-        if (life.index.needsMoreDamaged()) {
-          life.index.loadDamaged();
-        }
+        life.index.refillDamageExamples();
       }
       if (journal.isFull()) {
         shorten(journal.youngStart());

@@ -28,6 +28,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A counter whose checkpoint cannot be read. */
@@ -55,8 +57,11 @@ final class DamagedReplicaCoreTest {
     }
 
     @Override
-    public List<CrdtKey> damaged(int limit) {
-      return List.copyOf(damaged);
+    public List<CrdtKey> damaged(@Nullable CrdtKey after, int limit) {
+      return damaged.stream()
+          .skip(after == null ? 0 : damaged.indexOf(after) + 1L)
+          .limit(limit)
+          .toList();
     }
 
     @Override
@@ -103,6 +108,32 @@ final class DamagedReplicaCoreTest {
     node.join(KEY, 3);
 
     assertRefused(node.add(KEY, 1));
+  }
+
+  @Test
+  void peersDelta_isReportedAsRejected_unlikeTheOtherStatesOfItsFrame() {
+    List<String> events = new ArrayList<>();
+    PNCounter delta = PNCounter.empty().add(PEER, 3).state();
+
+    node.engine.join(
+        List.of(new Incoming(KEY, delta), new Incoming(counter("intact"), delta)),
+        key -> events.add("rejected " + key.name()),
+        () -> events.add("joined"));
+
+    assertThat(events).containsExactly("rejected damaged", "joined");
+    assertThat(node.value(counter("intact"))).isEqualTo(4);
+  }
+
+  @Test
+  void damageThatNoPeerRepairs_doesNotBlockTheRest() {
+    IntStream.range(0, 1_000).forEach(number -> damaged.add(0, counter("lost " + number)));
+    node.replication.isAlone = false;
+    node.replication.holders =
+        new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
+
+    node.time.passes(11_000);
+
+    assertThat(node.replication.asked).extracting(asked -> asked.name()).contains(KEY.name());
   }
 
   @Test

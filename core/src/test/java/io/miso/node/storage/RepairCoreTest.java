@@ -104,6 +104,9 @@ final class RepairCoreTest {
     assertThat(node.stored().totals()).isEqualTo(totals);
     assertThat(node.stored().names(OBJECT, "", 10)).contains(COUNTER.name());
 
+    assertThat(node.stored().damaged(null, 1)).containsExactly(COUNTER);
+    assertThat(node.stored().damaged(COUNTER, 1)).isEmpty();
+
     node.stored().discard(COUNTER);
     node.storage.commit();
     assertThat(node.storage.damage()).isEqualTo(Storage.Damage.NONE);

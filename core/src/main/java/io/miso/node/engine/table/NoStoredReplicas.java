@@ -5,6 +5,7 @@ import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The stored replicas of a node without storage: there are none, and nothing can be evicted. */
 final class NoStoredReplicas implements StoredReplicas {
@@ -61,7 +62,7 @@ final class NoStoredReplicas implements StoredReplicas {
   }
 
   @Override
-  public List<CrdtKey> damaged(int limit) {
+  public List<CrdtKey> damaged(@Nullable CrdtKey after, int limit) {
     return List.of();
   }
 

@@ -8,6 +8,7 @@ import io.miso.node.replication.digest.EvictedDigests;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checkpointed replicas that need not be in memory (docs/adr/0031-eviction.md).
@@ -169,8 +170,12 @@ public interface StoredReplicas {
    */
   boolean release(CrdtHandle replica);
 
-  /** Returns some of the replicas that are known to be damaged, so that peers can be asked for them. Never reads the disk. */
-  List<CrdtKey> damaged(int limit);
+  /**
+   * Returns a page of the replicas that are known to be damaged, in a fixed order. Reads the disk if there are any.
+   *
+   * @param after the last key of the previous page; null for the first page
+   */
+  List<CrdtKey> damaged(@Nullable CrdtKey after, int limit);
 
   /**
    * Removes an indexed replica that cannot be read, as {@link Durability#dropped} does for one in

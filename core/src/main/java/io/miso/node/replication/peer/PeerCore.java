@@ -23,6 +23,7 @@ import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionDiscoveryStrategy;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.exchange.Copies;
@@ -42,10 +43,13 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -316,15 +320,17 @@ public final class PeerCore implements Core<PeerCore.Command> {
         Batch batch = Frames.spelledOut(told);
         Intake.Taken taken = intake.take(
             batch, decode(batch.getUpdatesList(), told.getUpdatesList()), peer::isAlwaysTaken);
-        BatchRefusal untaken = taken.untaken();
-        traffic.refused(Intake.count(untaken));
+        traffic.refused(Intake.count(taken.untaken()));
+        Queue<CrdtKey> damaged = new ConcurrentLinkedQueue<>();
         Runnable next =
             taken.states().size() < MANY_STATES ? handled : () -> readOn(handled, now());
         scope
             .objects()
             .join(
                 taken.states(),
-                () -> runner.tell(core -> core.count(link, Frames.batch(batch), untaken, next)));
+                damaged::add,
+                () -> runner.tell(core ->
+                    core.count(link, Frames.batch(batch), core.refusal(taken, damaged), next)));
       }
       case RESTORE_ANSWER ->
         scope.objects().join(decode(frame.getRestoreAnswer().getUpdatesList()), counted);
@@ -332,6 +338,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
         scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
       default -> count(link, frame, Intake.NOTHING, handled);
     }
+  }
+
+  /** Refuses the states for damaged names too. The peer then does not count them as delivered, and later sends the full states. */
+  private BatchRefusal refusal(Intake.Taken taken, Collection<CrdtKey> damaged) {
+    return damaged.isEmpty() || !peer.identity().knowsRefusals()
+        ? taken.untaken()
+        : taken.untaken().toBuilder()
+            .addAllLacking(damaged.stream().map(KeyHash::of).toList())
+            .build();
   }
 
   /** Reads from a peer no faster than storage writes and evicts its states. */

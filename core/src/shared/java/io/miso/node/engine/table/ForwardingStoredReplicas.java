@@ -8,6 +8,7 @@ import io.miso.node.operation.ObjectKey;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Passes every call on, so that a test can observe or break one of them. */
 public class ForwardingStoredReplicas implements StoredReplicas {
@@ -74,8 +75,8 @@ public class ForwardingStoredReplicas implements StoredReplicas {
   }
 
   @Override
-  public List<CrdtKey> damaged(int limit) {
-    return target.damaged(limit);
+  public List<CrdtKey> damaged(@Nullable CrdtKey after, int limit) {
+    return target.damaged(after, limit);
   }
 
   @Override
