@@ -34,8 +34,14 @@ final class Backlog {
   private static final Refused INCOMPLETE = new Refused(
       Reason.UNAVAILABLE,
       "",
-      "this node has lost data in a damaged data directory, and no connected peer has the function. "
+      "this node has lost data in a damaged data directory, and no peer that has the function has answered. "
           + "Try again once a peer is connected, or see 'miso status' on this node");
+
+  private static final Refused NO_HEAP = new Refused(
+      Reason.LIMIT,
+      "",
+      "cannot load this CRDT from disk: the heap is full (miso.limits.heap) of data that cannot be evicted, such as tombstones. "
+          + "Try again in a minute, or raise -Xmx");
 
   private static final class Name {
     private Deque<Request> requests = new ArrayDeque<>(1);
@@ -117,7 +123,14 @@ final class Backlog {
     Name entry = names.get(name);
     if (entry == null || !entry.isBlocked()) {
       if (needsLoad(name)) {
-        entry = load(name, shard.workers.loader());
+        if (!shard.throttle.holdsLoad(object, name)) {
+          entry = load(name, shard.workers.loader());
+        } else if (entry == null || !entry.overdue) {
+          entry = throttle(name);
+        } else {
+          request.refuse(NO_HEAP);
+          return false;
+        }
       } else if (needsUnreachablePeer(name)) {
         request.refuse(INCOMPLETE);
         return false;

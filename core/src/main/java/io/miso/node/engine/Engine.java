@@ -153,10 +153,7 @@ public final class Engine {
   private Core<Runnable> startHousekeeping(Runner<Runnable> runner, FunctionUses uses) {
     runner.tellEvery("expire", EXPIRY_INTERVAL, () -> {
       table.trimDigests();
-      for (CrdtKey key : table.expiredEvicted(scope.clock().millis(), MAX_EXPIRED_LOADS)) {
-        // Loading a replica hides its expired data.
-        onObject(key.object(), object -> object.whenLoaded(List.of(key.name()), () -> {}));
-      }
+      loadExpired();
     });
     if (scope.durability().keeps()) {
       runner.tellEvery("repair", REPAIR_INTERVAL, this::repairDamaged);
@@ -184,6 +181,15 @@ public final class Engine {
         scans.forEach(scan -> scan.completeExceptionally(new NodeLeftException()));
       }
     };
+  }
+
+  /** Loading a replica hides its expired data, which may leave a tombstone in memory. */
+  private void loadExpired() {
+    if (scope.heap().admitsLoads()) {
+      for (CrdtKey key : table.expiredEvicted(scope.clock().millis(), MAX_EXPIRED_LOADS)) {
+        onObject(key.object(), object -> object.whenLoaded(List.of(key.name()), () -> {}));
+      }
+    }
   }
 
   /** Rewrites damaged replicas from memory, or else fetches them from peers as a read would. */

@@ -298,6 +298,7 @@ final class ObjectCore {
       replica.on(Event.LOAD);
       saved.loaded().accept(replica);
       loaded.add(replica);
+      scope().heap().loaded(replica.published().weight());
       shard().evictor.entered();
     }
     scope().table().loaded(replicas, loaded, stored.digests());
@@ -595,6 +596,7 @@ final class ObjectCore {
     CrdtKey crdt = replica.key();
     Published last = replica.published();
     crdts -= last.isLive() ? 1 : 0;
+    scope().heap().unloaded(last.weight());
     boolean mayBeStored = scope().durability().keeps();
     if (mayBeStored) {
       replicas.hide(crdt);
@@ -628,6 +630,7 @@ final class ObjectCore {
     shard().sessions.forget(replica);
     scope().versions().dropped(replica.published().version());
     replica.on(Event.EVICT);
+    scope().heap().unloaded(replica.published().weight());
     return true;
   }
 

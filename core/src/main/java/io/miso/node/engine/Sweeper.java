@@ -1,14 +1,17 @@
 package io.miso.node.engine;
 
+import io.miso.crdt.CrdtType;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.engine.tombstone.PeersWithCopy;
 import io.miso.node.engine.tombstone.Unwanted;
 import io.miso.node.identity.NodeId;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,10 @@ final class Sweeper {
   private Holders holders = new Holders(true, List.of(), List.of());
   private Set<String> dueFunctions = Set.of();
   private int confirming;
+
+  /** For each function, the replicas that the latest pass kept in memory to hand them over. */
+  private final Map<String, Integer> offered = new HashMap<>();
+
   private int visitsLeft;
   private boolean running;
   private boolean startRequested;
@@ -85,12 +92,12 @@ final class Sweeper {
       if (unwanted.isDue(function, now.wantedHere(), shard.clock.millis())) {
         dueFunctions.add(function);
       }
-      if (isOffered(now)
-          && (!scope.heap().isTight() || scope.table().countHere(function) < MAX_HANDED_OVER)) {
+      if (isOffered(now) && offered.getOrDefault(function, 0) < MAX_HANDED_OVER) {
         loadSome(function);
       }
     }
     unwanted.retain(all);
+    offered.clear();
     functions = shard.functions().iterator();
     slice();
   }
@@ -186,6 +193,9 @@ final class Sweeper {
       shard.sessions.forget(replica);
     }
     if (isOffered(holders)) {
+      // Bounded counters are never evicted, and may have to stay for their rights.
+      offered.merge(
+          functionName, replica.key().type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
       if (dueFunctions.contains(replica.key().object().function())
           && confirming < MAX_HANDED_OVER) {
         confirming++;

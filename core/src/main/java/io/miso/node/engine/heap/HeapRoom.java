@@ -1,5 +1,6 @@
 package io.miso.node.engine.heap;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Whether there is room for more on the heap, as of the last look. Thread-safe; asked by every operation that writes, so it is one volatile read. */
@@ -7,6 +8,17 @@ public final class HeapRoom {
 
   /** What was seen last. */
   public record Seen(HeapUse use, boolean isFull) {}
+
+  /** The heap that a replica takes besides its state's weight. */
+  private static final long REPLICA_BYTES = 600;
+
+  /** On a full heap, loads may take this fraction of it, and at least the minimum. */
+  private static final int SHARE_OF_LOADS = 20;
+
+  private static final long MIN_LOADED_BYTES = 2 << 20;
+
+  /** The heap that loads have taken since it became full, less what evictions and drops have freed. */
+  private final AtomicLong loadedBytes = new AtomicLong();
 
   private volatile boolean full;
   private volatile boolean tight;
@@ -19,6 +31,29 @@ public final class HeapRoom {
   /** Whether what would make the heap grow is to be refused. */
   public boolean isFull() {
     return full;
+  }
+
+  /**
+   * Returns false if evicted replicas must stay on disk. A full heap still admits loads, so that reads and
+   * removals continue. But a loaded replica may be unable to leave again, for example as a tombstone.
+   */
+  public boolean admitsLoads() {
+    return !full
+        || loadedBytes.get() < Math.max(MIN_LOADED_BYTES, seen.use().most() / SHARE_OF_LOADS);
+  }
+
+  /** Counts a replica that was read from disk into memory. */
+  public void loaded(long weight) {
+    if (full) {
+      loadedBytes.addAndGet(REPLICA_BYTES + weight);
+    }
+  }
+
+  /** Counts a replica that was evicted or dropped. */
+  public void unloaded(long weight) {
+    if (full) {
+      loadedBytes.updateAndGet(bytes -> Math.max(0, bytes - REPLICA_BYTES - weight));
+    }
   }
 
   public Seen seen() {
@@ -66,5 +101,8 @@ public final class HeapRoom {
   public void see(HeapUse use, boolean isFull) {
     seen = new Seen(use, isFull);
     full = isFull;
+    if (!isFull) {
+      loadedBytes.set(0);
+    }
   }
 }

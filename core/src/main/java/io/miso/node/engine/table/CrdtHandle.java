@@ -149,6 +149,14 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
       notifyWatches();
       return;
     }
+    if (delta == null && latest.version() == before && unsaved.isUnchanged()) {
+      // There is nothing to write. A replica that was only read can thus be evicted even if commits
+      // fail.
+      durable = latest;
+      notifyDigests();
+      notifyWatches();
+      return;
+    }
     if (unsaved.add(delta, before, latest)) {
       durability().changed(this);
     }

@@ -3,6 +3,7 @@ package io.miso.node.engine.table;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.types.Growth;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What of the states that peers send is taken: all while there is room on the heap, else what does not make it grow. Thread-safe. */
+/** Selects which of a peer's states are joined: all of them, or on a full heap those that need no more memory. Thread-safe. */
 public final class Intake {
 
   /**
@@ -28,7 +29,7 @@ public final class Intake {
   }
 
   /**
-   * What of a batch is to be joined.
+   * The states of a batch that are to be joined.
    *
    * @param untaken the rest, for the peer to hear of; the sequence is not set
    */
@@ -69,10 +70,14 @@ public final class Intake {
       }
       @Nullable
       Published mine = here == null || here.published().version() == 0 ? null : here.published();
-      // What a deletion left has to be everywhere before it can go.
+      // A tombstone can be dropped only once every holder has it.
       boolean isTombstone = batch.getUpdates(i).getFull() && !theirs.state().isLive();
+      boolean staysOnDisk =
+          mine != null && mine.version() == Versions.EVICTED && !room.admitsLoads();
       if (always.test(theirs.key())
-          || (mine == null ? isTombstone : !Growth.isOf(mine.state(), theirs.state()))) {
+          || (mine == null
+              ? isTombstone
+              : !staysOnDisk && !Growth.isOf(mine.state(), theirs.state()))) {
         taken.add(theirs);
       } else if (mine == null) {
         untaken.addLacking(KeyHash.of(theirs.key()));

@@ -24,7 +24,7 @@ public final class Unsaved extends CheckpointState {
   private record Collected(Crdt<?> delta, Versions versions, Published latest) {}
 
   /**
-   * What the journal has to record of one replica.
+   * One replica's record in the next journal entry.
    *
    * @param published the replica's durable state after the commit
    * @param delta leads there from the previous durable state; null if the whole state is written
@@ -45,6 +45,9 @@ public final class Unsaved extends CheckpointState {
   /** The version of the durable state, which would be a cache miss away. Only the thread that commits uses it. */
   long savedVersion;
 
+  /** True once storage has been notified of a change. Only the replica's event loop uses it. */
+  private boolean changed;
+
   final Durability durability;
 
   Unsaved(Durability durability, Published saved) {
@@ -60,6 +63,7 @@ public final class Unsaved extends CheckpointState {
    * @param from the previous version
    */
   boolean add(@Nullable Crdt<?> delta, long from, Published latest) {
+    changed = true;
     if (delta == null) {
       if (collected != null && latest.version() != from) {
         collected = null;
@@ -69,6 +73,11 @@ public final class Unsaved extends CheckpointState {
       COLLECTED.accumulateAndGet(this, new Collected(delta, versions, latest), Unsaved::join);
     }
     return queued == 0 && QUEUED.compareAndSet(this, 0, 1);
+  }
+
+  /** Returns true if no commit has ever had to look at this replica. */
+  boolean isUnchanged() {
+    return !changed;
   }
 
   /** Takes the changes. A concurrent change is either included, or queues the replica again. */
