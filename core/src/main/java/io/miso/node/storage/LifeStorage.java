@@ -27,7 +27,7 @@ final class LifeStorage implements Durability {
   /** Reported by {@link #unsaved} to delay writes while the journal is too long. */
   private static final int BACKPRESSURE = Integer.MAX_VALUE / 2;
 
-  /** What has happened to replicas since a commit last took it. */
+  /** The replicas that have changed or left since the last commit began. */
   private static final class Queued {
     private final List<CrdtHandle> changed = new ArrayList<>();
     private final List<CrdtHandle> dropped = new ArrayList<>();
@@ -211,7 +211,7 @@ final class LifeStorage implements Durability {
             number,
             replica.key(),
             delta == null ? JournalEntry.Kind.STATE : JournalEntry.Kind.DELTA,
-            delta == null ? published.state() : delta,
+            delta == null ? published.transientState() : delta,
             published.replica(),
             sessionsOf(replica, published));
       }

@@ -175,6 +175,17 @@ public sealed class Published permits Additions {
     return now instanceof byte[] packed ? unpack(packed) : (Crdt<?>) now;
   }
 
+  /**
+   * Like {@link #state}, for a reader that needs the state only briefly. A state that has to be built or decoded is
+   * not kept, so the garbage collector need not copy it.
+   */
+  public Crdt<?> transientState() {
+    boolean needsCompletion = (boolean) INCOMPLETE.getAcquire(this);
+    Object now = STATE.getAcquire(this);
+    Crdt<?> base = now instanceof byte[] packed ? decode(packed) : (Crdt<?>) now;
+    return needsCompletion ? complete(base) : base;
+  }
+
   /** Returns the complete state or its encoding. All threads get the same instance, because watches compare states by identity. */
   private Object completed() {
     if (!(boolean) INCOMPLETE.getAcquire(this)) {
