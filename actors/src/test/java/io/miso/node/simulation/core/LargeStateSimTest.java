@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.LifeCycle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -172,8 +171,7 @@ final class LargeStateSimTest {
 
   private static boolean hasActiveCounter(Place place) {
     return IntStream.range(0, COUNTERS)
-        .anyMatch(
-            number -> life(place).objects().way().lifeCycle(counter(number)) == LifeCycle.ACTIVE);
+        .anyMatch(number -> life(place).objects().way().active(counter(number)) != null);
   }
 
   private static List<Long> sums(Place place) {
