@@ -23,15 +23,15 @@ public interface Disk extends AutoCloseable {
 
   /** Receives a record's index entry, or else the record. Only storage format 1 used the index. */
   interface IndexReader {
-    /** False where the record is to be read all the same. */
+    /** Returns false if the record has to be read anyway. */
     boolean entry(long number, byte[] entry) throws IOException;
 
-    /** Answers the entry that it has from the next commit on; null for none. */
+    /** Returns the record's index entry for the next commit, or null if it has none. */
     byte @Nullable [] record(long number, byte[] record) throws IOException;
   }
 
   /**
-   * As {@link #read}, but a record that has an entry in the index is not read. It has one from when it is given one until it is replaced. A disk may forget entries, or keep none.
+   * Like {@link #read}, but passes the index entry instead of a record that has one. Replacing a record removes its entry. A disk may discard entries, or keep none.
    */
   default void readIndex(IndexReader reader) throws IOException {
     read(reader::record);
@@ -42,24 +42,24 @@ public interface Disk extends AutoCloseable {
     return false;
   }
 
-  /** A record as it was committed last; null where there is none. By any thread, also while another one commits. */
+  /** Returns the committed record with this number, or null if there is none. Any thread may call this, even during a commit. */
   default byte @Nullable [] record(long number) throws IOException {
     throw new UnsupportedOperationException();
   }
 
   /**
-   * Writes and removes records. When this returns all of it is on disk; when it throws, all or nothing, and it may be tried again: what a
-   * number stands for is replaced.
+   * Writes and removes records atomically, and returns when the change is on disk. If it throws, the change may or may not have
+   * taken effect, and can be repeated.
    *
    * @param written new and replaced records
-   * @param removed numbers, also such as stand for nothing
+   * @param removed the numbers of the records to remove; unused numbers are ignored
    */
   void commit(Map<Long, byte[]> written, Collection<Long> removed) throws IOException;
 
   /**
    * Like the other method, with index entries. Only storage format 1 used the index.
    *
-   * @param entries of records as they are before this commit: those that it writes or removes have none after it
+   * @param entries the entries of existing records; a record that this commit writes or removes loses its entry
    */
   default void commit(
       Map<Long, byte[]> written, Collection<Long> removed, Map<Long, byte[]> entries)
@@ -68,9 +68,9 @@ public interface Disk extends AutoCloseable {
   }
 
   /**
-   * Makes what is on disk smaller by one short step, where there is much to gain. Loses nothing, whenever it ends.
+   * Takes one short step to free disk space, if that is worthwhile. A crash during the step loses no data.
    *
-   * @return whether another step may gain more
+   * @return true if another step may free more space
    */
   default boolean compact() throws IOException {
     return false;

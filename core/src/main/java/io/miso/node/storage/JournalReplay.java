@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalReplay {
 
   /**
-   * What the journal makes of a checkpoint.
+   * The result of applying a replica's records to its checkpoint.
    *
    * @param state null if the replica was removed
    * @param delta the change to the checkpoint; null if the state replaces it

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What storage keeps of a replica.
+ * The stored part of a replica.
  *
  * @param writer the id under which the replica writes; null before its first write
  * @param sessions the results that clients may request again

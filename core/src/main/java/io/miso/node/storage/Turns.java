@@ -19,22 +19,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nodes that have one directory by turns: who comes anew asks whoever has it. They talk by files in there, which processes of one machine see
- * whatever their networks (docs/adr/0024-taking-over.md).
+ * Hands a data directory over from a running node to its successor. The nodes communicate through files in the directory,
+ * so they need no common network (docs/adr/0024-taking-over.md).
  */
 public final class Turns {
   private static final Logger LOG = LoggerFactory.getLogger(Turns.class);
 
-  /** More than any update leaves on one machine. */
+  /** The number of past owners that are remembered; more than one upgrade involves. */
   private static final int REMEMBERED = 10;
 
-  private static final long LOOK_INTERVAL_MS = 20;
+  private static final long POLL_INTERVAL_MS = 20;
   private static final long USUAL_MS = 10_000;
 
   /**
-   * A directory that this process has.
+   * A directory that this process has locked.
    *
-   * @param wasHandedOver whether another one had it until now
+   * @param wasHandedOver true if another process held it until now
    */
   public record Taken(DataDirectory directory, boolean wasHandedOver) {}
 
@@ -44,9 +44,9 @@ public final class Turns {
   private final Path request;
 
   /**
-   * The turns of a directory.
+   * Prepares the handover of a directory.
    *
-   * @param self the name of this machine or container: the same after a restart, another one in another container
+   * @param self the name of this machine or container: it must survive a restart, and differ between containers
    */
   public Turns(Path directory, String self) {
     this.directory = directory;
@@ -56,12 +56,12 @@ public final class Turns {
   }
 
   /**
-   * Takes the directory for this process. Where another one has it, that is asked for it, and waited for; one that came after this one is only waited for.
+   * Locks the directory. If another node holds it, requests a handover and waits. If that node is newer than this one, only waits.
    *
    * @param address where this node will serve
-   * @param within how long the other one has to hand it over
-   * @param withheld is run once where it does not do so in the usual time: then it has to be stopped by somebody
-   * @throws DiskException also where the time is over
+   * @param within the timeout for the handover
+   * @param withheld runs once if the handover takes unusually long; the other node probably has to be stopped
+   * @throws DiskException if the directory is unusable, or after the timeout
    */
   public Taken take(Address address, Duration within, NodeClock clock, Runnable withheld)
       throws DiskException {
@@ -108,7 +108,7 @@ public final class Turns {
 
   private static void pause() {
     new CompletableFuture<Void>()
-        .completeOnTimeout(null, LOOK_INTERVAL_MS, TimeUnit.MILLISECONDS)
+        .completeOnTimeout(null, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)
         .join();
   }
 
@@ -134,14 +134,14 @@ public final class Turns {
     }
   }
 
-  /** Where a node will serve that waits for the directory, which this process has; empty where none does, or one that this one followed. */
+  /** Returns the address of the node that requests the directory from this process. Ignores a node that is older than this one. */
   public Optional<Address> wantedBy() throws IOException {
     if (request.toFile().length() == 0) {
       return Optional.empty();
     }
     try (RandomAccessFile file = new RandomAccessFile(request.toFile(), "rw")) {
       if (file.getChannel().tryLock() != null) {
-        file.setLength(0); // whoever asked has ended
+        file.setLength(0); // the requester has exited
         return Optional.empty();
       }
       @Nullable String name = file.readLine();
@@ -152,7 +152,7 @@ public final class Turns {
     }
   }
 
-  /** Whether no process has the directory, nor asks for it. */
+  /** Returns true if no process holds or requests the directory. */
   public boolean isFree() throws IOException {
     if (request.toFile().length() > 0 && isLocked(request)) {
       return false;
@@ -174,7 +174,7 @@ public final class Turns {
     }
   }
 
-  /** Whether another one had the directory for the first time after this one. */
+  /** Returns true if a newer node has held the directory. */
   private boolean isFollowed() throws IOException {
     List<String> names = names();
     return !names.isEmpty() && isBefore(self, names.get(names.size() - 1));
@@ -186,7 +186,7 @@ public final class Turns {
     return first >= 0 && first < names.indexOf(other);
   }
 
-  /** Only whoever has the directory writes here. */
+  /** Adds this node to the list of owners. The caller holds the directory. */
   private void note() throws IOException {
     List<String> names = new ArrayList<>(names());
     if (!names.contains(self)) {
@@ -201,7 +201,7 @@ public final class Turns {
     return Files.exists(order) ? Files.readAllLines(order, StandardCharsets.UTF_8) : List.of();
   }
 
-  /** A file that is locked for as long as somebody asks: what a process that died has left asks for nothing. */
+  /** The request for a handover. It is valid only while its file is locked, so it ends with the process. */
   private static final class Request implements AutoCloseable {
     private final Path path;
     private final byte[] text;
@@ -212,7 +212,7 @@ public final class Turns {
       this.text = text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether this made it: not where it is made already, nor while another node asks or whoever has the directory looks. */
+    /** Makes the request. Returns false if it was made before, or if another process has locked the file. */
     boolean make() throws IOException {
       if (file != null) {
         return false;

@@ -1,5 +1,5 @@
 /**
- * What a node keeps on disk (docs/adr/0034-journal.md). In: replicas that changed. Out: notice that
+ * The persistent state of a node (docs/adr/0034-journal.md). In: replicas that changed. Out: notice that
  * they are on disk, and checkpointed replicas at a start or on demand.
  */
 @NullMarked

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an earlier process left on disk.
+ * The replicas that an earlier process left on disk.
  *
  * @param copies the replicas that must be in memory; modifiable
  * @param storedFunctions the functions that have {@link StoredReplicas}; modifiable

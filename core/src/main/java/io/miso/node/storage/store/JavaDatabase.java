@@ -26,7 +26,7 @@ final class JavaDatabase implements Database {
   /** Each commit costs heap until the file is replaced. */
   private static final long MAX_COMMITS = 50_000;
 
-  /** What an entry takes in the file besides its key, twice, and its value. */
+  /** The bytes that an entry takes in the file besides its key, twice, and its value. */
   private static final int ENTRY_OVERHEAD_BYTES = 16;
 
   /** A call of MVStore, which may throw anything if the file is damaged. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What salvaging a store may have lost. Apart from this, the store has exactly what was written.
+ * The data that salvaging a store may have lost. Apart from this, the store has exactly what was written.
  *
  * @param ranges sorted and disjoint. A key in these ranges may be missing, even if the other changes of the same batch are intact.
  * @param outdated the parts of these ranges in which a key may also have an earlier value, or be back after its deletion. Elsewhere, a value that is
