@@ -29,6 +29,11 @@ final class AbsentNames {
     replicas.stream().filter(each -> each.published().endsUse()).toList().forEach(this::forget);
   }
 
+  /** Forgets the names that were fetched before their function's current era. */
+  void forgetStale() {
+    replicas.stream().filter(each -> !each.isOfCurrentEra()).toList().forEach(this::forget);
+  }
+
   private void forget(Replica replica) {
     replicas.remove(replica);
     replica.object.reconsider(replica);

@@ -89,7 +89,7 @@ final class Backlog {
   }
 
   boolean has(String name) {
-    return names.containsKey(name);
+    return !names.isEmpty() && names.containsKey(name);
   }
 
   boolean isEmpty() {
@@ -106,12 +106,14 @@ final class Backlog {
   void removed(Replica replica) {
     Name entry = names.get(replica.key().name());
     if (entry != null) {
-      entry.fetched = replica.published().restored();
+      entry.fetched = replica.isFetched();
     }
   }
 
-  void forgetFetches() {
-    names.values().forEach(entry -> entry.fetched = false);
+  void forgetFetches(String function) {
+    if (object.function.name.equals(function)) {
+      names.values().forEach(entry -> entry.fetched = false);
+    }
   }
 
   /**

@@ -491,7 +491,7 @@ public final class Engine {
         }
       };
       if (name.isEmpty()) {
-        object.replicas.forEach(forget);
+        object.walk(same -> true, slice -> slice.forEach(forget), () -> {});
       } else {
         object.replicas.ofName(name).forEach(forget);
       }
@@ -525,10 +525,8 @@ public final class Engine {
       if (known == null) {
         flushed.run();
       } else {
-        Shard.route(known, object -> {
-          object.flush(crdt);
-          scope.durability().whenSaved(flushed);
-        });
+        Shard.route(
+            known, object -> object.flush(crdt, () -> scope.durability().whenSaved(flushed)));
       }
     });
   }
@@ -539,7 +537,8 @@ public final class Engine {
     Runnable next =
         countdown(shards.length, () -> scope.durability().whenSaved(() -> flushed.complete(null)));
     for (Shard shard : shards) {
-      shard.tell(() -> shard.routeToAll(function, object -> object.flush(null), next));
+      shard.tell(() ->
+          shard.walk(function, ObjectCore::hasUnsent, slice -> Debouncer.send(shard, slice), next));
     }
     return flushed;
   }

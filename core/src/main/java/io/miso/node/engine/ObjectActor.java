@@ -33,6 +33,10 @@ final class ObjectActor {
     return !queued.isEmpty();
   }
 
+  boolean hasQueuedWork(String function) {
+    return hasQueuedWork() && object.function.name.equals(function);
+  }
+
   /** Queues a request. One message runs all requests that are queued by then. */
   void tell(Request request) {
     queued.add(request);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +55,8 @@ final class ObjectCore {
   /** True while the function counts this object as occupied. */
   private boolean occupied;
 
-  /** True if peers were asked for all names of the object. */
-  private boolean fetched;
+  /** The era in which peers were asked for all names of the object; negative if they were not. */
+  private int fetchedInEra = -1;
 
   private @Nullable ObjectActor actor;
   private @Nullable Backlog backlog;
@@ -132,7 +133,7 @@ final class ObjectCore {
   /** The quick check for the common case; {@link Backlog#admit} decides all others. */
   private boolean isReady(Replica replica, boolean writes) {
     Published latest = replica.published();
-    return latest.restored()
+    return replica.isFetched()
         && !isPinned(replica.key().name())
         && !Backlog.isSlowToUnpack(latest)
         && !(writes && shard().throttle.mayHold());
@@ -181,27 +182,30 @@ final class ObjectCore {
 
   /** Joins states of a peer. No transaction sees only some of them. The callbacks are those of {@link Engine#join}. */
   void join(List<Incoming> states, Consumer<CrdtKey> rejected, Runnable joined) {
-    Runnable joinAll = () -> {
+    Consumer<List<LargeJoin>> joinAll = prepared -> {
       boolean all = true;
       for (Incoming state : states) {
-        all &= joinNow(state, rejected);
+        all &= joinNow(state, prepared, rejected);
       }
       if (all) {
         joined.run();
       }
     };
-    whenLoaded(states.stream().map(state -> state.key().name()).toList(), joinAll);
+    whenLoaded(
+        states.stream().map(state -> state.key().name()).toList(),
+        () -> LargeJoin.prepare(this, states, joinAll));
   }
 
-  private boolean joinNow(Incoming theirs, Consumer<CrdtKey> rejected) {
+  private boolean joinNow(
+      Incoming theirs, List<LargeJoin> prepared, Consumer<CrdtKey> rejected) {
     StoredName damaged = backlog == null ? null : backlog.damaged(theirs.key().name());
     if (damaged == null) {
-      return joinIntact(theirs);
+      return joinIntact(theirs, prepared);
     }
     // A delta is not the value, so only a full state repairs the replica.
     boolean[] joined = {true};
     if (theirs.isFull() && damaged.keys().contains(theirs.key())) {
-      replaceDamaged(theirs.key().name(), () -> joined[0] = joinIntact(theirs));
+      replaceDamaged(theirs.key().name(), () -> joined[0] = joinIntact(theirs, prepared));
     } else {
       rejected.accept(theirs.key());
     }
@@ -239,7 +243,7 @@ final class ObjectCore {
     }
   }
 
-  private boolean joinIntact(Incoming theirs) {
+  private boolean joinIntact(Incoming theirs, List<LargeJoin> prepared) {
     CrdtKey crdt = theirs.key();
     Replica known = find(crdt);
     if ((known == null || known.state() == LifeCycle.ABSENT) && isObsolete(theirs)) {
@@ -247,7 +251,7 @@ final class ObjectCore {
     }
     Replica replica = obtain(crdt, isFetched(crdt.name()));
     try {
-      replica.updater().join(theirs.state());
+      replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
       return true;
     } catch (RuntimeException bug) {
       failed(replica, bug);
@@ -353,12 +357,14 @@ final class ObjectCore {
 
   boolean isFetched(String name) {
     if (name.equals(Backlog.WHOLE_OBJECT)) {
-      return fetched;
+      return fetchedInEra == function.era;
     }
-    CrdtHandle replica = replicas.any(name);
-    return replica == null
-        ? backlog != null && backlog.wasFetched(name)
-        : replica.published().restored();
+    Replica replica = (Replica) replicas.any(name);
+    if (replica == null) {
+      return backlog != null && backlog.wasFetched(name);
+    }
+    replica.enterCurrentEra();
+    return replica.isFetched();
   }
 
   /** Completes the fetch of a name if there is no peer to ask. Returns false otherwise. */
@@ -372,35 +378,26 @@ final class ObjectCore {
 
   void fetched(String name) {
     if (name.equals(Backlog.WHOLE_OBJECT)) {
-      fetched = true;
-      replicas.forEach(replica -> ((Replica) replica).setFetched(true));
+      fetchedInEra = function.era;
+      // Until the walk reaches a replica, an operation on it fetches its name again.
+      walk(
+          same -> isFetched(Backlog.WHOLE_OBJECT),
+          slice -> slice.forEach(Replica::setFetched),
+          () -> {});
     } else {
-      replicas.ofName(name).forEach(replica -> ((Replica) replica).setFetched(true));
+      replicas.ofName(name).forEach(replica -> ((Replica) replica).setFetched());
     }
   }
 
-  /** The function no longer runs here, so peers stop sending its changes and every name needs a new fetch. */
-  void forgetFetches() {
-    fetched = false;
-    if (backlog != null) {
-      backlog.forgetFetches();
-    }
-    List<Replica> absent = new ArrayList<>();
-    replicas.forEach(each -> {
-      Replica replica = (Replica) each;
-      replica.setFetched(false);
-      if (replica.state() == LifeCycle.ABSENT) {
-        absent.add(replica);
-      }
-    });
-    absent.forEach(this::forget);
-    release();
+  /** Visits the replicas in memory; see {@link ReplicaWalk}. */
+  void walk(Predicate<ObjectCore> isWanted, Consumer<List<Replica>> visitor, Runnable done) {
+    new ReplicaWalk(shard(), List.of(this).iterator(), isWanted, visitor, done).run();
   }
 
   /** Lets an object without replicas in memory go, although it remembers a fetch of all names. */
   void forgetObjectFetch() {
     if (replicas.isEmpty()) {
-      fetched = false;
+      fetchedInEra = -1;
       release();
     }
   }
@@ -489,22 +486,18 @@ final class ObjectCore {
     return together;
   }
 
-  /** Sends the pending changes now: those of one CRDT, or all if the key is null. */
-  void flush(@Nullable CrdtKey crdt) {
-    if (unsent == 0) {
-      return;
-    }
-    List<Replica> due = new ArrayList<>();
+  /** Sends the pending changes of one CRDT, or all if the key is null, and then runs an action. */
+  void flush(@Nullable CrdtKey crdt, Runnable done) {
     if (crdt == null) {
-      replicas.forEach(each -> {
-        if (((Replica) each).pending != null) {
-          due.add((Replica) each);
-        }
-      });
+      walk(ObjectCore::hasUnsent, slice -> Debouncer.send(shard(), slice), done);
     } else {
-      Optional.ofNullable(find(crdt)).ifPresent(due::add);
+      Debouncer.send(shard(), Optional.ofNullable(find(crdt)).stream().toList());
+      done.run();
     }
-    Debouncer.send(shard(), due);
+  }
+
+  boolean hasUnsent() {
+    return unsent > 0;
   }
 
   /**
@@ -607,7 +600,7 @@ final class ObjectCore {
       backlog.removed(replica);
     }
     if (hasResults) {
-      shard().sessions.move(replica, obtain(crdt, last.restored()));
+      shard().sessions.move(replica, obtain(crdt, replica.isFetched()));
     } else {
       shard().sessions.forget(replica);
     }
@@ -622,7 +615,7 @@ final class ObjectCore {
 
   /** Moves a passivated replica without pending changes to disk. Returns false if it has to stay. */
   boolean evict(Replica replica) {
-    int era = replica.published().restored() ? function.era : function.era - 1;
+    int era = replica.isFetched() ? function.era : function.era - 1;
     if (isPinned(Backlog.WHOLE_OBJECT) || !scope().table().evict(replicas, replica, era)) {
       return false;
     }
@@ -640,12 +633,13 @@ final class ObjectCore {
       occupied = false;
       replicas.function().addOccupied(-1);
     }
-    if (backlog != null && backlog.isEmpty()) {
+    // An active object keeps its backlog, which each new name would otherwise allocate.
+    if (backlog != null && actor == null && backlog.isEmpty()) {
       backlog = null;
     }
     if (backlog == null
         && actor == null
-        && !fetched
+        && !isFetched(Backlog.WHOLE_OBJECT)
         && replicas.isEmpty()
         && !replicas.hidesAny()) {
       shard().remove(this);

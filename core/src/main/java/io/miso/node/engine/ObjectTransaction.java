@@ -175,7 +175,7 @@ final class ObjectTransaction implements Transaction {
     requireUsable(name);
     CrdtKey key = new CrdtKey(object.key(), name, type);
     CrdtHandle other = object.replicas.any(name);
-    Replica replica = object.obtain(key, other == null || other.published().restored());
+    Replica replica = object.obtain(key, other == null || other.isFetched());
     used.add(replica);
     return parts.computeIfAbsent(replica, same -> new Part(replica));
   }

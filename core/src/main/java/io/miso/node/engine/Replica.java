@@ -38,6 +38,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   /** An ordinal, which makes each replica 8 bytes smaller than a reference would. */
   private byte state;
 
+  /** The low bits of the era to which the fetch status refers. All 32 would make each replica 8 bytes larger. */
+  private volatile short era;
+
   /** The local changes that have not been handed to replication. */
   Debouncer.@Nullable Pending pending;
 
@@ -56,6 +59,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     super(new CrdtKey(object.key(), key.name(), key.type()), object.scope().durability(), initial);
     this.object = object;
     this.state = (byte) state.ordinal();
+    this.era = (short) object.function.era;
   }
 
   LifeCycle state() {
@@ -89,14 +93,18 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (next.version() == 0) {
       return;
     }
+    Shard shard = object.shard();
+    if (!shard.largeJoins.isEmpty() && next.version() != before.version()) {
+      shard.largeJoins.forEach(join -> join.published(this, delta));
+    }
     if (before.version() == 0 || before.isLive() != next.isLive()) {
       on(next.isLive() ? Event.FILL : Event.EMPTY);
       object.contentChanged(this, before);
       if (next.isLive()) {
+        expireNamesakes();
         warnOfConflict();
       }
     }
-    Shard shard = object.shard();
     if (next.nextMs() < before.nextMs() || (expiryIndex < 0 && next.expires())) {
       shard.expiries.schedule(this);
     }
@@ -106,16 +114,19 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     shard.scope.observer().published(key(), before, next);
   }
 
-  private void warnOfConflict() {
-    if (namesakes().isEmpty()) {
-      return;
-    }
+  /** Readers on other threads must not take an expired namesake for the name's owner. */
+  private void expireNamesakes() {
     for (CrdtHandle each : namesakes()) {
-      // Readers on other threads must not take an expired namesake for the name's owner.
       if (!each.equals(this)
           && each.published().nextMs() <= object.shard().clock.millis()) {
         ((Replica) each).updater().expire();
       }
+    }
+  }
+
+  private void warnOfConflict() {
+    if (namesakes().isEmpty()) {
+      return;
     }
     List<String> types = namesakes().stream()
         .filter(CrdtHandle::hasContent)
@@ -132,8 +143,26 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     }
   }
 
-  /** Marks the replica as fetched from peers, or as in need of a fetch. */
-  void setFetched(boolean fetched) {
+  @Override
+  public boolean isOfCurrentEra() {
+    return era == (short) object.function.era;
+  }
+
+  /** Withdraws a fetch of an earlier era, so that peers see the next one only once its states are on disk. */
+  void enterCurrentEra() {
+    if (!isOfCurrentEra()) {
+      setFetched(false);
+      era = (short) object.function.era;
+    }
+  }
+
+  /** Marks the replica as fetched from peers. */
+  void setFetched() {
+    enterCurrentEra();
+    setFetched(true);
+  }
+
+  private void setFetched(boolean fetched) {
     Published latest = published();
     if (latest.restored() != fetched) {
       super.publish(latest.restored(fetched), null);

@@ -12,6 +12,8 @@ import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.Limit;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +52,8 @@ final class Shard {
     /** Concurrent only because a sweep iterates over it across messages. */
     final Map<String, ObjectCore> objects = new ConcurrentHashMap<>();
 
-    /** The {@link CrdtTable#era} that the replicas' fetch status refers to. */
-    int era;
+    /** The current {@link CrdtTable#era}. Fetches of earlier eras are void. Any thread reads it. */
+    volatile int era;
 
     private Function(Shard shard, String name, FunctionUse use) {
       this.shard = shard;
@@ -77,6 +80,7 @@ final class Shard {
   final SessionIndex sessions = new SessionIndex();
   final Set<ObjectActor> active = new LinkedHashSet<>();
   final Set<Backlog> waiting = new LinkedHashSet<>();
+  final List<LargeJoin> largeJoins = new ArrayList<>();
   int actors;
   int fetches;
 
@@ -205,27 +209,27 @@ final class Shard {
     }
   }
 
-  /** Runs work on all objects of a function that are in memory, and then an action. */
-  void routeToAll(String name, Consumer<ObjectCore> work, Runnable done) {
-    Function function = functions.get(name);
-    List<ObjectCore> objects =
-        function == null ? List.of() : List.copyOf(function.objects.values());
-    Runnable next = Engine.countdown(objects.size() + 1, done);
-    for (ObjectCore object : objects) {
-      route(object, same -> {
-        work.accept(same);
-        next.run();
-      });
-    }
+  /** Visits a function's replicas in memory, after the work that its objects have queued; see {@link ReplicaWalk}. */
+  void walk(
+      String name, Predicate<ObjectCore> isWanted, Consumer<List<Replica>> visitor, Runnable done) {
+    List<ObjectActor> busy =
+        active.stream().filter(each -> each.hasQueuedWork(name)).toList();
+    Runnable next = Engine.countdown(busy.size() + 1, () -> {
+      Function function = functions.get(name);
+      Collection<ObjectCore> objects = function == null ? List.of() : function.objects.values();
+      new ReplicaWalk(this, objects.iterator(), isWanted, visitor, done).run();
+    });
+    busy.forEach(object -> object.tell(Request.internal(same -> next.run())));
     next.run();
   }
 
-  /** Marks all replicas of a function as in need of a fetch. */
+  /** Starts a new era of a function, in which each of its names needs a new fetch. */
   void forgetFetches(String name, int era) {
     Function function = functions.get(name);
     if (function != null) {
       function.era = era;
-      List.copyOf(function.objects.values()).forEach(ObjectCore::forgetFetches);
+      waiting.forEach(backlog -> backlog.forgetFetches(name));
+      absent.forgetStale();
     }
   }
 

@@ -1,7 +1,6 @@
 package io.miso.node.engine;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -41,18 +40,15 @@ final class SkippedDeltas {
   private boolean sendIfNeeded(long sinceMs) {
     boolean hasTargets = shard.scope.replication().hasTargets(function);
     if (hasTargets) {
-      shard.routeToAll(function, object -> send(object, sinceMs), () -> {});
+      shard.walk(function, object -> true, slice -> send(slice, sinceMs), () -> {});
     }
     return hasTargets;
   }
 
-  private void send(ObjectCore object, long sinceMs) {
-    List<Replica> changed = new ArrayList<>();
-    object.replicas.forEach(replica -> {
-      if (replica.quietAtMs() >= sinceMs && replica.hasContent()) {
-        changed.add((Replica) replica);
-      }
-    });
+  private void send(List<Replica> replicas, long sinceMs) {
+    List<Replica> changed = replicas.stream()
+        .filter(replica -> replica.quietAtMs() >= sinceMs && replica.hasContent())
+        .toList();
     changed.forEach(replica -> replica.updater().resend());
     Debouncer.send(shard, changed);
   }

@@ -58,7 +58,7 @@ final class Throttle {
     return isStorageBehind() && (replica == null || replica.isSaved()) ? WAIT_FOR_COMMIT_MS : 0;
   }
 
-  private boolean isStorageBehind() {
+  boolean isStorageBehind() {
     Durability durability = shard.scope.durability();
     return (durability.unsaved() > Math.min(MAX_UNSAVED, heap.spareReplicas())
             || shard.evictor.isBehind())

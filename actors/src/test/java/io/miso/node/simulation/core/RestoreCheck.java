@@ -53,7 +53,7 @@ final class RestoreCheck {
     var own = life.table().get(key);
     if (!life.isFirstRoundOver()
         || life.isAsking(key.object())
-        || (own != null && own.published().restored())) {
+        || (own != null && own.isFetched())) {
       return List.of();
     }
     List<Crdt<?>> held = new ArrayList<>();
@@ -64,6 +64,7 @@ final class RestoreCheck {
       }
       var theirs = other.table().get(key);
       if (theirs != null
+          && theirs.isOfCurrentEra()
           && theirs.durable().restored()
           && !theirs.durable().state().isEmpty()) {
         held.add(theirs.durable().state());

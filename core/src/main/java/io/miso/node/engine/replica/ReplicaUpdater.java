@@ -207,8 +207,12 @@ public final class ReplicaUpdater {
 
   /** Joins a peer's state or delta. */
   public void join(Crdt<?> theirs) {
+    join(theirs, Crdt.join(state(), theirs));
+  }
+
+  /** Like {@link #join(Crdt)}, for a caller that has computed the join with the latest state. */
+  public void join(Crdt<?> theirs, Crdt<?> all) {
     Published before = target.published();
-    Crdt<?> all = Crdt.join(before.state(), theirs);
     Crdt<?> joined = purged(all);
     ReplicaId replica = replicaIdAfterPurge(before.replica(), all, joined);
     if (replica != null && Crdt.exceeds(theirs, before.state(), replica)) {

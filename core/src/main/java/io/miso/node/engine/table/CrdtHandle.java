@@ -127,11 +127,23 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     return published.isTombstone();
   }
 
+  /** Returns true if the replica had its initial fetch since its function last started to run here. */
+  public final boolean isFetched() {
+    // The era first: a replica enters a new era only after its state was marked as not fetched.
+    return isOfCurrentEra() && published.restored();
+  }
+
+  /** Returns false if {@link Published#restored} refers to an earlier {@link CrdtTable#era}, and is void. */
+  public boolean isOfCurrentEra() {
+    return true;
+  }
+
   /** Returns the state if a read needs neither the event loop, nor peers, nor a commit. */
   public final Optional<Crdt<?>> readable(NodeClock clock) {
+    boolean isCurrent = isOfCurrentEra();
     Published latest = published;
     boolean safe = !durability().isStrict() || latest.version() == durable().version();
-    return latest.restored() && safe && ownsName()
+    return isCurrent && latest.restored() && safe && ownsName()
         ? Optional.of(latest.expires() ? latest.at(clock.millis()) : latest.state())
         : Optional.empty();
   }

@@ -20,8 +20,26 @@ public final class Unsaved extends CheckpointState {
   /** The {@link Crdt#weight} above which deltas are collected. */
   private static final long MAX_SMALL_WEIGHT = 512;
 
-  /** @param latest the state that the delta leads to */
-  private record Collected(Crdt<?> delta, Versions versions, Published latest) {}
+  /** Two deltas above this weight are joined by the thread that commits, not by the event loop. */
+  private static final long MAX_JOINED_ON_LOOP = 32 * 1024;
+
+  /**
+   * @param latest the state that the delta leads to
+   * @param earlier the large deltas that {@code delta} does not include; the versions do
+   */
+  private record Collected(
+      Crdt<?> delta,
+      Versions versions,
+      Published latest,
+      @Nullable Collected earlier) {
+    Crdt<?> joined() {
+      Crdt<?> all = delta;
+      for (Collected each = earlier; each != null; each = each.earlier) {
+        all = Crdt.join(each.delta, all);
+      }
+      return all;
+    }
+  }
 
   /**
    * One replica's record in the next journal entry.
@@ -70,7 +88,7 @@ public final class Unsaved extends CheckpointState {
       }
     } else if (collects) {
       Versions versions = new Versions(from, latest.version());
-      COLLECTED.accumulateAndGet(this, new Collected(delta, versions, latest), Unsaved::join);
+      COLLECTED.accumulateAndGet(this, new Collected(delta, versions, latest, null), Unsaved::join);
     }
     return queued == 0 && QUEUED.compareAndSet(this, 0, 1);
   }
@@ -94,21 +112,24 @@ public final class Unsaved extends CheckpointState {
       // The latest state may differ in its fetch status, without a new version.
       Published reached =
           changes.latest().version() == latest.version() ? latest : changes.latest();
-      if (changes.versions().from() <= savedVersion
-          && reached.version() > savedVersion
-          && 2 * changes.delta().weight() < weight) {
-        return new Change(reached, changes.delta(), true);
+      if (changes.versions().from() <= savedVersion && reached.version() > savedVersion) {
+        Crdt<?> delta = changes.joined();
+        if (2 * delta.weight() < weight) {
+          return new Change(reached, delta, true);
+        }
       }
     }
     return new Change(latest, null, latest.version() != savedVersion);
   }
 
   private static Collected join(@Nullable Collected before, Collected next) {
-    return before == null
-        ? next
+    if (before == null) {
+      return next;
+    }
+    Versions versions = before.versions().and(next.versions());
+    return Math.min(before.delta().weight(), next.delta().weight()) > MAX_JOINED_ON_LOOP
+        ? new Collected(next.delta(), versions, next.latest(), before)
         : new Collected(
-            Crdt.join(before.delta(), next.delta()),
-            before.versions().and(next.versions()),
-            next.latest());
+            Crdt.join(before.delta(), next.delta()), versions, next.latest(), before.earlier());
   }
 }

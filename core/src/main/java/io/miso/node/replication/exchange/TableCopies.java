@@ -130,6 +130,8 @@ record TableCopies(CrdtTable table) implements Copies {
 
   private static Copy copy(CrdtHandle handle) {
     handle.share();
-    return new Copy(handle.key(), handle.durable());
+    boolean isCurrent = handle.isOfCurrentEra();
+    Published saved = handle.durable();
+    return new Copy(handle.key(), isCurrent || !saved.restored() ? saved : saved.restored(false));
   }
 }
