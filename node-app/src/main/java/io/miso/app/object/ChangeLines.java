@@ -14,7 +14,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.CrdtKind;
-import io.miso.sdk.binding.proxy.DataTypes;
+import io.miso.sdk.binding.proxy.Families;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
     CrdtKind kind =
         FunctionObject.kind(change.crdt().type(), "'" + change.crdt().name() + "'");
     Optional<Object> value =
-        change.isDeleted() ? Optional.empty() : Optional.of(DataTypes.value(change, kind));
+        change.isDeleted() ? Optional.empty() : Optional.of(Families.value(change, kind));
     if (path.keys.isEmpty()) {
       return new FoundValue(kind, value);
     }
@@ -103,7 +103,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
         .collect(Collectors.toSet());
     return FunctionObject.choice(there, asked, ElementLine.of(key))
         .filter(there::contains)
-        .map(kind -> new FoundValue(kind, Optional.of(DataTypes.value(map, key, kind))));
+        .map(kind -> new FoundValue(kind, Optional.of(Families.value(map, key, kind))));
   }
 
   private void write(String name, FoundValue found, String line) {

@@ -13,7 +13,7 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
-import io.miso.sdk.binding.proxy.DataTypes;
+import io.miso.sdk.binding.proxy.Families;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -212,7 +212,7 @@ final class ObjectSnapshot {
         CrdtKind kind = ValueLines.kind(type)
             .orElseThrow(() -> new MisoException.WrongType(
                 "the map holds a value of a type that this release does not know: " + type));
-        entries.put(new Content.Field(key, kind), content(DataTypes.value(map, key, kind)));
+        entries.put(new Content.Field(key, kind), content(Families.value(map, key, kind)));
       }
     });
     return new Content.Entries(entries);

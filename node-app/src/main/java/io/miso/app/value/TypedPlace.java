@@ -18,7 +18,7 @@ import io.miso.sdk.SingleValueRegister;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Family;
 import io.miso.sdk.binding.CrdtKind.Trait;
-import io.miso.sdk.binding.proxy.DataTypes;
+import io.miso.sdk.binding.proxy.Families;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -42,7 +42,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
   /** Like {@link #read}, without waiting. */
   public CompletionStage<?> readAsync() {
     requirePossible();
-    return DataTypes.read(around, key, kind);
+    return Families.read(around, key, kind);
   }
 
   /**
@@ -159,7 +159,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
       throw isNot("a " + expected.name().toLowerCase(Locale.ROOT).replace("_", " "));
     }
     requirePossible();
-    return (P) DataTypes.proxy(around, key, kind);
+    return (P) Families.proxy(around, key, kind);
   }
 
   private void requirePossible() {

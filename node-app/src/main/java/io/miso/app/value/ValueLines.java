@@ -8,7 +8,7 @@ import io.miso.sdk.MapValue;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
-import io.miso.sdk.binding.proxy.DataTypes;
+import io.miso.sdk.binding.proxy.Families;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -76,7 +76,7 @@ public final class ValueLines {
       return "of a type that this release does not know";
     }
     try {
-      return json(DataTypes.value(map, key, kind.get()));
+      return json(Families.value(map, key, kind.get()));
     } catch (MisoException.OutOfRange e) {
       return String.valueOf(e.getMessage());
     }

@@ -82,7 +82,7 @@ final class ObjectSnapshotTest {
     AtomicInteger step = new AtomicInteger();
     StatefulObject interleaved = (StatefulObject) Proxy.newProxyInstance(
         StatefulObject.class.getClassLoader(),
-        new Class<?>[] {StatefulObject.class},
+        new Class<?>[] {StatefulObject.class, CrdtKind.ObjectProxies.class},
         (proxy, method, arguments) -> {
           Optional.ofNullable(actions.get(step.getAndIncrement())).ifPresent(Runnable::run);
           return method.invoke(object, arguments);

@@ -1,11 +1,30 @@
 package io.miso.sdk.binding;
 
+import io.miso.sdk.BoundedCounter;
+import io.miso.sdk.CrdtChange;
+import io.miso.sdk.Crdts;
+import io.miso.sdk.DWFlag;
+import io.miso.sdk.EWFlag;
+import io.miso.sdk.ElementType;
+import io.miso.sdk.GCounter;
+import io.miso.sdk.GSet;
+import io.miso.sdk.LWWRegister;
+import io.miso.sdk.MVRegister;
+import io.miso.sdk.MapValue;
+import io.miso.sdk.MaxRegister;
+import io.miso.sdk.MinRegister;
+import io.miso.sdk.ORMap;
+import io.miso.sdk.ORSet;
+import io.miso.sdk.ObjectCrdts;
+import io.miso.sdk.PNCounter;
+import io.miso.sdk.RWSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * The data types and their properties. The constants have the order and the names of the session protocol's. Their getters are in {@code
- * proxy.DataTypes}.
+ * Everything that this SDK knows about the individual data types: a constant with each type's family and traits, and the getters that are named
+ * after it. All other code depends only on families and traits. The constants have the order and the names of the session protocol's.
  */
 @SuppressWarnings("ImmutableEnumChecker") // Set.of and the empty values are immutable
 public enum CrdtKind {
@@ -77,5 +96,219 @@ public enum CrdtKind {
   /** Returns the value of a CRDT that was never written. */
   public OpResult emptyValue() {
     return family.emptyValue;
+  }
+
+  /** The getters of the proxies in an object or a map. */
+  @SuppressWarnings("unchecked") // a proxy has the element type that it was given
+  public interface Proxies<K> extends Crdts<K> {
+    /** Returns the proxy of the type's family. */
+    Object proxy(K key, CrdtKind kind, ElementType<?> elements);
+
+    @Override
+    default GCounter getGCounter(K key) {
+      return (GCounter) proxy(key, GCOUNTER, ElementType.ELEMENT);
+    }
+
+    @Override
+    default PNCounter getPNCounter(K key) {
+      return (PNCounter) proxy(key, PNCOUNTER, ElementType.ELEMENT);
+    }
+
+    @Override
+    default <E> GSet<E> getGSet(K key, ElementType<E> type) {
+      return (GSet<E>) proxy(key, GSET, type);
+    }
+
+    @Override
+    default <E> ORSet<E> getORSet(K key, ElementType<E> type) {
+      return (ORSet<E>) proxy(key, OR_SET, type);
+    }
+
+    @Override
+    default <E> RWSet<E> getRWSet(K key, ElementType<E> type) {
+      return (RWSet<E>) proxy(key, RW_SET, type);
+    }
+
+    @Override
+    default <E> MVRegister<E> getMVRegister(K key, ElementType<E> type) {
+      return (MVRegister<E>) proxy(key, MV_REGISTER, type);
+    }
+
+    @Override
+    default <E> LWWRegister<E> getLWWRegister(K key, ElementType<E> type) {
+      return (LWWRegister<E>) proxy(key, LWW_REGISTER, type);
+    }
+
+    @Override
+    default <E> MaxRegister<E> getMaxRegister(K key, ElementType<E> type) {
+      return (MaxRegister<E>) proxy(key, MAX_REGISTER, type);
+    }
+
+    @Override
+    default <E> MinRegister<E> getMinRegister(K key, ElementType<E> type) {
+      return (MinRegister<E>) proxy(key, MIN_REGISTER, type);
+    }
+
+    @Override
+    default EWFlag getEWFlag(K key) {
+      return (EWFlag) proxy(key, EW_FLAG, ElementType.ELEMENT);
+    }
+
+    @Override
+    default DWFlag getDWFlag(K key) {
+      return (DWFlag) proxy(key, DW_FLAG, ElementType.ELEMENT);
+    }
+
+    @Override
+    default <J> ORMap<J> getORMap(K key, ElementType<J> keys) {
+      return (ORMap<J>) proxy(key, OR_MAP, keys);
+    }
+  }
+
+  /** The getters of the types that a map cannot hold. */
+  public interface ObjectProxies extends Proxies<String>, ObjectCrdts {
+    @Override
+    default BoundedCounter getBoundedCounter(String name) {
+      return (BoundedCounter) proxy(name, BOUNDED_COUNTER, ElementType.ELEMENT);
+    }
+  }
+
+  /** The getters of a value that was read. */
+  @SuppressWarnings("unchecked") // a value has the element type that it was decoded with
+  public interface Value extends CrdtChange {
+    /** Checks the type, and returns the value in the form of its family. */
+    Object decode(CrdtKind kind, ElementType<?> elements);
+
+    @Override
+    default long getGCounter() {
+      return (long) decode(GCOUNTER, ElementType.ELEMENT);
+    }
+
+    @Override
+    default long getPNCounter() {
+      return (long) decode(PNCOUNTER, ElementType.ELEMENT);
+    }
+
+    @Override
+    default long getBoundedCounter() {
+      return (long) decode(BOUNDED_COUNTER, ElementType.ELEMENT);
+    }
+
+    @Override
+    default <E> Set<E> getGSet(ElementType<E> type) {
+      return (Set<E>) decode(GSET, type);
+    }
+
+    @Override
+    default <E> Set<E> getORSet(ElementType<E> type) {
+      return (Set<E>) decode(OR_SET, type);
+    }
+
+    @Override
+    default <E> Set<E> getRWSet(ElementType<E> type) {
+      return (Set<E>) decode(RW_SET, type);
+    }
+
+    @Override
+    default <E> Set<E> getMVRegister(ElementType<E> type) {
+      return (Set<E>) decode(MV_REGISTER, type);
+    }
+
+    @Override
+    default <E> Optional<E> getLWWRegister(ElementType<E> type) {
+      return (Optional<E>) decode(LWW_REGISTER, type);
+    }
+
+    @Override
+    default <E> Optional<E> getMaxRegister(ElementType<E> type) {
+      return (Optional<E>) decode(MAX_REGISTER, type);
+    }
+
+    @Override
+    default <E> Optional<E> getMinRegister(ElementType<E> type) {
+      return (Optional<E>) decode(MIN_REGISTER, type);
+    }
+
+    @Override
+    default boolean getEWFlag() {
+      return (boolean) decode(EW_FLAG, ElementType.ELEMENT);
+    }
+
+    @Override
+    default boolean getDWFlag() {
+      return (boolean) decode(DW_FLAG, ElementType.ELEMENT);
+    }
+
+    @Override
+    default <K> MapValue<K> getORMap(ElementType<K> keys) {
+      return (MapValue<K>) decode(OR_MAP, keys);
+    }
+  }
+
+  /** The getters of the fields of a map that was read. */
+  @SuppressWarnings("unchecked") // a value has the element type that it was decoded with
+  public interface Fields<K> extends MapValue<K> {
+    /** Returns the value of a field in the form of its family. */
+    Object decode(K key, CrdtKind kind, ElementType<?> elements);
+
+    @Override
+    default long getGCounter(K key) {
+      return (long) decode(key, GCOUNTER, ElementType.ELEMENT);
+    }
+
+    @Override
+    default long getPNCounter(K key) {
+      return (long) decode(key, PNCOUNTER, ElementType.ELEMENT);
+    }
+
+    @Override
+    default <E> Set<E> getGSet(K key, ElementType<E> type) {
+      return (Set<E>) decode(key, GSET, type);
+    }
+
+    @Override
+    default <E> Set<E> getORSet(K key, ElementType<E> type) {
+      return (Set<E>) decode(key, OR_SET, type);
+    }
+
+    @Override
+    default <E> Set<E> getRWSet(K key, ElementType<E> type) {
+      return (Set<E>) decode(key, RW_SET, type);
+    }
+
+    @Override
+    default <E> Set<E> getMVRegister(K key, ElementType<E> type) {
+      return (Set<E>) decode(key, MV_REGISTER, type);
+    }
+
+    @Override
+    default <E> Optional<E> getLWWRegister(K key, ElementType<E> type) {
+      return (Optional<E>) decode(key, LWW_REGISTER, type);
+    }
+
+    @Override
+    default <E> Optional<E> getMaxRegister(K key, ElementType<E> type) {
+      return (Optional<E>) decode(key, MAX_REGISTER, type);
+    }
+
+    @Override
+    default <E> Optional<E> getMinRegister(K key, ElementType<E> type) {
+      return (Optional<E>) decode(key, MIN_REGISTER, type);
+    }
+
+    @Override
+    default boolean getEWFlag(K key) {
+      return (boolean) decode(key, EW_FLAG, ElementType.ELEMENT);
+    }
+
+    @Override
+    default boolean getDWFlag(K key) {
+      return (boolean) decode(key, DW_FLAG, ElementType.ELEMENT);
+    }
+
+    @Override
+    default <J> MapValue<J> getORMap(K key, ElementType<J> innerKeys) {
+      return (MapValue<J>) decode(key, OR_MAP, innerKeys);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.OpResult;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null where it carries no content any more
  */
-record BoundChange(Place place, @Nullable OpResult value) implements DataTypes.Value {
+record BoundChange(Place place, @Nullable OpResult value) implements CrdtKind.Value {
 
   @Override
   public CrdtEntry crdt() {
@@ -29,10 +30,10 @@ record BoundChange(Place place, @Nullable OpResult value) implements DataTypes.V
   }
 
   @Override
-  public OpResult of(CrdtKind asked) {
-    if (asked != place.kind()) {
-      throw new MisoException.WrongType(place + " is not of type " + asked.label());
+  public Object decode(CrdtKind kind, ElementType<?> elements) {
+    if (kind != place.kind()) {
+      throw new MisoException.WrongType(place + " is not of type " + kind.label());
     }
-    return value == null ? asked.emptyValue() : value.told();
+    return Families.decode(place, value == null ? kind.emptyValue() : value.told(), elements);
   }
 }

@@ -1,15 +1,23 @@
 package io.miso.sdk.binding.proxy;
 
+import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.proxy.Place.Way;
 
 /** The proxies of an object or a map. */
-abstract class BoundCrdts<K> implements DataTypes.Proxies<K> {
+abstract class BoundCrdts<K> implements CrdtKind.Proxies<K> {
+
+  abstract Place place(K key, CrdtKind kind);
+
+  @Override
+  public final Object proxy(K key, CrdtKind kind, ElementType<?> elements) {
+    return Families.proxy(place(key, kind), elements);
+  }
 
   /** Those of an object, whatever way their operations go. */
   abstract static class OfObject<W extends Way> extends BoundCrdts<String>
-      implements DataTypes.ObjectProxies {
+      implements CrdtKind.ObjectProxies {
 
     final W way;
     final String objectId;
@@ -20,7 +28,7 @@ abstract class BoundCrdts<K> implements DataTypes.Proxies<K> {
     }
 
     @Override
-    public final Place place(String name, CrdtKind kind) {
+    final Place place(String name, CrdtKind kind) {
       return Place.of(way, new CrdtRef(objectId, name, kind));
     }
   }

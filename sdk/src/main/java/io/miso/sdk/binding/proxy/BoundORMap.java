@@ -32,7 +32,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed, ORMap<K> {
   }
 
   @Override
-  public Place place(K key, CrdtKind kind) {
+  Place place(K key, CrdtKind kind) {
     return place.field(keys.encode(key), kind);
   }
 

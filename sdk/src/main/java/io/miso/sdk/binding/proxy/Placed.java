@@ -15,6 +15,8 @@ interface Placed extends Expiring {
 
   Place place();
 
+  CompletionStage<?> getValueAsync();
+
   @Override
   default boolean expireAfter(Duration time) {
     return place().blocking().write(expireAfterAsync(time));

@@ -1,6 +1,5 @@
 package io.miso.sdk.binding.proxy;
 
-import io.miso.sdk.CrdtChange;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
@@ -18,7 +17,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What a map holds. */
-final class ReadMap<K> implements DataTypes.Fields<K> {
+final class ReadMap<K> implements CrdtKind.Fields<K> {
 
   private final Place place;
   private final ElementType<K> keyType;
@@ -78,8 +77,9 @@ final class ReadMap<K> implements DataTypes.Fields<K> {
   }
 
   @Override
-  public CrdtChange at(K key, CrdtKind kind) {
+  public Object decode(K key, CrdtKind kind, ElementType<?> elements) {
     Element name = keyType.encode(key);
-    return new BoundChange(place.field(name, kind), content.get(new Op.Field(name, kind)));
+    return new BoundChange(place.field(name, kind), content.get(new Op.Field(name, kind)))
+        .decode(kind, elements);
   }
 }

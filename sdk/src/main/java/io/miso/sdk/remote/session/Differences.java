@@ -78,7 +78,7 @@ final class Differences implements Supplier<Feed.Event> {
   @Override
   public Feed.Event get() {
     CrdtRef large = Objects.requireNonNull(crdt);
-    return large.kind() == CrdtKind.OR_MAP
+    return large.kind().family() == CrdtKind.Family.MAP
         ? new Feed.FieldsDiffer(large, isBeginning, values())
         : new Feed.Differs(large, isBeginning, elements);
   }

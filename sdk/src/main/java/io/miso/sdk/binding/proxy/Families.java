@@ -1,0 +1,60 @@
+package io.miso.sdk.binding.proxy;
+
+import io.miso.sdk.CrdtChange;
+import io.miso.sdk.Crdts;
+import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
+import io.miso.sdk.MapValue;
+import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.OpResult;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The proxy and the form of value of each {@link CrdtKind.Family}. The public methods are for tools that learn a type at run time. They take only
+ * objects of this SDK, and their elements are of the type {@link Element}.
+ */
+public final class Families {
+
+  private Families() {}
+
+  static Placed proxy(Place place, ElementType<?> elements) {
+    return switch (place.kind().family()) {
+      case COUNTER -> new BoundCounter(place);
+      case FLAG -> new BoundFlag(place);
+      case SET -> new BoundSet<>(place, elements);
+      case REGISTER -> new BoundRegister<>(place, elements);
+      case MULTI_VALUE_REGISTER -> new BoundRegister.Several<>(place, elements);
+      case MAP -> new BoundORMap<>(place, elements);
+    };
+  }
+
+  /** Returns the proxy that the type's getter returns. */
+  public static <K> Object proxy(Crdts<K> crdts, K key, CrdtKind kind) {
+    return ((CrdtKind.Proxies<K>) crdts).proxy(key, kind, ElementType.ELEMENT);
+  }
+
+  /** Reads the whole value. */
+  public static <K> CompletionStage<?> read(Crdts<K> crdts, K key, CrdtKind kind) {
+    return ((Placed) proxy(crdts, key, kind)).getValueAsync();
+  }
+
+  static Object decode(Place place, OpResult value, ElementType<?> elements) {
+    return switch (place.kind().family()) {
+      case COUNTER -> value.count();
+      case FLAG -> value.flag();
+      case SET, MULTI_VALUE_REGISTER -> place.all(value, elements);
+      case REGISTER -> place.first(value, elements);
+      case MAP -> new ReadMap<>(place, elements, value.entries());
+    };
+  }
+
+  /** Returns the value that the type's getter returns. */
+  public static Object value(MapValue<Element> map, Element key, CrdtKind kind) {
+    return ((CrdtKind.Fields<Element>) map).decode(key, kind, ElementType.ELEMENT);
+  }
+
+  /** Returns the value that the type's getter returns. */
+  public static Object value(CrdtChange change, CrdtKind kind) {
+    return ((CrdtKind.Value) change).decode(kind, ElementType.ELEMENT);
+  }
+}
