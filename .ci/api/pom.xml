@@ -110,8 +110,7 @@
               <exclude>io.miso.crdt.Crdt#purged(long,boolean)</exclude>
               <exclude>io.miso.crdt.Crdt#withMetadata(io.miso.crdt.Deadlines,io.miso.crdt.WriteTimes)</exclude>
               <exclude>io.miso.crdt.Crdt#writeTimes()</exclude>
-              <exclude>io.miso.node.operation.Reading#accept(io.miso.node.operation.ResultVisitor)</exclude>
-              <exclude>io.miso.node.operation.StepResult#accept(io.miso.node.operation.ResultVisitor)</exclude>
+              <exclude>io.miso.node.operation.OperationResult#accept(io.miso.node.operation.ResultVisitor)</exclude>
             </excludes>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

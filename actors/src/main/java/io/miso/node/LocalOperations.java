@@ -70,37 +70,30 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<Outcome> update(CrdtKey key, Update update, Deadline deadline) {
-    CompletableFuture<Outcome> reply = reply(told -> told.one(key, true));
-    submit(key, new Operation.Apply(update, deadline, reply));
-    return reply;
+    CompletableFuture<Outcome> future = new CompletableFuture<>();
+    update(key, update, deadline, Reply.to(future));
+    return future;
+  }
+
+  void update(CrdtKey key, Update update, Deadline deadline, Reply<Outcome> reply) {
+    submit(key, new Operation.Apply(update, deadline, null, observing(key, true, reply)));
   }
 
   @Override
   public CompletionStage<StepResult> add(CrdtKey key, long amount) {
-    CompletableFuture<StepResult> reply = reply(told -> told.one(key, true));
-    submit(key, new Operation.Change(new Update.CounterAdd(amount), reply));
-    return reply;
+    CompletableFuture<StepResult> future = new CompletableFuture<>();
+    add(key, amount, Reply.to(future));
+    return future;
   }
 
-  /** Like {@link #update(CrdtKey, Update, Deadline)}, for a caller that needs no future. */
-  void update(CrdtKey key, Update update, Deadline deadline, Reply<Outcome> reply) {
-    submit(key, new Operation.Apply(update, deadline, null, observing(key, reply)));
-  }
-
-  /** Like {@link #add(CrdtKey, long)}, for a caller that needs no future. */
   void add(CrdtKey key, long amount, Reply<StepResult> reply) {
-    submit(key, new Operation.Change(new Update.CounterAdd(amount), observing(key, reply)));
+    submit(key, new Operation.Change(new Update.CounterAdd(amount), observing(key, true, reply)));
   }
 
-  /** Returns a reply to a write that also reports it to the observer, if there is one. */
-  private <T> Reply<T> observing(CrdtKey key, Reply<T> reply) {
+  /** Returns a reply that also reports to the observer, if there is one. */
+  private <T> Reply<T> observing(CrdtKey key, boolean isChange, Reply<T> reply) {
     @Nullable ObservedOperations observer = observed;
-    if (observer == null) {
-      return reply;
-    }
-    CompletableFuture<T> future = observer.one(key, true);
-    reply.completeWith(future);
-    return Reply.to(future);
+    return observer == null ? reply : observer.one(key, isChange, reply);
   }
 
   @Override
@@ -109,9 +102,9 @@ public final class LocalOperations implements NodeOperations {
     if (now.isPresent()) {
       return CompletableFuture.completedFuture(now.get());
     }
-    CompletableFuture<Outcome> reply = reply(told -> told.one(key, false));
-    submit(key, new Operation.Read(deadline, reply));
-    return reply;
+    CompletableFuture<Outcome> future = new CompletableFuture<>();
+    submit(key, new Operation.Read(deadline, observing(key, false, Reply.to(future))));
+    return future;
   }
 
   @Override
@@ -131,15 +124,30 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
-    CompletableFuture<List<StepResult>> reply = reply(told -> told.steps(key, steps.steps()));
+    CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
+    Reply<List<StepResult>> reply = Reply.to(future);
+    @Nullable ObservedOperations observer = observed;
     operations.add(steps.steps().size() - 1L);
-    submit(key, new Operation.Perform(steps, reply));
-    return reply;
+    submit(
+        key,
+        new Operation.Perform(
+            steps, observer == null ? reply : observer.steps(key, steps.steps(), reply)));
+    return future;
   }
 
   @Override
   public CompletionStage<BatchOutcome> batch(ObjectKey object, List<BatchStep> steps) {
-    CompletableFuture<BatchOutcome> reply = reply(told -> told.batch(steps));
+    @Nullable ObservedOperations observer = observed;
+    if (observer == null) {
+      return submitBatch(object, steps);
+    }
+    CompletableFuture<BatchOutcome> future = new CompletableFuture<>();
+    observer.batch(steps, Reply.to(future)).completeWith(submitBatch(object, steps));
+    return future;
+  }
+
+  private CompletionStage<BatchOutcome> submitBatch(ObjectKey object, List<BatchStep> steps) {
+    CompletableFuture<BatchOutcome> reply = new CompletableFuture<>();
     batches.begin(reply);
     if (leaving) {
       reply.completeExceptionally(new NodeLeftException());
@@ -154,12 +162,6 @@ public final class LocalOperations implements NodeOperations {
   /** Has it told of operations from now on; null ends that. */
   void observe(ObservedOperations.@Nullable Observer observer) {
     observed = observer == null ? null : new ObservedOperations(observer);
-  }
-
-  private <T> CompletableFuture<T> reply(
-      Function<ObservedOperations, CompletableFuture<T>> observing) {
-    @Nullable ObservedOperations told = observed;
-    return told == null ? new CompletableFuture<>() : observing.apply(told);
   }
 
   @Override

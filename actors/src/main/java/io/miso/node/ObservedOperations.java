@@ -1,6 +1,7 @@
 package io.miso.node;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Reply;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -9,7 +10,6 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,15 +33,18 @@ final class ObservedOperations {
     observer.ended(key.type(), false, DONE, 1);
   }
 
-  /** Returns the future for one operation, whose result is an {@link Outcome} or a {@link StepResult}. */
-  <T> CompletableFuture<T> one(CrdtKey key, boolean isChange) {
-    return reply(
-        key.type(), isChange, (told, answer) -> told.ended(key.type(), isChange, label(answer), 1));
+  /** Wraps the reply to one operation, whose result is an {@link Outcome} or a {@link StepResult}. */
+  <T> Reply<T> one(CrdtKey key, boolean isChange, Reply<T> reply) {
+    return new ObservedReply<>(
+        reply,
+        key.type(),
+        isChange,
+        (told, answer) -> told.ended(key.type(), isChange, label(answer), 1));
   }
 
-  /** For the answers to several. */
-  CompletableFuture<List<StepResult>> steps(CrdtKey key, List<Step> steps) {
-    return reply(key.type(), !Step.areLooks(steps), (told, results) -> {
+  /** Wraps the reply to the steps of a session. */
+  Reply<List<StepResult>> steps(CrdtKey key, List<Step> steps, Reply<List<StepResult>> reply) {
+    return new ObservedReply<>(reply, key.type(), !Step.areLooks(steps), (told, results) -> {
       int changes = 0;
       int reads = 0;
       for (int i = 0; i < results.size(); i++) {
@@ -59,17 +62,13 @@ final class ObservedOperations {
     });
   }
 
-  /** For the answer to a batch. */
-  CompletableFuture<BatchOutcome> batch(List<BatchStep> steps) {
-    return reply(steps.get(0).key().type(), true, (told, outcome) -> {
+  /** Wraps the reply to a batch. */
+  Reply<BatchOutcome> batch(List<BatchStep> steps, Reply<BatchOutcome> reply) {
+    return new ObservedReply<>(reply, steps.get(0).key().type(), true, (told, outcome) -> {
       String result =
           outcome instanceof BatchOutcome.Refused refused ? result(refused.refused()) : DONE;
       steps.forEach(step -> told.ended(step.key().type(), isChange(step.step()), result, 1));
     });
-  }
-
-  private <T> CompletableFuture<T> reply(CrdtType type, boolean isChange, Telling<T> telling) {
-    return new ToldReply<>(observer, type, isChange, telling);
   }
 
   private static boolean isChange(Step step) {
@@ -91,41 +90,39 @@ final class ObservedOperations {
     void tell(Observer told, T answer);
   }
 
-  /**
-   * Tells by itself: a stage after it would cost each operation more than the counting. First of all it has its answer, whatever becomes of what is told. What ends with an exception ends with the
-   * node.
-   */
-  private static final class ToldReply<T> extends CompletableFuture<T> {
-    private final Observer told;
+  /** Delivers a result first, and then reports it. An exception is not reported, because it means that the node has stopped or has a bug. */
+  private final class ObservedReply<T> implements Reply<T> {
+    private final Reply<T> reply;
     private final CrdtType type;
     private final boolean isChange;
     private final Telling<T> telling;
-    private final long began;
+    private final long began = observer.begins();
 
-    ToldReply(Observer told, CrdtType type, boolean isChange, Telling<T> telling) {
-      this.told = told;
+    ObservedReply(Reply<T> reply, CrdtType type, boolean isChange, Telling<T> telling) {
+      this.reply = reply;
       this.type = type;
       this.isChange = isChange;
       this.telling = telling;
-      this.began = told.begins();
     }
 
     @Override
-    public boolean complete(T answer) {
-      boolean isFirst = super.complete(answer);
-      if (isFirst) {
-        try {
-          if (began != Observer.UNTIMED) {
-            told.answered(type, isChange, began);
-          }
-          telling.tell(told, answer);
-        } catch (RuntimeException e) {
-          if (HAS_FAILED.compareAndSet(false, true)) {
-            LOG.warn("cannot record operation metrics: the meter registry failed", e);
-          }
+    public void succeed(T result) {
+      reply.succeed(result);
+      try {
+        if (began != Observer.UNTIMED) {
+          observer.answered(type, isChange, began);
+        }
+        telling.tell(observer, result);
+      } catch (RuntimeException e) {
+        if (HAS_FAILED.compareAndSet(false, true)) {
+          LOG.warn("cannot record operation metrics: the meter registry failed", e);
         }
       }
-      return isFirst;
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+      reply.fail(failure);
     }
   }
 

@@ -3,6 +3,7 @@ package io.miso.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Reply;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
@@ -31,11 +32,12 @@ final class ObservedOperationsTest {
   @Test
   void operation_isAnswered_whateverBecomesOfItsMeasurement() {
     ObservedOperations observed = new ObservedOperations(new Failing());
-    CompletableFuture<Outcome> reply =
-        observed.one(new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER), true);
+    CompletableFuture<Outcome> reply = new CompletableFuture<>();
+    Reply<Outcome> observing = observed.one(new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER), true, Reply.to(reply));
     Outcome answer = new Outcome.Refused(Reason.UNAVAILABLE, "", "this node is leaving");
 
-    assertThat(reply.complete(answer)).isTrue();
+    observing.succeed(answer);
+
     assertThat(reply).isCompletedWithValue(answer);
   }
 }

@@ -196,8 +196,7 @@ final class ObjectCore {
         () -> LargeJoin.prepare(this, states, joinAll));
   }
 
-  private boolean joinNow(
-      Incoming theirs, List<LargeJoin> prepared, Consumer<CrdtKey> rejected) {
+  private boolean joinNow(Incoming theirs, List<LargeJoin> prepared, Consumer<CrdtKey> rejected) {
     StoredName damaged = backlog == null ? null : backlog.damaged(theirs.key().name());
     if (damaged == null) {
       return joinIntact(theirs, prepared);

@@ -3,12 +3,12 @@ package io.miso.node.operation;
 import io.miso.crdt.Crdt;
 
 /**
- * Computes results from states, for {@link Reading#of} and {@link StepResult#after}. The data types depend on this package, so it finds their
+ * Computes results from states, for {@link OperationResult#of} and {@link StepResult#after}. The data types depend on this package, so it finds their
  * implementation with {@link java.util.ServiceLoader}. Applications do not use this interface.
  */
 public interface Evaluator {
 
-  Reading read(Crdt<?> state, Question question);
+  OperationResult read(Crdt<?> state, Question question);
 
   StepResult result(Update update, Crdt<?> before, Crdt<?> after);
 }

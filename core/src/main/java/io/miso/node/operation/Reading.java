@@ -7,97 +7,48 @@ import io.miso.node.operation.Outcome.Refused;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a read. */
+/** An {@link OperationResult} in the form of release 0.2, for programs written against it. The node does not use it, and it gets no new kinds. */
 public sealed interface Reading {
 
   Reading DONE = new Done();
   Reading TRUE = new Flag(true);
   Reading FALSE = new Flag(false);
 
-  /** Calls the visitor's method for this kind of result. */
-  <R> R accept(ResultVisitor<R> visitor);
-
   /** The result of a write that returns nothing. */
-  record Done() implements Reading {
-    @Override
-    public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.done();
-    }
-  }
+  record Done() implements Reading {}
 
   /** A counter's value, a size or a timestamp. */
-  record Count(long value) implements Reading {
-    @Override
-    public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.count(value);
-    }
-  }
+  record Count(long value) implements Reading {}
 
   /** A flag's value, or the answer to a yes-or-no question. */
-  record Flag(boolean value) implements Reading {
-    @Override
-    public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.flag(value);
-    }
-  }
+  record Flag(boolean value) implements Reading {}
 
   /** The elements of a set or the values of a register, in canonical order. */
-  record Values(List<Value> values) implements Reading {
-    @Override
-    public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.values(values);
-    }
-  }
+  record Values(List<Value> values) implements Reading {}
 
   /** The fields of a map that have content, in canonical order. */
-  record Entries(List<Entry> entries) implements Reading {
-    @Override
-    public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.entries(entries);
-    }
-  }
+  record Entries(List<Entry> entries) implements Reading {}
 
   /**
    * One page of the elements of a set or the keys of a map, in canonical order.
    *
    * @param next the start of the next page, or null after the last page
    */
-  record Range(List<Value> values, @Nullable Value next) implements Reading {
-    @Override
-    public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.range(values, next);
-    }
-  }
+  record Range(List<Value> values, @Nullable Value next) implements Reading {}
 
   /** An error: the type does not support the read, or a counter does not fit in 64 bits. */
-  record Untold(Refused refused) implements Reading {
-    @Override
-    public <R> R accept(ResultVisitor<R> visitor) {
-      return visitor.refused(refused, false);
-    }
-  }
+  record Untold(Refused refused) implements Reading {}
 
   /** A field of a map and its value. */
   record Entry(Field field, Reading value) {}
 
   /** Answers a question from a state. */
   static Reading of(Crdt<?> state, Question question) {
-    return InstalledTypes.EVALUATOR.read(state, question);
+    return Readings.of(state, question);
   }
 
   /** Returns the result of {@link StepResult#after} as a reading. */
   static Reading after(Update update, Crdt<?> before, Crdt<?> after) {
-    StepResult result = StepResult.after(update, before, after);
-    if (result instanceof StepResult.Count count) {
-      return new Count(count.value());
-    }
-    if (result instanceof StepResult.Flag flag) {
-      return flag.value() ? TRUE : FALSE;
-    }
-    if (result instanceof StepResult.Refused refused) {
-      return new Untold(refused.refused());
-    }
-    // Any other result of a write is one record that implements both interfaces.
-    return result instanceof StepResult.Done ? DONE : (Reading) (Object) result;
+    return Readings.after(update, before, after);
   }
 }

@@ -2,15 +2,46 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
 
-/** An alias for the static methods of {@link Reading}. */
+/** Converts results to {@link Reading}s. */
 public final class Readings {
   private Readings() {}
 
+  /** Returns the result of {@link OperationResult#of} as a reading. */
   public static Reading of(Crdt<?> state, Question question) {
-    return Reading.of(state, question);
+    return convert(OperationResult.of(state, question));
   }
 
+  /** Returns the result of {@link StepResult#after} as a reading. */
   public static Reading after(Update update, Crdt<?> before, Crdt<?> after) {
-    return Reading.after(update, before, after);
+    return convert(StepResult.after(update, before, after));
+  }
+
+  /** Uses no visitor, so that a new kind of result needs no code here. */
+  private static Reading convert(OperationResult result) {
+    if (result instanceof StepResult.Done) {
+      return Reading.DONE;
+    }
+    if (result instanceof StepResult.Count count) {
+      return new Reading.Count(count.value());
+    }
+    if (result instanceof StepResult.Flag flag) {
+      return flag.value() ? Reading.TRUE : Reading.FALSE;
+    }
+    if (result instanceof StepResult.Refused refused) {
+      return new Reading.Untold(refused.refused());
+    }
+    if (result instanceof OperationResult.Values values) {
+      return new Reading.Values(values.values());
+    }
+    if (result instanceof OperationResult.Range range) {
+      return new Reading.Range(range.values(), range.next());
+    }
+    if (result instanceof OperationResult.Entries map) {
+      return new Reading.Entries(map.entries().stream()
+          .map(entry -> new Reading.Entry(entry.field(), convert(entry.value())))
+          .toList());
+    }
+    throw new IllegalArgumentException(
+        "a Reading cannot express this result; use OperationResult: " + result);
   }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of result that a client can receive, one method each. Both {@link Reading} and {@link StepResult} accept this visitor, so a protocol or
- * binding translates each kind once. Later releases add methods.
+ * The kinds of result that a client can receive, one method each. A protocol or
+ * binding implements it to translate an {@link OperationResult}. Later releases add methods.
  *
  * @param <R> the translated result
  */
@@ -24,7 +24,7 @@ public interface ResultVisitor<R> {
   R values(List<Value> values);
 
   /** Translates the fields of a map. */
-  R entries(List<Reading.Entry> entries);
+  R entries(List<OperationResult.Entry> entries);
 
   /**
    * Translates one page of elements or keys.

@@ -2,13 +2,10 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
 
-/** The result of a {@link Step}. The result of a write is small, because the node stores it until the client confirms it. */
-public sealed interface StepResult {
+/** The kinds of {@link OperationResult} that a {@link Step} returns. The result of a write is small, because the node stores it until the client confirms it. */
+public sealed interface StepResult extends OperationResult {
 
   StepResult DONE = new Done();
-
-  /** Calls the visitor's method for this kind of result. */
-  <R> R accept(ResultVisitor<R> visitor);
 
   /** The result of a write that returns nothing. */
   record Done() implements StepResult {
@@ -18,7 +15,7 @@ public sealed interface StepResult {
     }
   }
 
-  /** A counter's value after the step. */
+  /** A counter's value, a size or a timestamp. */
   record Count(long value) implements StepResult {
     @Override
     public <R> R accept(ResultVisitor<R> visitor) {
@@ -26,7 +23,7 @@ public sealed interface StepResult {
     }
   }
 
-  /** Whether a deletion or an expiry found content. */
+  /** A flag's value, the answer to a yes-or-no question, or whether a deletion or an expiry found content. */
   record Flag(boolean value) implements StepResult {
     @Override
     public <R> R accept(ResultVisitor<R> visitor) {
@@ -34,11 +31,11 @@ public sealed interface StepResult {
     }
   }
 
-  /** The state that a read saw. A visitor receives its whole value; use {@link Reading#of} for any other question. */
+  /** The state that a read saw. A visitor receives its whole value; use {@link OperationResult#of} for any other question. */
   record State(Crdt<?> state) implements StepResult {
     @Override
     public <R> R accept(ResultVisitor<R> visitor) {
-      return Reading.of(state, Question.WHOLE).accept(visitor);
+      return OperationResult.of(state, Question.WHOLE).accept(visitor);
     }
   }
 

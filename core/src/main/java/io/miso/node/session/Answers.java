@@ -7,8 +7,8 @@ import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Results;
 import io.miso.grpc.session.v1.ServerFrame;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.FrameRoom;
@@ -256,7 +256,7 @@ public final class Answers {
       tellings.read(state.state(), question, telling -> group.telling = telling);
       return null;
     }
-    Telling telling = new Telling(Reading.of(state.state(), question));
+    Telling telling = new Telling(OperationResult.of(state.state(), question));
     Result whole = telling.whole(FrameRoom.FULL_BYTES);
     if (whole == null) {
       group.isInParts = true;

@@ -7,8 +7,8 @@ import io.miso.grpc.session.v1.Difference;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.engine.watch.LargeMaps;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.session.frame.FrameRoom;
 import io.miso.node.session.frame.ResultCodec;
 import io.miso.node.session.frame.Tellings.Telling;
@@ -55,7 +55,7 @@ final class MapDifferences extends Differences<Field> {
       }
       return isTold;
     }
-    Telling value = new Telling(Reading.of(((ORMap) state).get(name), Question.WHOLE));
+    Telling value = new Telling(OperationResult.of(((ORMap) state).get(name), Question.WHOLE));
     @Nullable Result whole = value.whole(FrameRoom.FULL_BYTES);
     if (whole == null) {
       return addBeginning(told, new Begun(field, value));

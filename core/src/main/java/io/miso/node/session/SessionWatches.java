@@ -13,10 +13,10 @@ import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.Watched.Seen;
@@ -324,7 +324,7 @@ final class SessionWatches {
       });
       return null;
     }
-    Telling telling = new Telling(Reading.of(state, WHOLE));
+    Telling telling = new Telling(OperationResult.of(state, WHOLE));
     from.telling = telling;
     return part(from, change, telling);
   }

@@ -1,12 +1,15 @@
 package io.miso.node.storage;
 
 import com.google.protobuf.ByteString;
+import io.miso.crdt.Value;
 import io.miso.grpc.storage.v1.RequestRecord;
 import io.miso.grpc.storage.v1.SessionRecord;
 import io.miso.grpc.storage.v1.StepRefusal;
 import io.miso.node.engine.replica.SessionRecords.Saved;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.StepResult;
 import java.nio.ByteBuffer;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes the results that a session may request again. */
 final class SessionCodec {
@@ -60,22 +64,7 @@ final class SessionCodec {
   }
 
   private static io.miso.grpc.storage.v1.StepResult encode(StepResult result) {
-    io.miso.grpc.storage.v1.StepResult.Builder encoded =
-        io.miso.grpc.storage.v1.StepResult.newBuilder();
-    if (result instanceof StepResult.Count count) {
-      encoded.setCount(count.value());
-    } else if (result instanceof StepResult.Flag flag) {
-      encoded.setFlag(flag.value());
-    } else if (result instanceof StepResult.Refused refused) {
-      encoded.setRefusal(StepRefusal.newBuilder()
-          .setReason(refused.refused().reason().name())
-          .setField(refused.refused().field())
-          .setMessage(refused.refused().message())
-          .setApplied(refused.applied()));
-    } else if (!(result instanceof StepResult.Done)) {
-      throw new IllegalArgumentException("a result that cannot be stored: " + result);
-    }
-    return encoded.build();
+    return result.accept(new StoredResult()).build();
   }
 
   private static StepResult decode(io.miso.grpc.storage.v1.StepResult result) {
@@ -99,5 +88,57 @@ final class SessionCodec {
         .filter(reason -> reason.name().equals(name))
         .findFirst()
         .orElse(Reason.INTERNAL);
+  }
+
+  /** Encodes the result of a write. */
+  private static final class StoredResult
+      implements ResultVisitor<io.miso.grpc.storage.v1.StepResult.Builder> {
+    private final io.miso.grpc.storage.v1.StepResult.Builder encoded =
+        io.miso.grpc.storage.v1.StepResult.newBuilder();
+
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder done() {
+      return encoded;
+    }
+
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder count(long value) {
+      return encoded.setCount(value);
+    }
+
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder flag(boolean value) {
+      return encoded.setFlag(value);
+    }
+
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder refused(
+        Outcome.Refused refused, boolean applied) {
+      return encoded.setRefusal(StepRefusal.newBuilder()
+          .setReason(refused.reason().name())
+          .setField(refused.field())
+          .setMessage(refused.message())
+          .setApplied(applied));
+    }
+
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder values(List<Value> values) {
+      throw onlyOfReads("values");
+    }
+
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder entries(List<OperationResult.Entry> entries) {
+      throw onlyOfReads("entries");
+    }
+
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder range(
+        List<Value> values, @Nullable Value next) {
+      throw onlyOfReads("a range");
+    }
+
+    private static IllegalArgumentException onlyOfReads(String kind) {
+      return new IllegalArgumentException("cannot store the result of a read: " + kind);
+    }
   }
 }

@@ -23,8 +23,8 @@ import io.miso.node.engine.table.FilledTable;
 import io.miso.node.engine.watch.Watch;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.Watched.Seen;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.session.frame.FrameRoom;
@@ -248,7 +248,7 @@ final class FollowingCoreTest {
 
     private static Map<Field, Result> content(Crdt<?> map) {
       Map<Field, Result> content = new HashMap<>();
-      ResultCodec.encode(Reading.of(map, Question.WHOLE))
+      ResultCodec.encode(OperationResult.of(map, Question.WHOLE))
           .getMap()
           .getEntriesList()
           .forEach(entry -> content.put(entry.getField(), entry.getValue()));

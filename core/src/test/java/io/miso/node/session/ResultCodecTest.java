@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.session.v1.Operation;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.frame.ResultCodec;
 import java.util.List;
@@ -32,19 +32,15 @@ final class ResultCodecTest {
   }
 
   @Test
-  void onlyDone_isEncodedAsDone_ofReadings() {
-    List<Reading> all = List.of(
-        Reading.DONE,
-        new Reading.Count(1),
-        Reading.TRUE,
-        new Reading.Values(List.of()),
-        new Reading.Entries(List.of()),
-        new Reading.Range(List.of(), null),
-        new Reading.Untold(REFUSED));
+  void noResultOfACollection_isEncodedAsDone() {
+    List<OperationResult> all = List.of(
+        new OperationResult.Values(List.of()),
+        new OperationResult.Entries(List.of()),
+        new OperationResult.Range(List.of(), null));
 
-    assertThat(all).hasExactlyElementsOfTypes(Reading.class.getPermittedSubclasses());
-    assertThat(all)
-        .filteredOn(reading -> ResultCodec.encode(reading).hasDone())
-        .containsExactly(Reading.DONE);
+    assertThat(OperationResult.class.getPermittedSubclasses())
+        .filteredOn(Class::isRecord)
+        .containsExactlyElementsOf(all.stream().<Class<?>>map(Object::getClass).toList());
+    assertThat(all).noneMatch(result -> ResultCodec.encode(result).hasDone());
   }
 }

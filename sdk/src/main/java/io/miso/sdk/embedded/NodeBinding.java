@@ -6,8 +6,8 @@ import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.WatchedNames;
@@ -93,7 +93,8 @@ final class NodeBinding implements Binding {
       Question question = NodeUpdates.question(read);
       return NodeCall.READ.told(
           open().read(key),
-          outcome -> answer.apply(Outcomes.answer(Reading.of(Outcomes.state(outcome), question))));
+          outcome ->
+              answer.apply(Outcomes.answer(OperationResult.of(Outcomes.state(outcome), question))));
     }
     if (op instanceof Op.ReadRights) {
       return batch(crdt.objectId(), List.of(new Part(crdt, op)))

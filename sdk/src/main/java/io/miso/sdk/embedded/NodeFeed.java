@@ -6,8 +6,8 @@ import io.miso.crdt.ORMap;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.Watched;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
@@ -87,7 +87,7 @@ final class NodeFeed implements Feed {
     }
     return followed.contains(key) || LargeSets.isOne(state) || LargeMaps.isOne(state)
         ? difference(key, crdt, seen.since().get())
-        : new Changed(crdt, Outcomes.value(Reading.of(state, Question.WHOLE)));
+        : new Changed(crdt, Outcomes.value(OperationResult.of(state, Question.WHOLE)));
   }
 
   private Event difference(CrdtKey key, CrdtRef crdt, Watched.Since now) {
@@ -108,7 +108,9 @@ final class NodeFeed implements Feed {
     for (Field field : LargeMaps.difference(before, after)) {
       changes.put(
           Outcomes.field(field),
-          after.shows(field) ? Outcomes.value(Reading.of(after.get(field), Question.WHOLE)) : null);
+          after.shows(field)
+              ? Outcomes.value(OperationResult.of(after.get(field), Question.WHOLE))
+              : null);
     }
     return changes;
   }

@@ -8,8 +8,8 @@ import io.miso.crdt.ObjectValue;
 import io.miso.crdt.Value;
 import io.miso.node.engine.types.NameFields;
 import io.miso.node.operation.BatchOutcome;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.StepResult;
 import io.miso.sdk.Element;
@@ -63,7 +63,7 @@ final class Outcomes {
 
   static OpResult answer(Op op, StepResult result) {
     if (result instanceof StepResult.State looked && op instanceof Op.Read read) {
-      return value(Reading.of(looked.state(), NodeUpdates.question(read)));
+      return value(OperationResult.of(looked.state(), NodeUpdates.question(read)));
     }
     if (result instanceof StepResult.State && op instanceof Op.ReadRights) {
       return new OpResult.Count(0); // nobody has written the counter
@@ -71,22 +71,17 @@ final class Outcomes {
     return result.accept(TRANSLATOR);
   }
 
-  /** Translates the result of a write, or throws its error. */
-  static OpResult answer(StepResult result) {
-    return result.accept(TRANSLATOR).told();
+  /** Translates a result, or throws its error. */
+  static OpResult answer(OperationResult result) {
+    return value(result).told();
   }
 
-  /** Translates a reading, or throws its error. */
-  static OpResult answer(Reading reading) {
-    return value(reading).told();
+  /** Translates a result. An error becomes {@link OpResult.Refused}. */
+  static OpResult value(OperationResult result) {
+    return result.accept(TRANSLATOR);
   }
 
-  /** Translates a reading. An error becomes {@link OpResult.Refused}. */
-  static OpResult value(Reading reading) {
-    return reading.accept(TRANSLATOR);
-  }
-
-  private static OpResult.Entry entry(Reading.Entry entry) {
+  private static OpResult.Entry entry(OperationResult.Entry entry) {
     return new OpResult.Entry(field(entry.field()), value(entry.value()));
   }
 
@@ -163,7 +158,7 @@ final class Outcomes {
     }
 
     @Override
-    public OpResult entries(List<Reading.Entry> entries) {
+    public OpResult entries(List<OperationResult.Entry> entries) {
       return new OpResult.Entries(entries.stream().map(Outcomes::entry).toList());
     }
 

@@ -117,7 +117,11 @@ public interface Operation {
   }
 
   /** Returns the state. */
-  record Read(Deadline deadline, CompletableFuture<Outcome> reply) implements Operation {
+  record Read(Deadline deadline, Reply<Outcome> reply) implements Operation {
+    public Read(Deadline deadline, CompletableFuture<Outcome> reply) {
+      this(deadline, Reply.to(reply));
+    }
+
     @Override
     public List<Update> updates() {
       return List.of();
@@ -130,23 +134,27 @@ public interface Operation {
 
     @Override
     public void fail(RuntimeException bug) {
-      reply.completeExceptionally(bug);
+      reply.fail(bug);
     }
 
     @Override
     public void refuse(Refused refused) {
-      reply.complete(refused);
+      reply.succeed(refused);
     }
 
     @Override
     public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
       Outcome outcome = replica.read();
-      return isSafe -> reply.complete(outcome);
+      return isSafe -> reply.succeed(outcome);
     }
   }
 
   /** Performs the steps of a session, each at most once. */
-  record Perform(Steps steps, CompletableFuture<List<StepResult>> reply) implements Operation {
+  record Perform(Steps steps, Reply<List<StepResult>> reply) implements Operation {
+    public Perform(Steps steps, CompletableFuture<List<StepResult>> reply) {
+      this(steps, Reply.to(reply));
+    }
+
     @Override
     public List<Update> updates() {
       return steps.steps().stream()
@@ -162,18 +170,18 @@ public interface Operation {
 
     @Override
     public void fail(RuntimeException bug) {
-      reply.completeExceptionally(bug);
+      reply.fail(bug);
     }
 
     @Override
     public void refuse(Refused refused) {
-      reply.complete(Collections.nCopies(steps.steps().size(), StepResult.of(refused)));
+      reply.succeed(Collections.nCopies(steps.steps().size(), StepResult.of(refused)));
     }
 
     @Override
     public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
       List<StepResult> results = replica.perform(steps);
-      return isSafe -> reply.complete(isSafe ? results : markUnsaved(results));
+      return isSafe -> reply.succeed(isSafe ? results : markUnsaved(results));
     }
 
     private List<StepResult> markUnsaved(List<StepResult> results) {

@@ -10,10 +10,10 @@ import io.miso.node.codec.parts.CounterCodec;
 import io.miso.node.codec.parts.StateReader;
 import io.miso.node.codec.parts.StateWriter;
 import io.miso.node.engine.types.UpdateRules.RefusedException;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import java.io.IOException;
@@ -78,16 +78,16 @@ abstract class CounterType<S extends Crdt<?>> implements DataType<S> {
   }
 
   @Override
-  public Reading read(S state) {
+  public OperationResult read(S state) {
     try {
-      return new Reading.Count(value(state));
+      return new StepResult.Count(value(state));
     } catch (ArithmeticException e) {
-      return new Reading.Untold(VALUE_OUT_OF_RANGE);
+      return StepResult.of(VALUE_OUT_OF_RANGE);
     }
   }
 
   @Override
-  public @Nullable Reading answer(S state, Question.What question) {
+  public @Nullable OperationResult answer(S state, Question.What question) {
     return null;
   }
 

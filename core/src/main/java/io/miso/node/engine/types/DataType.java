@@ -6,8 +6,8 @@ import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.node.codec.parts.StateReader;
 import io.miso.node.codec.parts.StateWriter;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.OptionalInt;
@@ -36,11 +36,11 @@ public interface DataType<S extends Crdt<?>> {
   UpdateHandler<S> handler(Update update);
 
   /** Returns the whole value. */
-  Reading read(S state);
+  OperationResult read(S state);
 
   /** Answers a question, or returns null if the type does not support it. {@link Question.OfAnyType} is handled elsewhere. */
   @Nullable
-  Reading answer(S state, Question.What question);
+  OperationResult answer(S state, Question.What question);
 
   /** Returns the number of elements or entries, or nothing if the type is not a collection. Must be cheap. */
   OptionalInt size(S state);

@@ -11,8 +11,9 @@ import io.miso.node.codec.parts.CausalCodec;
 import io.miso.node.codec.parts.Forms;
 import io.miso.node.codec.parts.StateReader;
 import io.miso.node.codec.parts.StateWriter;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
+import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.OptionalInt;
@@ -52,12 +53,12 @@ abstract class FlagType<S extends Crdt<?>> implements DataType<S> {
   }
 
   @Override
-  public Reading read(S state) {
-    return value(state) ? Reading.TRUE : Reading.FALSE;
+  public OperationResult read(S state) {
+    return new StepResult.Flag(value(state));
   }
 
   @Override
-  public @Nullable Reading answer(S state, Question.What question) {
+  public @Nullable OperationResult answer(S state, Question.What question) {
     return null;
   }
 

@@ -20,9 +20,9 @@ import io.miso.node.codec.parts.StateWriter;
 import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.codec.parts.WriteTimesCodec;
 import io.miso.node.engine.types.UpdateRules.RefusedException;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import io.miso.node.settings.Limit;
@@ -134,23 +134,24 @@ final class MapType implements DataType<ORMap> {
   }
 
   @Override
-  public Reading read(ORMap state) {
-    return new Reading.Entries(state.fields().stream()
-        .map(field -> new Reading.Entry(field, DataTypes.of(field.type()).read(state.get(field))))
+  public OperationResult read(ORMap state) {
+    return new OperationResult.Entries(state.fields().stream()
+        .map(field ->
+            new OperationResult.Entry(field, DataTypes.of(field.type()).read(state.get(field))))
         .toList());
   }
 
   @Override
-  public @Nullable Reading answer(ORMap state, Question.What question) {
+  public @Nullable OperationResult answer(ORMap state, Question.What question) {
     if (!(question instanceof Question.OfCollection collection)) {
       return null;
     }
     return switch (collection.kind()) {
       case CONTAINS -> {
         Value key = ((Question.Contains) question).value();
-        yield key.kind() != Value.Kind.NULL && state.contains(key) ? Reading.TRUE : Reading.FALSE;
+        yield new StepResult.Flag(key.kind() != Value.Kind.NULL && state.contains(key));
       }
-      case COUNT -> new Reading.Count(state.keys().size());
+      case COUNT -> new StepResult.Count(state.keys().size());
       case RANGE ->
         new Pager<>(state.heldFields(), Field::key, state::shows).page((Question.Range) question);
     };

@@ -1,8 +1,8 @@
 package io.miso.node.engine.types;
 
 import io.miso.crdt.Value;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -21,7 +21,7 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
   /** The encoding overhead of an element, in bytes. */
   private static final int ITEM_WEIGHT = 6;
 
-  Reading page(Question.Range range) {
+  OperationResult page(Question.Range range) {
     List<Value> page = new ArrayList<>();
     long weight = 0;
     @Nullable Value last = null;
@@ -35,12 +35,12 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
       }
       weight += next.weight() + ITEM_WEIGHT;
       if (weight > range.weight() && !page.isEmpty()) {
-        return new Reading.Range(page, next);
+        return new OperationResult.Range(page, next);
       }
       page.add(next);
       last = next;
     }
-    return new Reading.Range(page, null);
+    return new OperationResult.Range(page, null);
   }
 
   private static @Nullable Value start(Question.Range range) {

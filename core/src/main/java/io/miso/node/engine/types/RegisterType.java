@@ -15,9 +15,9 @@ import io.miso.node.codec.parts.Forms;
 import io.miso.node.codec.parts.StateReader;
 import io.miso.node.codec.parts.StateWriter;
 import io.miso.node.engine.types.UpdateRules.RefusedException;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.List;
@@ -60,7 +60,7 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
   }
 
   @Override
-  public @Nullable Reading answer(S state, Question.What question) {
+  public @Nullable OperationResult answer(S state, Question.What question) {
     return null;
   }
 
@@ -87,8 +87,8 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
     }
 
     @Override
-    public Reading read(MVRegister state) {
-      return new Reading.Values(state.values());
+    public OperationResult read(MVRegister state) {
+      return new OperationResult.Values(state.values());
     }
 
     @Override
@@ -112,9 +112,9 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
     abstract Optional<Value> value(S state);
 
     @Override
-    public Reading read(S state) {
+    public OperationResult read(S state) {
       Optional<Value> value = value(state);
-      return new Reading.Values(value.isPresent() ? List.of(value.get()) : List.of());
+      return new OperationResult.Values(value.isPresent() ? List.of(value.get()) : List.of());
     }
 
     @Override

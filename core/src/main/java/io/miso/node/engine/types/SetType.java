@@ -12,9 +12,10 @@ import io.miso.node.codec.parts.Forms;
 import io.miso.node.codec.parts.StateReader;
 import io.miso.node.codec.parts.StateWriter;
 import io.miso.node.engine.types.UpdateRules.RefusedException;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
+import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import io.miso.node.settings.Limit;
 import java.io.IOException;
@@ -45,19 +46,18 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
   }
 
   @Override
-  public Reading read(S state) {
-    return new Reading.Values(elements(state));
+  public OperationResult read(S state) {
+    return new OperationResult.Values(elements(state));
   }
 
   @Override
-  public @Nullable Reading answer(S state, Question.What question) {
+  public @Nullable OperationResult answer(S state, Question.What question) {
     if (!(question instanceof Question.OfCollection collection)) {
       return null;
     }
     return switch (collection.kind()) {
-      case CONTAINS ->
-        contains(state, ((Question.Contains) question).value()) ? Reading.TRUE : Reading.FALSE;
-      case COUNT -> new Reading.Count(count(state));
+      case CONTAINS -> new StepResult.Flag(contains(state, ((Question.Contains) question).value()));
+      case COUNT -> new StepResult.Count(count(state));
       case RANGE ->
         new Pager<Value>(stored(state), Function.identity(), element -> isVisible(state, element))
             .page((Question.Range) question);

@@ -5,8 +5,8 @@ import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.node.operation.Evaluator;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 
@@ -14,7 +14,7 @@ import io.miso.node.operation.Update;
 public final class TypeEvaluator implements Evaluator {
 
   @Override
-  public Reading read(Crdt<?> state, Question question) {
+  public OperationResult read(Crdt<?> state, Question question) {
     Crdt<?> value = state;
     for (Field field : question.path()) {
       if (!(value instanceof ORMap map)) {
@@ -29,7 +29,7 @@ public final class TypeEvaluator implements Evaluator {
         case EXPIRY -> expiryTime(value, question.path().size());
       };
     }
-    Reading answer = type.answer(value, question.what());
+    OperationResult answer = type.answer(value, question.what());
     return answer == null ? unsupported(value) : answer;
   }
 
@@ -38,15 +38,15 @@ public final class TypeEvaluator implements Evaluator {
     return Handlers.result(update, before, after);
   }
 
-  private static Reading expiryTime(Crdt<?> value, int depth) {
+  private static OperationResult expiryTime(Crdt<?> value, int depth) {
     if (depth > 1) {
-      return new Reading.Untold(ExpiryRefusals.NESTED_FIELD);
+      return StepResult.of(ExpiryRefusals.NESTED_FIELD);
     }
     long timeMs = value.endMs();
-    return new Reading.Count(timeMs == Deadlines.NEVER ? 0 : timeMs);
+    return new StepResult.Count(timeMs == Deadlines.NEVER ? 0 : timeMs);
   }
 
-  private static Reading unsupported(Crdt<?> value) {
-    return new Reading.Untold(UpdateRules.unsupported(value.type()));
+  private static OperationResult unsupported(Crdt<?> value) {
+    return StepResult.of(UpdateRules.unsupported(value.type()));
   }
 }

@@ -11,8 +11,8 @@ import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Refusal.Reason;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.engine.types.NameFields;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
-import io.miso.node.operation.Reading;
 import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.StepResult;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class ResultCodec {
    */
   public static Result encode(StepResult result, Operation asked) {
     return result instanceof StepResult.State state
-        ? encode(Reading.of(state.state(), StepCodec.question(asked)))
+        ? encode(OperationResult.of(state.state(), StepCodec.question(asked)))
         : result.accept(ENCODER);
   }
 
@@ -66,8 +66,8 @@ public final class ResultCodec {
         .build();
   }
 
-  public static Result encode(Reading reading) {
-    return reading.accept(ENCODER);
+  public static Result encode(OperationResult result) {
+    return result.accept(ENCODER);
   }
 
   private static final class Encoder implements ResultVisitor<Result> {
@@ -92,9 +92,9 @@ public final class ResultCodec {
     }
 
     @Override
-    public Result entries(List<Reading.Entry> entries) {
+    public Result entries(List<OperationResult.Entry> entries) {
       MapContent.Builder map = MapContent.newBuilder();
-      for (Reading.Entry entry : entries) {
+      for (OperationResult.Entry entry : entries) {
         map.addEntries(
             Entry.newBuilder().setField(encode(entry.field())).setValue(encode(entry.value())));
       }

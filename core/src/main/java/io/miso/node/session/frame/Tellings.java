@@ -10,9 +10,10 @@ import io.miso.grpc.session.v1.MapContent;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
+import io.miso.node.operation.StepResult;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -47,9 +48,9 @@ public final class Tellings {
   /** Reads a state beside the stream, in whose turn it is handed over. */
   public void read(Crdt<?> state, Question question, Consumer<Telling> then) {
     beside(
-        () -> Reading.of(state, question),
-        Reading.Untold::new,
-        reading -> then.accept(new Telling(reading)));
+        () -> OperationResult.of(state, question),
+        StepResult::of,
+        result -> then.accept(new Telling(result)));
   }
 
   /**
@@ -69,7 +70,7 @@ public final class Tellings {
     /** Around an element. */
     private static final int ITEM_BYTES = 6;
 
-    private final Reading reading;
+    private final OperationResult result;
     private int at;
     private boolean begun;
 
@@ -81,8 +82,8 @@ public final class Tellings {
     private @Nullable Entry leftEntry;
     private @Nullable Result leftPart;
 
-    public Telling(Reading reading) {
-      this.reading = reading;
+    public Telling(OperationResult result) {
+      this.result = result;
     }
 
     /** The whole result where it is no larger; else null, and it has to be told in parts. */
@@ -104,13 +105,13 @@ public final class Tellings {
         return left;
       }
       begun = true;
-      if (reading instanceof Reading.Values values) {
+      if (result instanceof OperationResult.Values values) {
         return Result.newBuilder().setValues(elements(values.values(), most)).build();
       }
-      if (reading instanceof Reading.Entries entries) {
+      if (result instanceof OperationResult.Entries entries) {
         return Result.newBuilder().setMap(entries(entries.entries(), most)).build();
       }
-      return ResultCodec.encode(reading);
+      return ResultCodec.encode(result);
     }
 
     public boolean isOver() {
@@ -123,10 +124,12 @@ public final class Tellings {
     }
 
     private int size() {
-      if (reading instanceof Reading.Values values) {
+      if (result instanceof OperationResult.Values values) {
         return values.values().size();
       }
-      return reading instanceof Reading.Entries entries ? entries.entries().size() : 0;
+      return result instanceof OperationResult.Entries entries
+          ? entries.entries().size()
+          : 0;
     }
 
     private ArrayValue elements(List<Value> values, int most) {
@@ -146,7 +149,7 @@ public final class Tellings {
       return part.build();
     }
 
-    private MapContent entries(List<Reading.Entry> entries, int most) {
+    private MapContent entries(List<OperationResult.Entry> entries, int most) {
       MapContent.Builder part = MapContent.newBuilder();
       int bytes = 0;
       while (leftEntry != null || at < entries.size()) {
@@ -162,7 +165,7 @@ public final class Tellings {
       return part.build();
     }
 
-    private Entry entry(Reading.Entry entry, int most) {
+    private Entry entry(OperationResult.Entry entry, int most) {
       Telling value = inner == null ? new Telling(entry.value()) : inner;
       Entry part = Entry.newBuilder()
           .setField(ResultCodec.encode(entry.field()))

@@ -7,8 +7,9 @@ import io.miso.crdt.Field;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.Reading;
+import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import java.util.Arrays;
 import java.util.List;
@@ -59,8 +60,8 @@ final class DataTypesTest {
         .containsExactlyInAnyOrder(members(Question.What.class));
     assertThat(QUESTIONS)
         .allMatch(what -> types()
-            .map(type -> Reading.of(type.empty(), new Question(List.of(), what)))
-            .anyMatch(answer -> !(answer instanceof Reading.Untold)));
+            .map(type -> OperationResult.of(type.empty(), new Question(List.of(), what)))
+            .anyMatch(answer -> !(answer instanceof StepResult.Refused)));
   }
 
   @Test
