@@ -52,8 +52,13 @@ final class EmbeddedOperations implements NodeOperations {
 
   @Override
   public CompletionStage<StepResult> add(CrdtKey key, long amount) {
+    return change(key, new Update.CounterAdd(amount));
+  }
+
+  @Override
+  public CompletionStage<StepResult> change(CrdtKey key, Update update) {
     Callbacks.Relay<StepResult> reply = callbacks.newRelay();
-    node.add(key, amount, reply);
+    node.change(key, update, reply);
     return reply.release();
   }
 

@@ -81,13 +81,18 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<StepResult> add(CrdtKey key, long amount) {
+    return change(key, new Update.CounterAdd(amount));
+  }
+
+  @Override
+  public CompletionStage<StepResult> change(CrdtKey key, Update update) {
     CompletableFuture<StepResult> future = new CompletableFuture<>();
-    add(key, amount, Reply.to(future));
+    change(key, update, Reply.to(future));
     return future;
   }
 
-  void add(CrdtKey key, long amount, Reply<StepResult> reply) {
-    submit(key, new Operation.Change(new Update.CounterAdd(amount), observing(key, true, reply)));
+  void change(CrdtKey key, Update update, Reply<StepResult> reply) {
+    submit(key, new Operation.Change(update, observing(key, true, reply)));
   }
 
   /** Returns a reply that also reports to the observer, if there is one. */

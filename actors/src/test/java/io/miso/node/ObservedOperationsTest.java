@@ -33,7 +33,10 @@ final class ObservedOperationsTest {
   void operation_isAnswered_whateverBecomesOfItsMeasurement() {
     ObservedOperations observed = new ObservedOperations(new Failing());
     CompletableFuture<Outcome> reply = new CompletableFuture<>();
-    Reply<Outcome> observing = observed.one(new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER), true, Reply.to(reply));
+    Reply<Outcome> observing = observed.one(
+        new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER),
+        true,
+        Reply.to(reply));
     Outcome answer = new Outcome.Refused(Reason.UNAVAILABLE, "", "this node is leaving");
 
     observing.succeed(answer);

@@ -55,6 +55,22 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
     return overwrite(replica, new Stamped(stamp, value));
   }
 
+  /**
+   * Returns the state after a series of assignments by one replica, without building the states in between. The register must have no deadlines.
+   *
+   * @param last the dot of the last assignment; the others have the replica's unused dots before it
+   * @param timeMs the write time of the last assignment
+   */
+  public LWWRegister afterAssignments(Dot last, Stamped write, long timeMs) {
+    ReplicaId writer = last.replica();
+    DotRange dots = new DotRange(writer, context().next(writer).sequence(), last.sequence());
+    return create(
+        Writes.of(last, write),
+        context().join(CausalContext.of(dots)),
+        deadlines(),
+        writeTimes().with(writer, timeMs));
+  }
+
   /** Returns the value with the highest timestamp; empty if never assigned or deleted. */
   public Optional<Value> value() {
     return latest().map(Stamped::value);

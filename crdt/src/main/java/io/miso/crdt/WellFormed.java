@@ -9,7 +9,12 @@ final class WellFormed {
    * @throws IllegalArgumentException if a surrogate stands alone
    */
   static void require(String text) {
-    for (int i = 0; i < text.length(); i++) {
+    // The JIT compiler removes this simple loop for Latin-1 strings, but not the second one.
+    int plain = 0;
+    while (plain < text.length() && text.charAt(plain) < Character.MIN_SURROGATE) {
+      plain++;
+    }
+    for (int i = plain; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
         if (!Character.isSupplementaryCodePoint(text.codePointAt(i))) {
           throw new IllegalArgumentException("the string has a lone surrogate at index " + i);

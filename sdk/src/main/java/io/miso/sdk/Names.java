@@ -27,7 +27,12 @@ public final class Names {
    * @throws MisoException.InvalidRequest if the string contains a lone surrogate
    */
   public static String requireWellFormed(String field, String text) {
-    for (int i = 0; i < text.length(); i++) {
+    // The JIT compiler removes this simple loop for Latin-1 strings, but not the second one.
+    int plain = 0;
+    while (plain < text.length() && text.charAt(plain) < Character.MIN_SURROGATE) {
+      plain++;
+    }
+    for (int i = plain; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i)) && !isPaired(text, i)) {
         throw new MisoException.InvalidRequest(
             field, field + ": contains a lone surrogate, which cannot be encoded as UTF-8");

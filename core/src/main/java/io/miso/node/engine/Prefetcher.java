@@ -64,8 +64,8 @@ final class Prefetcher {
     }
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();
-      // The next addition does not read the state, and building it would undo the saving.
-      if (!latest.isPacked() && !(latest instanceof Additions)) {
+      // The next write of a run does not read the state, and building it would undo the saving.
+      if (!latest.isPacked() && !continuesRun(latest)) {
         Crdt<?> state = latest.state();
         sum += (state.writeTimes().isEmpty() ? 0 : 1)
             + state.deadlines().lifetimes().size();
@@ -73,9 +73,13 @@ final class Prefetcher {
     }
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();
-      sum += latest instanceof Additions ? 0 : latest.weight();
+      sum += continuesRun(latest) ? 0 : latest.weight();
     }
     sink = sum;
+  }
+
+  private static boolean continuesRun(Published latest) {
+    return latest instanceof Additions || latest.isIncomplete();
   }
 
   /** Finds most of the replicas by their hashes, and returns how many. */

@@ -185,6 +185,11 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     }
   }
 
+  @Override
+  public boolean needsDeltas() {
+    return pending != null || object.needsDeltas(this);
+  }
+
   /** Returns true if peers need the next delta. The replica then waits for a debouncer. */
   private boolean isReplicated() {
     if (pending == null && object.needsDeltas(this)) {

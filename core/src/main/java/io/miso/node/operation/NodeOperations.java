@@ -28,6 +28,17 @@ public interface NodeOperations {
   /** As {@link #update(CrdtKey, Update)}, unless it is not begun by the deadline. */
   CompletionStage<Outcome> update(CrdtKey key, Update update, Deadline deadline);
 
+  /**
+   * Applies a local update, and returns its result instead of the new state. That is faster than {@link #update} for additions and assignments,
+   * because the node builds a state only when it is read.
+   */
+  default CompletionStage<StepResult> change(CrdtKey key, Update update) {
+    return batch(key.object(), List.of(new BatchStep(key, new Step.Change(update))))
+        .thenApply(outcome -> outcome instanceof BatchOutcome.Applied applied
+            ? applied.results().get(0)
+            : StepResult.of(((BatchOutcome.Refused) outcome).refused()));
+  }
+
   /** Adds to a counter, and answers its value. That is quicker than {@link #update}, which needs a state for each of the additions that wait. */
   default CompletionStage<StepResult> add(CrdtKey key, long amount) {
     Update update = new Update.CounterAdd(amount);

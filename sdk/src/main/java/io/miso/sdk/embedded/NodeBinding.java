@@ -1,6 +1,5 @@
 package io.miso.sdk.embedded;
 
-import io.miso.crdt.Crdt;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -8,8 +7,6 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.StepResult;
-import io.miso.node.operation.Update;
 import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
@@ -84,11 +81,6 @@ final class NodeBinding implements Binding {
   public <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
     CrdtKey key = key(crdt);
-    if (op instanceof Op.Add add && add.amount() > 0) {
-      return NodeCall.CHANGE.told(
-          open().add(key, add.amount()),
-          result -> answer.apply(Outcomes.answer(op, result).told()));
-    }
     if (op instanceof Op.Read read) {
       Question question = NodeUpdates.question(read);
       return NodeCall.READ.told(
@@ -100,21 +92,9 @@ final class NodeBinding implements Binding {
       return batch(crdt.objectId(), List.of(new Part(crdt, op)))
           .thenApply(all -> answer.apply(all.get(0)));
     }
-    Update update = NodeUpdates.update(op);
-    return tellsWhatWas(update)
-        ? NodeCall.READ
-            .told(open().read(key))
-            .thenCompose(before -> change(key, update, Outcomes.state(before), answer))
-        : change(key, update, key.type().empty(), answer);
-  }
-
-  /** A deletion or an end alone is answered by what there was before it, and that by what was there a moment before. */
-  private <T extends @Nullable Object> CompletionStage<T> change(
-      CrdtKey key, Update update, Crdt<?> before, Function<OpResult, T> answer) {
     return NodeCall.CHANGE.told(
-        open().update(key, update),
-        outcome -> answer.apply(
-            Outcomes.answer(StepResult.after(update, before, Outcomes.state(outcome)))));
+        open().change(key, NodeUpdates.update(op)),
+        result -> answer.apply(Outcomes.answer(result)));
   }
 
   @Override
@@ -158,12 +138,6 @@ final class NodeBinding implements Binding {
     }
     String prefix = ((Scope.Prefix) scope).prefix();
     return new WatchedNames.Prefix(fitting("prefix", prefix));
-  }
-
-  private static boolean tellsWhatWas(Update update) {
-    return update instanceof Update.MapUpdate inner
-        ? tellsWhatWas(inner.update())
-        : update instanceof Update.Delete || update instanceof Update.Expire;
   }
 
   @Override

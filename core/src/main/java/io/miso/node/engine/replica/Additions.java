@@ -30,7 +30,7 @@ public final class Additions extends Published {
   private final long writtenAtMs;
 
   private Additions(Published before, long value, long writtenAtMs, long quietAtMs) {
-    super(before, quietAtMs);
+    super(before, null, quietAtMs);
     this.value = value;
     this.writtenAtMs = writtenAtMs;
   }

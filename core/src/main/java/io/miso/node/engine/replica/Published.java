@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One version of a replica's state, with its metadata. Immutable to its readers, and thread-safe.
  * An idle state can be {@link #pack packed} into its encoding, which the next reader decodes.
  */
-public sealed class Published permits Additions {
+public sealed class Published permits Additions, Assignments {
   private static final VarHandle STATE = handle("state", Object.class);
   private static final VarHandle INCOMPLETE = handle("incomplete", boolean.class);
 
@@ -85,9 +85,13 @@ public sealed class Published permits Additions {
     this.quietAtMs = quietAtMs;
   }
 
-  /** Creates the version after a local write, without reading the state. {@link #complete} builds it later. Both versions are live and have no deadlines. */
-  Published(Published before, long quietAtMs) {
-    this.state = STATE.getAcquire(before);
+  /**
+   * Creates the version after a local write, without reading the state. {@link #complete} builds it later. Both versions are live and have no deadlines.
+   *
+   * @param base the state to complete; null for the one that {@code before} holds
+   */
+  Published(Published before, @Nullable Crdt<?> base, long quietAtMs) {
+    this.state = base == null ? (Object) STATE.getAcquire(before) : base;
     this.incomplete = true;
     this.expiring = null;
     this.live = true;
@@ -180,7 +184,7 @@ public sealed class Published permits Additions {
    * not kept, so the garbage collector need not copy it.
    */
   public Crdt<?> transientState() {
-    boolean needsCompletion = (boolean) INCOMPLETE.getAcquire(this);
+    boolean needsCompletion = isIncomplete();
     Object now = STATE.getAcquire(this);
     Crdt<?> base = now instanceof byte[] packed ? decode(packed) : (Crdt<?>) now;
     return needsCompletion ? complete(base) : base;
@@ -188,7 +192,7 @@ public sealed class Published permits Additions {
 
   /** Returns the complete state or its encoding. All threads get the same instance, because watches compare states by identity. */
   private Object completed() {
-    if (!(boolean) INCOMPLETE.getAcquire(this)) {
+    if (!isIncomplete()) {
       return STATE.getAcquire(this);
     }
     Object now = STATE.getAcquire(this);
@@ -196,6 +200,11 @@ public sealed class Published permits Additions {
         this, now, complete(now instanceof byte[] packed ? decode(packed) : (Crdt<?>) now));
     INCOMPLETE.setRelease(this, false);
     return STATE.getAcquire(this);
+  }
+
+  /** Returns true if no reader has built the state yet. */
+  public final boolean isIncomplete() {
+    return (boolean) INCOMPLETE.getAcquire(this);
   }
 
   /** Returns the state of this version, given that of an earlier version in the same run, or of this one. */
@@ -246,7 +255,7 @@ public sealed class Published permits Additions {
 
   /** Returns true if reading the state has to decode it. */
   public boolean isPacked() {
-    return !(boolean) INCOMPLETE.getAcquire(this) && STATE.getAcquire(this) instanceof byte[];
+    return !isIncomplete() && STATE.getAcquire(this) instanceof byte[];
   }
 
   /** Replaces the state by its encoding until the next read. */

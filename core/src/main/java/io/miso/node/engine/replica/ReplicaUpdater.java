@@ -1,9 +1,11 @@
 package io.miso.node.engine.replica;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
+import io.miso.crdt.Value;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.types.UpdateRules;
@@ -51,6 +53,9 @@ public final class ReplicaUpdater {
 
     /** Queues the delta of the latest addition for the peers. */
     void replicate(Additions latest);
+
+    /** Returns true if a peer needs the delta of a local change. */
+    boolean needsDeltas();
 
     /** Returns the records in which the session's results are stored. */
     SessionRecords recordsFor(SessionId session);
@@ -137,6 +142,11 @@ public final class ReplicaUpdater {
       target.replicate(added);
       return new StepResult.Count(added.value());
     }
+    StepResult assigned =
+        update instanceof Update.RegisterAssign assign ? tryAssign(assign.value()) : null;
+    if (assigned != null) {
+      return assigned;
+    }
     Changes changes = begin(target);
     StepResult result = changes.change(update);
     commit(changes);
@@ -145,11 +155,38 @@ public final class ReplicaUpdater {
 
   /** Returns null if the addition needs {@link Changes}, for example because it may be refused. */
   private @Nullable Additions tryAdd(long amount) {
-    return replica() == null
-            || target.refuseType() != null
-            || scope.environment().writeRefusal().isPresent()
-        ? null
-        : Additions.after(target.published(), amount, scope.clock().millis(), quietAtMs());
+    return mayContinueWriting()
+        ? Additions.after(target.published(), amount, scope.clock().millis(), quietAtMs())
+        : null;
+  }
+
+  /** Returns null, and applies nothing, if the assignment needs {@link Changes}. A delta would cost as much as the state that a run saves. */
+  private @Nullable StepResult tryAssign(Value value) {
+    if (key().type() != CrdtType.LWW_REGISTER || target.needsDeltas() || !mayContinueWriting()) {
+      return null;
+    }
+    Published before = target.published();
+    Assignments next;
+    try {
+      next = Assignments.after(before, value, scope.rules(), scope.clock().millis(), quietAtMs());
+    } catch (UpdateRules.RefusedException e) {
+      return StepResult.of(e.refused());
+    }
+    if (next == null) {
+      return null;
+    }
+    target.publish(next, null);
+    // A peer that appeared meanwhile may have compared digests before the publication.
+    if (target.needsDeltas()) {
+      target.replicate(next.state(), new Versions(before.version(), next.version()));
+    }
+    return StepResult.DONE;
+  }
+
+  private boolean mayContinueWriting() {
+    return replica() != null
+        && target.refuseType() == null
+        && scope.environment().writeRefusal().isEmpty();
   }
 
   /** Performs the steps of a session. Steps that were applied before return their recorded results. */

@@ -125,19 +125,26 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
 
   static final class LastWriterWins extends SingleValue<LWWRegister> {
     /**
-     * Advances the node's clock past the replaced timestamp, so that later assignments to other registers on this node are ordered after it too.
-     * Joins do not advance the clock: a register that this node never writes orders nothing.
+     * Returns the timestamp of an assignment. Advances the node's clock past the replaced timestamp, so that later assignments to other registers
+     * on this node are ordered after it too. Joins do not advance the clock: a register that this node never writes orders nothing.
+     *
+     * @throws ArithmeticException if the replaced timestamp is the maximum
      */
+    static long stampAfter(long replaced, WriteScope scope) {
+      scope.clock().follow(replaced);
+      return Math.max(scope.clock().next(), Math.addExact(replaced, 1));
+    }
+
     @Override
     Mutation<LWWRegister> assign(
         LWWRegister state, Value value, ReplicaId replica, WriteScope scope)
         throws RefusedException {
       Optional<Stamped> latest = state.latest();
-      if (latest.isPresent()) {
-        scope.clock().follow(latest.get().stamp());
-      }
       try {
-        return state.assign(replica, scope.clock().next(), value);
+        long stamp = latest.isPresent()
+            ? stampAfter(latest.get().stamp(), scope)
+            : scope.clock().next();
+        return state.assign(replica, stamp, value);
       } catch (ArithmeticException e) {
         throw new RefusedException(
             Reason.OUT_OF_RANGE,

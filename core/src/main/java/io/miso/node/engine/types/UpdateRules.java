@@ -4,7 +4,9 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Stamped;
 import io.miso.crdt.TimedChange;
+import io.miso.crdt.Value;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Reason;
@@ -97,6 +99,17 @@ public final class UpdateRules {
       throw new RefusedException(noRoom());
     }
     return mutation;
+  }
+
+  /** Returns true if the heap allows a state to grow. */
+  public boolean hasHeadroom() {
+    return !room.isFull();
+  }
+
+  /** Checks and stamps an assignment to an LWWRegister, for a caller that builds the state later. It does not check the heap. */
+  public Stamped stamp(Value value, long replacedStamp) throws RefusedException {
+    scope.limits().checkValue(value);
+    return new Stamped(RegisterType.LastWriterWins.stampAfter(replacedStamp, scope), value);
   }
 
   private Refused noRoom() {

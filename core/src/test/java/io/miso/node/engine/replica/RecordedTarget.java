@@ -90,4 +90,9 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
   public Outcome.@Nullable Refused refuseCreation(Update update) {
     return null;
   }
+
+  @Override
+  public boolean needsDeltas() {
+    return true;
+  }
 }
