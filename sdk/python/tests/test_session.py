@@ -50,6 +50,14 @@ def counts(first: int, *values: int) -> wire.ServerFrame:
     return frame
 
 
+def test_the_handshake_has_the_restore_mode(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.delenv("MISO_RESTORE_MODE", raising=False)
+    assert session().hello().hello.restore_mode == wire.RESTORE_MODE_UNSPECIFIED
+    monkeypatch.setenv("MISO_RESTORE_MODE", "reads")
+    assert session().hello().hello.restore_mode == wire.RESTORE_MODE_READS
+    assert session(restore_mode="never").hello().hello.restore_mode == wire.RESTORE_MODE_NEVER
+
+
 def test_what_waits_travels_together() -> None:
     core, told = session(), Told()
     for amount in (1, 2, -3):

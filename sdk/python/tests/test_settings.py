@@ -54,6 +54,7 @@ def test_variables(monkeypatch: pytest.MonkeyPatch) -> None:
         ("f", Options(host="[a]"), "MISO_HOST_IP"),
         ("f", Options(port=0), "MISO_HOST_PORT"),
         ("f", Options(port=65_536), "MISO_HOST_PORT"),
+        ("f", Options(restore_mode="far"), "MISO_RESTORE_MODE"),  # type: ignore[typeddict-item]
         ("f", Options(call_timeout=0), "call_timeout"),
         ("f", Options(connect_timeout=float("nan")), "connect_timeout"),
         ("f", Options(waiting=-1), "waiting"),

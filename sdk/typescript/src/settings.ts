@@ -1,6 +1,7 @@
 import { hostname } from "node:os";
 import { isIPv6 } from "node:net";
 import { InvalidRequest } from "./errors";
+import { RestoreMode } from "./generated/miso/session/v1/session";
 import { describe, requireName, requirePositive, requireText } from "./names";
 import { TOKEN_FILE, readToken } from "./token";
 import type { CoreOptions } from "./session/core";
@@ -21,6 +22,11 @@ export interface MisoOptions {
   replicaId?: string;
   /** Path of the function's token, if the node requires one. Read at each connection attempt. Default: `MISO_TOKEN_FILE`. */
   tokenFile?: string;
+  /**
+   * Which peers the node asks before this client's first operation on a name: those that are `"near"`, the same only for `"reads"`,
+   * `"never"` any, or `"always"` all. Default: `MISO_RESTORE_MODE`, or the node's setting.
+   */
+  restoreMode?: "near" | "reads" | "never" | "always";
   /** How long `connect()` retries, and how long a call waits for a connection. Default: 5,000. */
   connectTimeoutMs?: number;
   /** How long a call may take. `sync` adds its own timeout to this. Default: 10,000. */
@@ -78,6 +84,7 @@ export function settingsFrom(options: MisoOptions): Settings {
     nodeName: requireText(...chosen("nodeName", "MISO_NODE_NAME")),
     replica: requireText(...chosen("replicaId", "MISO_REPLICA_ID", variable("HOSTNAME") || hostname())),
     tokenFile: tokenFile(requireText(...chosen("tokenFile", TOKEN_FILE))),
+    restoreMode: restoreMode(...chosen("restoreMode", "MISO_RESTORE_MODE")),
     connectTimeoutMs,
     callTimeoutMs: requirePositive("callTimeoutMs", options.callTimeoutMs ?? 10_000),
     patience: patience(options.whileAway, waiting, connectTimeoutMs),
@@ -85,6 +92,22 @@ export function settingsFrom(options: MisoOptions): Settings {
     unanswered: limit(options, "maxInFlight", "unanswered") ?? 4_096,
     waiting,
   };
+}
+
+const RESTORE_MODES = new Map([
+  ["", RestoreMode.RESTORE_MODE_UNSPECIFIED],
+  ["near", RestoreMode.RESTORE_MODE_NEAR],
+  ["reads", RestoreMode.RESTORE_MODE_READS],
+  ["never", RestoreMode.RESTORE_MODE_NEVER],
+  ["always", RestoreMode.RESTORE_MODE_ALWAYS],
+]);
+
+function restoreMode(source: string, text: string): RestoreMode {
+  const mode = RESTORE_MODES.get(text);
+  if (mode === undefined) {
+    throw new InvalidRequest(source, `${source}: must be near, reads, never or always, not '${text}'`);
+  }
+  return mode;
 }
 
 /** Reads a limit that has two names. An error uses the name that the caller used. */

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   ClientFrame,
+  RestoreMode,
   Refusal_Reason as Reason,
   type Result,
   type ServerFrame,
@@ -12,6 +13,7 @@ import { type CoreOptions, SessionCore } from "../src/session/core";
 import { Endings, ProtocolFault } from "../src/session/endings";
 import type { Patience } from "../src/session/link";
 import { Question } from "../src/session/requests";
+import { type MisoOptions, settingsFrom } from "../src/settings";
 import { TYPES, crdtRef } from "../src/types";
 
 const LIMITS = { unanswered: 4, frameBytes: 1_000, references: 10, watches: 1, resumeMs: 300_000 };
@@ -68,6 +70,17 @@ function sent(core: SessionCore): ClientFrame["frame"][] {
 function results(results: Result[], unfinished = false, first = 1n): ServerFrame {
   return { commit: 7n, frame: { $case: "results", value: { groups: [{ crdt: 0, first, counts: [], results, unfinished }] } } };
 }
+
+test("the handshake has the restore mode of the options, or else that of the environment", () => {
+  const modeOf = (options: MisoOptions): RestoreMode | undefined => {
+    const { frame } = ClientFrame.decode(coreWith(settingsFrom({ function: "f", ...options })).hello(0));
+    return frame?.$case === "hello" ? frame.value.restoreMode : undefined;
+  };
+  const environment = { MISO_RESTORE_MODE: "reads" };
+  assert.equal(modeOf({ environment: {} }), RestoreMode.RESTORE_MODE_UNSPECIFIED);
+  assert.equal(modeOf({ environment }), RestoreMode.RESTORE_MODE_READS);
+  assert.equal(modeOf({ environment, restoreMode: "never" }), RestoreMode.RESTORE_MODE_NEVER);
+});
 
 test("the next stream names the last commit of its session", () => {
   const commitOf = (core: SessionCore): bigint => {

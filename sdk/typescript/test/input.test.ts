@@ -27,6 +27,8 @@ for (const [options, field] of [
   [{ environment: {} }, "MISO_FUNCTION_NAME"],
   [{ environment: { ...FUNCTION, MISO_HOST_PORT: "65536" } }, "MISO_HOST_PORT"],
   [{ environment: { ...FUNCTION, MISO_HOST_IP: "10.0.0.1:5001" } }, "MISO_HOST_IP"],
+  [{ environment: { ...FUNCTION, MISO_RESTORE_MODE: "far" } }, "MISO_RESTORE_MODE"],
+  [{ function: "f", restoreMode: "far" }, "restoreMode"],
   [{ function: {} }, "function"],
   [{ function: null, environment: {} }, "MISO_FUNCTION_NAME"],
   [{ function: "f", maxInFlight: 0 }, "maxInFlight"],

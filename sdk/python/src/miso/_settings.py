@@ -7,7 +7,7 @@ import re
 import socket
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any, TypedDict, TypeVar
+from typing import Any, Literal, TypedDict, TypeVar
 
 from ._durations import Duration, seconds_of
 from .errors import InvalidRequest
@@ -65,6 +65,8 @@ class Settings:
     unanswered: int
     waiting: int
     token_file: str = ""
+    #: Empty for the node's setting.
+    restore_mode: str = ""
 
     @property
     def address(self) -> str:
@@ -95,6 +97,9 @@ class Options(TypedDict, total=False):
     #: The file with the function's token, if the node requires one. It is read on every connection
     #: attempt, so a new token needs no restart. Default: ``MISO_TOKEN_FILE``.
     token_file: str | os.PathLike[str]
+    #: Which peers the node asks before this client's first operation on a name. Default:
+    #: ``MISO_RESTORE_MODE``, or the node's setting.
+    restore_mode: Literal["near", "reads", "never", "always"]
     #: How long ``connect()`` tries, and how long a call waits for a connection. Default: 5 s.
     connect_timeout: Duration
     #: How long a call may take. Default: 10 s.
@@ -141,7 +146,17 @@ def settings(function: str | None, options: Options) -> Settings:
         unanswered=_limit(options, "max_in_flight", "unanswered", 4_096),
         waiting=waiting,
         token_file=_token_file(chosen(token_file, "MISO_TOKEN_FILE")),
+        restore_mode=_restore_mode(chosen(options.get("restore_mode"), "MISO_RESTORE_MODE")),
     )
+
+
+def _restore_mode(text: str) -> str:
+    if text not in ("", "near", "reads", "never", "always"):
+        raise InvalidRequest(
+            "MISO_RESTORE_MODE",
+            f"MISO_RESTORE_MODE: must be near, reads, never or always, not {text!r}",
+        )
+    return text
 
 
 def _timeout(field: str, duration: Duration) -> float:

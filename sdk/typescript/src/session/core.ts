@@ -1,5 +1,5 @@
 import type { MisoError } from "../errors";
-import type { Results, ServerFrame, Watch, Welcome } from "../generated/miso/session/v1/session";
+import { RestoreMode, type Results, type ServerFrame, type Watch, type Welcome } from "../generated/miso/session/v1/session";
 import type { Call } from "./call";
 import { type Endings, ProtocolFault } from "./endings";
 import { MESSAGE_DEPTH, encodeFrame } from "./frames";
@@ -21,6 +21,8 @@ export interface CoreOptions {
   readonly function: string;
   readonly replica: string;
   readonly nodeName: string;
+  /** Omitted for the node's setting. */
+  readonly restoreMode?: RestoreMode;
   readonly connectTimeoutMs: number;
   readonly callTimeoutMs: number;
   readonly patience: Patience;
@@ -114,10 +116,10 @@ export class SessionCore {
   /** The first frame of the next stream, which is opened now. */
   hello(now: number): Uint8Array {
     this.link.opened(now);
-    const { function: name, replica, nodeName } = this.options;
+    const { function: name, replica, nodeName, restoreMode = RestoreMode.RESTORE_MODE_UNSPECIFIED } = this.options;
     const knows = { messageDepth: MESSAGE_DEPTH, parts: true, moving: true, differences: true, mapDifferences: true };
     const session = { resume: this.token, commit: this.commit };
-    const value = { protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, ...session, ...knows };
+    const value = { protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, restoreMode, ...session, ...knows };
     return encodeFrame({ $case: "hello", value });
   }
 

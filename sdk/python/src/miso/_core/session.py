@@ -133,6 +133,7 @@ class Session:
                 moving=True,
                 differences=True,
                 map_differences=True,
+                restore_mode=f"RESTORE_MODE_{self._settings.restore_mode.upper() or 'UNSPECIFIED'}",
             )
         )
 

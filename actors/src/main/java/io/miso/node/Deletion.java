@@ -11,6 +11,7 @@ import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
@@ -59,9 +60,9 @@ final class Deletion {
   }
 
   /** Deletes all types under a name, or the whole object if the name is empty. Returns the number of CRDTs that had content. */
-  CompletionStage<Integer> of(String name) {
+  CompletionStage<Integer> of(String name, @Nullable RestoreMode mode) {
     return engine
-        .ensureRestored(object, name)
+        .ensureRestored(object, name, mode)
         .handle((restored, failure) -> failure == null || isDamage(failure)
             ? delete(name, failure != null)
             : CompletableFuture.<Void>failedStage(failure))
@@ -127,7 +128,7 @@ final class Deletion {
         .thenCompose(deleted -> deleted
             ? CompletableFuture.completedStage(true)
             : new Deletion(life, object, Deadline.NONE, request, new LongAdder())
-                .of(name)
+                .of(name, null)
                 .thenApply(count -> true)));
   }
 

@@ -10,6 +10,7 @@ import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.StepResult;
@@ -41,6 +42,11 @@ final class EmbeddedOperations implements NodeOperations {
   EmbeddedOperations(LocalOperations node, Callbacks callbacks) {
     this.node = node;
     this.callbacks = callbacks;
+  }
+
+  @Override
+  public NodeOperations withRestoreMode(RestoreMode mode) {
+    return new EmbeddedOperations(node.withRestoreMode(mode), callbacks);
   }
 
   @Override

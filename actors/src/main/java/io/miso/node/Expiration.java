@@ -9,12 +9,14 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.DeadlinePassedException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.Update;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets when the CRDTs of an object expire, once peers were asked what they have of them. The deadline counts until it begins, so that it is done as a whole or not at
@@ -24,10 +26,10 @@ record Expiration(
     Life life, ObjectKey object, Update.Expire end, Deadline deadline, LongAdder operations) {
 
   /** Answers how many carried content, BoundedCounters left out. */
-  CompletionStage<Integer> ofAll() {
+  CompletionStage<Integer> ofAll(@Nullable RestoreMode mode) {
     Engine engine = life.objects();
     return engine
-        .ensureRestored(object, "")
+        .ensureRestored(object, "", mode)
         .thenCompose(restored -> engine.scan(() -> applyToAll(engine)))
         .thenCompose(changed -> changed);
   }

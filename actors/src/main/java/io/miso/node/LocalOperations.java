@@ -22,6 +22,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.StepResult;
@@ -55,17 +56,42 @@ import org.jspecify.annotations.Nullable;
 public final class LocalOperations implements NodeOperations {
   private final Lives lives;
   private final StatusReport status;
-  private final LongAdder operations = new LongAdder();
+  private final LongAdder operations;
+  private final BatchCalls batches;
+  private final Switches switches;
 
-  /** Null where nobody wants to know. */
-  private volatile @Nullable ObservedOperations observed;
+  /** Null for the node's setting. */
+  private final @Nullable RestoreMode mode;
 
-  private final BatchCalls batches = new BatchCalls();
-  private volatile boolean leaving;
+  /** Shared by the operations in all modes. */
+  private static final class Switches {
+    /** Null if there is no observer. */
+    private volatile @Nullable ObservedOperations observed;
+
+    private volatile boolean leaving;
+  }
 
   public LocalOperations(Lives lives, StatusReport status) {
     this.lives = lives;
     this.status = status;
+    this.operations = new LongAdder();
+    this.batches = new BatchCalls();
+    this.switches = new Switches();
+    this.mode = null;
+  }
+
+  private LocalOperations(LocalOperations node, RestoreMode mode) {
+    this.lives = node.lives;
+    this.status = node.status;
+    this.operations = node.operations;
+    this.batches = node.batches;
+    this.switches = node.switches;
+    this.mode = mode;
+  }
+
+  @Override
+  public LocalOperations withRestoreMode(RestoreMode chosen) {
+    return new LocalOperations(this, chosen);
   }
 
   @Override
@@ -97,7 +123,7 @@ public final class LocalOperations implements NodeOperations {
 
   /** Returns a reply that also reports to the observer, if there is one. */
   private <T> Reply<T> observing(CrdtKey key, boolean isChange, Reply<T> reply) {
-    @Nullable ObservedOperations observer = observed;
+    @Nullable ObservedOperations observer = switches.observed;
     return observer == null ? reply : observer.one(key, isChange, reply);
   }
 
@@ -118,7 +144,7 @@ public final class LocalOperations implements NodeOperations {
     Optional<Crdt<?>> readable = handle == null ? Optional.empty() : handle.readable(lives.clock());
     if (handle != null && readable.isPresent()) {
       operations.increment();
-      @Nullable ObservedOperations told = observed;
+      @Nullable ObservedOperations told = switches.observed;
       if (told != null) {
         told.read(key);
       }
@@ -131,7 +157,7 @@ public final class LocalOperations implements NodeOperations {
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
     CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
     Reply<List<StepResult>> reply = Reply.to(future);
-    @Nullable ObservedOperations observer = observed;
+    @Nullable ObservedOperations observer = switches.observed;
     operations.add(steps.steps().size() - 1L);
     submit(
         key,
@@ -142,7 +168,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<BatchOutcome> batch(ObjectKey object, List<BatchStep> steps) {
-    @Nullable ObservedOperations observer = observed;
+    @Nullable ObservedOperations observer = switches.observed;
     if (observer == null) {
       return submitBatch(object, steps);
     }
@@ -154,19 +180,19 @@ public final class LocalOperations implements NodeOperations {
   private CompletionStage<BatchOutcome> submitBatch(ObjectKey object, List<BatchStep> steps) {
     CompletableFuture<BatchOutcome> reply = new CompletableFuture<>();
     batches.begin(reply);
-    if (leaving) {
+    if (switches.leaving) {
       reply.completeExceptionally(new NodeLeftException());
       return reply;
     }
     operations.add(steps.size());
     renew(object.function());
-    lives.objects().batch(object, steps, reply);
+    lives.objects().batch(object, steps, mode, reply);
     return reply;
   }
 
   /** Has it told of operations from now on; null ends that. */
   void observe(ObservedOperations.@Nullable Observer observer) {
-    observed = observer == null ? null : new ObservedOperations(observer);
+    switches.observed = observer == null ? null : new ObservedOperations(observer);
   }
 
   @Override
@@ -197,11 +223,11 @@ public final class LocalOperations implements NodeOperations {
     }
     CompletableFuture<T> reply = new CompletableFuture<>();
     batches.begin(reply);
-    if (leaving) {
+    if (switches.leaving) {
       reply.completeExceptionally(new NodeLeftException());
     } else {
       operations.increment();
-      lives.objects().transact(object, names, writes, body, reply);
+      lives.objects().transact(object, names, writes, mode, body, reply);
     }
     return reply;
   }
@@ -213,13 +239,13 @@ public final class LocalOperations implements NodeOperations {
       return CompletableFuture.failedStage(new IllegalArgumentException(
           "the page size must be from 1 to " + NamePage.MAX_SIZE + ", not " + limit));
     }
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(object.function());
     Engine engine = lives.objects();
     CompletionStage<Void> fetched = cursor.isEmpty()
-        ? engine.ensureRestored(object, "")
+        ? engine.ensureRestored(object, "", mode)
         : CompletableFuture.completedStage(null);
     return fetched.thenCompose(done -> engine.scan(() ->
         engine.table().names().page(object, prefix, cursor, limit, lives.clock().millis())));
@@ -247,66 +273,66 @@ public final class LocalOperations implements NodeOperations {
 
   /** From now on operations are refused, so that nothing is acknowledged that nobody would be told of. */
   public void leave() {
-    leaving = true;
+    switches.leaving = true;
   }
 
   private void submit(CrdtKey key, Operation operation) {
-    if (leaving) {
+    if (switches.leaving) {
       operation.refuse(new Refused(Reason.UNAVAILABLE, "", "this node is shutting down"));
       return;
     }
     operations.increment();
-    lives.objects().submit(key, operation);
+    lives.objects().submit(key, operation, mode);
   }
 
   @Override
   public CompletionStage<Boolean> delete(ObjectKey object, String name, Deadline deadline) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(object.function());
     return new Deletion(lives.current(), object, deadline, null, operations)
-        .of(name)
+        .of(name, mode)
         .thenApply(deleted -> deleted > 0);
   }
 
   @Override
   public CompletionStage<Integer> delete(
       ObjectKey object, String name, @Nullable SessionRequest request) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(object.function());
-    return new Deletion(lives.current(), object, Deadline.NONE, request, operations).of(name);
+    return new Deletion(lives.current(), object, Deadline.NONE, request, operations).of(name, mode);
   }
 
   @Override
   public CompletionStage<Integer> deleteObject(ObjectKey object, Deadline deadline) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(object.function());
-    return new Deletion(lives.current(), object, deadline, null, operations).of("");
+    return new Deletion(lives.current(), object, deadline, null, operations).of("", mode);
   }
 
   @Override
   public CompletionStage<Integer> expireObject(
       ObjectKey object, Update.Expire end, Deadline deadline) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(object.function());
-    return new Expiration(lives.current(), object, end, deadline, operations).ofAll();
+    return new Expiration(lives.current(), object, end, deadline, operations).ofAll(mode);
   }
 
   @Override
   public CompletionStage<List<CrdtKey>> list(ObjectKey object) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(object.function());
     Engine engine = lives.objects();
-    return engine.ensureRestored(object, "").thenCompose(restored -> engine.list(object));
+    return engine.ensureRestored(object, "", mode).thenCompose(restored -> engine.list(object));
   }
 
   @Override
@@ -328,8 +354,8 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public Watched watch(ObjectKey object, WatchedNames names, Runnable ready) {
     renew(object.function());
-    if (!leaving) {
-      return lives.objects().watch(object, names, ready);
+    if (!switches.leaving) {
+      return lives.objects().watch(object, names, mode, ready);
     }
     Watch refused = lives.table().watch(object, names, ready);
     refused.end(new NodeLeftException());
@@ -338,7 +364,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<SyncResult> sync(ObjectKey object, Duration timeout) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(object.function());
@@ -347,7 +373,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     renew(key.object().function());
@@ -383,7 +409,7 @@ public final class LocalOperations implements NodeOperations {
   }
 
   private CompletionStage<Void> setInterval(Consumer<Life> change) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     try {
@@ -402,7 +428,7 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<Boolean> register(
       String function, String pod, String nodeName, String nodeIp) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
@@ -412,7 +438,7 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<Boolean> unregister(String function, String pod) {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
@@ -422,14 +448,14 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public void instanceGone(String function, String pod) {
-    if (!leaving) {
+    if (!switches.leaving) {
       lives.functions().tell(functions -> functions.instanceGone(function, pod));
     }
   }
 
   @Override
   public CompletionStage<StatusResponse> status() {
-    if (leaving) {
+    if (switches.leaving) {
       return left();
     }
     return status.report(operations.sum());

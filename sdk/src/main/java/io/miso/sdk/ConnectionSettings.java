@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param session the queueing and resumption settings
  * @param tokenFile the file with the function's token, read at each connection attempt; empty if
  *     there is no token
+ * @param restoreMode which peers the node asks about new names
  */
 public record ConnectionSettings(
     String host,
@@ -23,7 +24,32 @@ public record ConnectionSettings(
     Duration connectTimeout,
     Duration callTimeout,
     SessionSettings session,
-    String tokenFile) {
+    String tokenFile,
+    RestoreMode restoreMode) {
+
+  /** Creates settings that leave the restore mode to the node. */
+  public ConnectionSettings(
+      String host,
+      int port,
+      String function,
+      String nodeName,
+      String replicaId,
+      Duration connectTimeout,
+      Duration callTimeout,
+      SessionSettings session,
+      String tokenFile) {
+    this(
+        host,
+        port,
+        function,
+        nodeName,
+        replicaId,
+        connectTimeout,
+        callTimeout,
+        session,
+        tokenFile,
+        RestoreMode.NODE_DEFAULT);
+  }
 
   /** Creates settings without a token file. */
   public ConnectionSettings(

@@ -37,6 +37,7 @@ public final class MisoBuilder {
   private Duration callTimeout = Duration.ofSeconds(10);
   private @Nullable WhileAway whileAway;
   private boolean resume = true;
+  private @Nullable RestoreMode restoreMode;
   private int unanswered = DEFAULT_UNANSWERED;
   private int waiting = DEFAULT_WAITING;
 
@@ -67,6 +68,15 @@ public final class MisoBuilder {
   /** Sets the name of the function that owns the objects. */
   public MisoBuilder function(String name) {
     function = name;
+    return this;
+  }
+
+  /**
+   * Sets which peers the node asks before this client's first operation on a name. The default is {@code MISO_RESTORE_MODE}, or else the
+   * node's setting. Nodes of release 0.2 ignore it.
+   */
+  public MisoBuilder restoreMode(RestoreMode mode) {
+    restoreMode = mode;
     return this;
   }
 
@@ -204,7 +214,23 @@ public final class MisoBuilder {
         connectTimeout,
         callTimeout,
         new SessionSettings(away, resume, unanswered, waiting),
-        chosenTokenFile());
+        chosenTokenFile(),
+        restoreMode == null ? restoreModeOfEnvironment() : restoreMode);
+  }
+
+  private RestoreMode restoreModeOfEnvironment() {
+    String text = Variables.text(environment, "MISO_RESTORE_MODE");
+    return switch (text) {
+      case "" -> RestoreMode.NODE_DEFAULT;
+      case "near" -> RestoreMode.NEAR;
+      case "reads" -> RestoreMode.READS;
+      case "never" -> RestoreMode.NEVER;
+      case "always" -> RestoreMode.ALWAYS;
+      default ->
+        throw new MisoException.InvalidRequest(
+            "MISO_RESTORE_MODE",
+            "MISO_RESTORE_MODE: must be near, reads, never or always, not '" + text + "'");
+    };
   }
 
   private String chosenTokenFile() {

@@ -99,6 +99,20 @@ final class MisoBuilderTest {
   }
 
   @Test
+  void restoreMode_comesFromTheSetter_theEnvironment_orTheNode() {
+    MisoBuilder reads = with(Map.of("MISO_RESTORE_MODE", "reads")).function("sums");
+
+    assertThat(with(Map.of()).function("sums").settings().restoreMode())
+        .isEqualTo(RestoreMode.NODE_DEFAULT);
+    assertThat(reads.settings().restoreMode()).isEqualTo(RestoreMode.READS);
+    assertThat(reads.restoreMode(RestoreMode.NEVER).settings().restoreMode())
+        .isEqualTo(RestoreMode.NEVER);
+    assertThat(
+            refused(with(Map.of("MISO_RESTORE_MODE", "far")).function("sums")).field())
+        .isEqualTo("MISO_RESTORE_MODE");
+  }
+
+  @Test
   void timeoutOfNothing_isRefused() {
     MisoException.InvalidRequest refused = catchThrowableOfType(
         MisoException.InvalidRequest.class, () -> Miso.builder().callTimeout(Duration.ZERO));

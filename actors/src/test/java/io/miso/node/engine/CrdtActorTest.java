@@ -616,6 +616,7 @@ final class CrdtActorTest {
           OBJECT,
           List.of(key.name()),
           false,
+          null,
           transaction -> transaction.lookup(key.name()).map(Crdt::type),
           reply);
       return reply.get(5, TimeUnit.SECONDS);

@@ -9,6 +9,7 @@ import io.miso.node.engine.table.StoredName;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.runtime.Mailbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -136,7 +137,7 @@ final class Backlog {
       } else if (needsUnreachablePeer(name)) {
         request.refuse(INCOMPLETE);
         return false;
-      } else if (!object.isFetched(name) && !object.fetchesAtOnce(name)) {
+      } else if (!object.isFetched(name) && !fetchesAtOnce(name, request)) {
         if (shard.fetches >= Shard.MAX_FETCHES) {
           request.refuse(new Refused(
               Reason.BUSY,
@@ -144,7 +145,7 @@ final class Backlog {
               "too many operations are waiting for an initial fetch from peers; try again"));
           return false;
         }
-        entry = fetch(name);
+        entry = fetch(name, mode(name, request));
       } else if (entry != null && entry.damaged != null) {
         request.refuse(new Refused(
             Reason.UNAVAILABLE,
@@ -188,6 +189,11 @@ final class Backlog {
           if (admit(name, this, writes)) {
             countdown.next();
           }
+        }
+
+        @Override
+        public @Nullable RestoreMode restoreMode() {
+          return request.restoreMode();
         }
 
         @Override
@@ -280,6 +286,29 @@ final class Backlog {
         && !shard.scope.replication().canAskHolder(object.key().function());
   }
 
+  private RestoreMode mode(String name, Request request) {
+    return FetchRules.mode(object, name, request, damaged(name) != null);
+  }
+
+  /** Returns true if the request need not wait for a peer. The name then counts as fetched, unless the request is a blind write. */
+  private boolean fetchesAtOnce(String name, Request request) {
+    RestoreMode mode = mode(name, request);
+    // An incomplete node must not serve a name for which no peer was asked.
+    if (shard.scope.durability().isIncomplete()
+        || !shard.scope.replication().restoresAtOnce(object.key().function(), mode)) {
+      return false;
+    }
+    if (mode != RestoreMode.READS && !name.equals(WHOLE_OBJECT)) {
+      object.fetched(name);
+    }
+    return true;
+  }
+
+  /** Returns true if an admitted request leaves a new name's fetch to a later request. */
+  boolean defersFetch(String name, Request request) {
+    return !object.isFetched(name) && mode(name, request) == RestoreMode.READS;
+  }
+
   private boolean needsLoad(String name) {
     Name entry = names.get(name);
     return (entry == null || !entry.loaded) && isOffHeap(object, name);
@@ -331,12 +360,12 @@ final class Backlog {
     return entry;
   }
 
-  private Name fetch(String name) {
+  private Name fetch(String name, RestoreMode mode) {
     Name entry = entry(name);
     entry.fetching = true;
     entry.loaded = true;
     shard.fetches++;
-    shard.scope.replication().restore(object.key(), name, new Replication.FetchEnd() {
+    shard.scope.replication().restore(object.key(), name, mode, new Replication.FetchEnd() {
       @Override
       public void run() {
         shard.tell(() -> fetchEnded(name, entry, true));

@@ -1,7 +1,9 @@
 package io.miso.node.engine;
 
+import io.miso.crdt.CrdtType;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
@@ -11,15 +13,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A transaction whose steps are known in advance. If one step is refused, none is applied. */
 record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, BatchOutcome> {
 
-  Request request(CompletableFuture<BatchOutcome> reply) {
+  Request request(@Nullable RestoreMode mode, CompletableFuture<BatchOutcome> reply) {
     Set<String> names = new LinkedHashSet<>();
     steps.forEach(step -> names.add(step.key().name()));
     boolean writes = steps.stream().anyMatch(step -> !(step.step() instanceof Step.Look));
-    return ObjectTransaction.request(names, writes, this, reply);
+    boolean isBounded =
+        steps.stream().anyMatch(step -> step.key().type() == CrdtType.BOUNDED_COUNTER);
+    return ObjectTransaction.request(
+        names, writes, isBounded ? RestoreMode.ALWAYS : mode, this, reply);
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Transaction;
@@ -267,15 +268,29 @@ public final class Engine {
 
   /** Applies a local function's operation, and renews the function's lease. */
   public void submit(CrdtKey key, Operation operation) {
+    submit(key, operation, null);
+  }
+
+  /** Applies an operation in a client's restore mode, or in the node's if that is null. */
+  public void submit(CrdtKey key, Operation operation, @Nullable RestoreMode mode) {
     int steps =
         operation instanceof Operation.Perform perform ? perform.steps().steps().size() : 1;
-    shard(key.object()).submit(key.object(), new Request.OnCrdt(key, operation, steps));
+    shard(key.object()).submit(key.object(), new Request.OnCrdt(key, operation, steps, mode));
   }
 
   /** See {@link io.miso.node.operation.NodeOperations#batch}. */
   public void batch(
       ObjectKey object, List<BatchStep> steps, CompletableFuture<BatchOutcome> reply) {
-    shard(object).submit(object, new Batch(steps).request(reply));
+    batch(object, steps, null, reply);
+  }
+
+  /** Applies a batch in a client's restore mode, or in the node's if that is null. */
+  public void batch(
+      ObjectKey object,
+      List<BatchStep> steps,
+      @Nullable RestoreMode mode,
+      CompletableFuture<BatchOutcome> reply) {
+    shard(object).submit(object, new Batch(steps).request(mode, reply));
   }
 
   /** See {@link io.miso.node.operation.NodeOperations#transact}. */
@@ -283,12 +298,14 @@ public final class Engine {
       ObjectKey object,
       Collection<String> names,
       boolean writes,
+      @Nullable RestoreMode mode,
       Function<Transaction, T> body,
       CompletableFuture<T> reply) {
     shard(object)
         .submit(
             object,
-            ObjectTransaction.request(new LinkedHashSet<>(names), writes, body::apply, reply));
+            ObjectTransaction.request(
+                new LinkedHashSet<>(names), writes, mode, body::apply, reply));
   }
 
   /**
@@ -296,6 +313,12 @@ public final class Engine {
    * if the name is empty. In storage mode {@code sync}, the peers' states are on disk by then.
    */
   public CompletableFuture<Void> ensureRestored(ObjectKey object, String name) {
+    return ensureRestored(object, name, null);
+  }
+
+  /** Runs the initial fetch in a client's restore mode, or in the node's if that is null. */
+  public CompletableFuture<Void> ensureRestored(
+      ObjectKey object, String name, @Nullable RestoreMode mode) {
     CompletableFuture<Void> reply = new CompletableFuture<>();
     Request done = Request.of(reply, same -> {
       if (scope.durability().isStrict()) {
@@ -305,7 +328,7 @@ public final class Engine {
       }
     });
     shard(object).submit(object, Request.of(reply, core -> {
-      core.backlog().whenAdmitted(List.of(name), done, false);
+      core.backlog().whenAdmitted(List.of(name), done.in(mode), false);
       core.release();
     }));
     return reply;
@@ -324,10 +347,16 @@ public final class Engine {
 
   /** Starts a watch once its replicas are fetched and in memory. They are not evicted while it lasts. */
   public Watch watch(ObjectKey object, WatchedNames names, Runnable ready) {
+    return watch(object, names, null, ready);
+  }
+
+  /** Starts a watch in a client's restore mode, or in the node's if that is null. */
+  public Watch watch(
+      ObjectKey object, WatchedNames names, @Nullable RestoreMode mode, Runnable ready) {
     Watch watch = table.watch(object, names, ready);
     CompletableFuture<Void> loaded = new CompletableFuture<>();
     watch.beginAfter(loaded);
-    ensureRestored(object, names.oneName())
+    ensureRestored(object, names.oneName(), mode)
         .thenRun(() -> loadWatched(object, names, loaded))
         .exceptionally(failure -> {
           loaded.completeExceptionally(failure);

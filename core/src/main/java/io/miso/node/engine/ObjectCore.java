@@ -123,7 +123,7 @@ final class ObjectCore {
         release();
         return;
       }
-      replica = obtain(crdt, true);
+      replica = obtain(crdt, !backlog().defersFetch(crdt.name(), request));
     }
     applyNow(replica, request);
     countUse(replica, request.steps());
@@ -364,15 +364,6 @@ final class ObjectCore {
     }
     replica.enterCurrentEra();
     return replica.isFetched();
-  }
-
-  /** Completes the fetch of a name if there is no peer to ask. Returns false otherwise. */
-  boolean fetchesAtOnce(String name) {
-    boolean alone = scope().replication().restoresAtOnce(key().function());
-    if (alone && !name.equals(Backlog.WHOLE_OBJECT)) {
-      fetched(name);
-    }
-    return alone;
   }
 
   void fetched(String name) {

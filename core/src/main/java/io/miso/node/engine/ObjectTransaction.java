@@ -9,6 +9,7 @@ import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
@@ -83,10 +84,12 @@ final class ObjectTransaction implements Transaction {
   static <T> Request request(
       Set<String> names,
       boolean writes,
+      @Nullable RestoreMode mode,
       Function<ObjectTransaction, T> body,
       CompletableFuture<T> reply) {
-    Request run =
-        Request.of(reply, object -> new ObjectTransaction(object, names).run(writes, body, reply));
+    Request run = Request.of(
+            reply, object -> new ObjectTransaction(object, names).run(writes, mode, body, reply))
+        .in(mode);
     return Request.of(reply, object -> {
       object.backlog().whenAdmitted(names, run, writes);
       object.release();
@@ -95,7 +98,10 @@ final class ObjectTransaction implements Transaction {
 
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   private <T> void run(
-      boolean writes, Function<ObjectTransaction, T> body, CompletableFuture<T> reply) {
+      boolean writes,
+      @Nullable RestoreMode mode,
+      Function<ObjectTransaction, T> body,
+      CompletableFuture<T> reply) {
     try {
       T result = body.apply(this);
       open = false;
@@ -104,8 +110,8 @@ final class ObjectTransaction implements Transaction {
         respond(commit(), result, reply);
       } else {
         CompletableFuture.allOf(rights.toArray(CompletableFuture[]::new))
-            .thenRun(
-                () -> object.shard().enqueue(object.key(), request(names, writes, body, reply)));
+            .thenRun(() ->
+                object.shard().enqueue(object.key(), request(names, writes, mode, body, reply)));
       }
     } catch (Throwable e) { // includes the checked exceptions of other JVM languages
       if (!open || e instanceof OutOfMemoryError) {

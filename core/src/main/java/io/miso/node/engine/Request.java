@@ -7,9 +7,11 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.UnavailableException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Work for one object. */
 interface Request {
@@ -17,6 +19,29 @@ interface Request {
 
   /** Completes the request without running it. */
   void refuse(Refused refused);
+
+  /** Returns the mode that the client chose; null for the node's. */
+  default @Nullable RestoreMode restoreMode() {
+    return null;
+  }
+
+  /** Returns the same request in a client's mode. */
+  default Request in(@Nullable RestoreMode mode) {
+    return mode == null ? this : new InMode(this, mode);
+  }
+
+  /** See {@link #in}. */
+  record InMode(Request request, RestoreMode restoreMode) implements Request {
+    @Override
+    public void run(ObjectCore object) {
+      request.run(object);
+    }
+
+    @Override
+    public void refuse(Refused refused) {
+      request.refuse(refused);
+    }
+  }
 
   /** Returns a request for the node's own work. */
   static Request internal(Consumer<ObjectCore> work) {
@@ -62,10 +87,19 @@ interface Request {
    * @param steps the number of the client's operations that it contains
    * @param hash see {@link ObjectReplicas#hash}
    */
-  record OnCrdt(CrdtKey key, Operation operation, int steps, int hash) implements Request {
+  record OnCrdt(
+      CrdtKey key,
+      Operation operation,
+      int steps,
+      int hash,
+      @Nullable RestoreMode restoreMode) implements Request {
     /** Hashes the name on the caller's thread, which relieves the event loop. */
     OnCrdt(CrdtKey key, Operation operation, int steps) {
-      this(key, operation, steps, ObjectReplicas.hash(key));
+      this(key, operation, steps, null);
+    }
+
+    OnCrdt(CrdtKey key, Operation operation, int steps, @Nullable RestoreMode restoreMode) {
+      this(key, operation, steps, ObjectReplicas.hash(key), restoreMode);
     }
 
     @Override

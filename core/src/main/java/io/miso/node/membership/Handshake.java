@@ -70,7 +70,8 @@ public final class Handshake {
             .setKnowsExpiry(true)
             .setKnowsFieldEnds(true)
             .setReadsShortAddresses(true)
-            .setKnowsWriteTimes(true))
+            .setKnowsWriteTimes(true)
+            .setBatchesFetches(true))
         .build();
   }
 
@@ -170,7 +171,8 @@ public final class Handshake {
             hello.getKnowsExpiry(),
             hello.getKnowsFieldEnds(),
             hello.getReadsShortAddresses(),
-            hello.getKnowsWriteTimes()),
+            hello.getKnowsWriteTimes(),
+            hello.getBatchesFetches()),
         hello.getStream(),
         hello.getProcess());
   }

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface NodeOperations {
 
+  /** Returns the same operations with another mode than the node's {@code miso.restore.mode}. */
+  default NodeOperations withRestoreMode(RestoreMode mode) {
+    return this;
+  }
+
   /** Applies a local update; acknowledged in memory, replicated within the interval. */
   default CompletionStage<Outcome> update(CrdtKey key, Update update) {
     return update(key, update, Deadline.NONE);

@@ -12,6 +12,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
@@ -51,6 +52,11 @@ final class GuardedOperations implements NodeOperations {
     this.node = node;
     this.guard = guard;
     this.caller = caller;
+  }
+
+  @Override
+  public NodeOperations withRestoreMode(RestoreMode mode) {
+    return new GuardedOperations(node.withRestoreMode(mode), guard, caller);
   }
 
   private @Nullable Refused refused(Right right, ObjectKey object) {

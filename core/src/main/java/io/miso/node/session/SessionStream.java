@@ -9,6 +9,7 @@ import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Results;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.node.operation.NodeOperations;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.security.Caller;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.FrameRoom;
@@ -31,7 +32,10 @@ public final class SessionStream implements Session.Stream {
 
   private final Sessions sessions;
   private final Caller caller;
-  private final NodeOperations node;
+
+  /** In the restore mode of the handshake, once that has arrived. */
+  private NodeOperations node;
+
   private final Limits limits;
   private final Consumer<Runnable> inStream;
   private final FrameRoom room;
@@ -248,6 +252,13 @@ public final class SessionStream implements Session.Stream {
     Sessions.Begun begun = sessions.open(hello, this);
     session = begun.session();
     knowsMoving = hello.getMoving();
+    node = switch (hello.getRestoreMode()) {
+      case RESTORE_MODE_NEAR -> node.withRestoreMode(RestoreMode.NEAR);
+      case RESTORE_MODE_READS -> node.withRestoreMode(RestoreMode.READS);
+      case RESTORE_MODE_NEVER -> node.withRestoreMode(RestoreMode.NEVER);
+      case RESTORE_MODE_ALWAYS -> node.withRestoreMode(RestoreMode.ALWAYS);
+      case RESTORE_MODE_UNSPECIFIED, UNRECOGNIZED -> node;
+    };
     room.greeted(hello);
     keys = new KeyCodec(hello.getFunction(), sessions.names());
     references = new References(

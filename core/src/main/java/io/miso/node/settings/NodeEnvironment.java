@@ -58,6 +58,8 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_DATA_DIR", new Key("miso.storage.directory", Kind.TEXT)),
       Map.entry("MISO_EXPORT_DIR", new Key("miso.export-dir", Kind.TEXT)),
       Map.entry("MISO_STORAGE_MODE", new Key("miso.storage.mode", Kind.TEXT)),
+      Map.entry("MISO_RESTORE_MODE", new Key("miso.restore.mode", Kind.TEXT)),
+      Map.entry("MISO_RESTORE_NEAR", new Key("miso.restore.near", Kind.TEXT)),
       Map.entry("MISO_EVENT_LOOPS", new Key("miso.engine.event-loops", Kind.TEXT)),
       Map.entry("MISO_MEMORY", new Key("miso.memory", Kind.TEXT)),
       Map.entry("MISO_TAKE_OVER", new Key("miso.storage.take-over", Kind.TEXT)),

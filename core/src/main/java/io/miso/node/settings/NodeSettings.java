@@ -3,6 +3,7 @@ package io.miso.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.miso.node.operation.RestoreMode;
 import io.miso.surroundings.Address;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -403,7 +404,19 @@ public record NodeSettings(
     public static final long LEAST_FRAME_BYTES = 64 * 1024;
   }
 
-  public record Restore(Duration timeout, Duration firstRoundTimeout) {}
+  /**
+   * The initial fetch.
+   *
+   * @param near a peer with a shorter round trip is near
+   */
+  public record Restore(
+      Duration timeout, Duration firstRoundTimeout, RestoreMode mode, Duration near) {
+
+    /** With the default mode. */
+    public Restore(Duration timeout, Duration firstRoundTimeout) {
+      this(timeout, firstRoundTimeout, RestoreMode.NEAR, Duration.ofMillis(5));
+    }
+  }
 
   /**
    * Leases of functions, and the placement and eviction of their replicas.

@@ -3,6 +3,7 @@ package io.miso.node.settings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;
 import io.miso.crdt.ORMap;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.settings.NodeSettings.Connections;
 import io.miso.node.settings.NodeSettings.Console;
 import io.miso.node.settings.NodeSettings.Functions;
@@ -49,7 +50,11 @@ final class SettingsReader extends SectionReader {
         storage.storage(),
         limits(),
         replication(),
-        new Restore(positive("restore.timeout"), positive("restore.first-round-timeout")),
+        new Restore(
+            positive("restore.timeout"),
+            positive("restore.first-round-timeout"),
+            choice("restore.mode", RestoreMode.class),
+            positive("restore.near")),
         functions(),
         sessions(),
         positive("sync.default-timeout"),

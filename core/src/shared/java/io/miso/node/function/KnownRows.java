@@ -59,4 +59,11 @@ public final class KnownRows {
     }
     return directory;
   }
+
+  /** Like {@link #running}, for a node that runs the function too. */
+  public static FunctionDirectory runningToo(NodeId self, String function, NodeId... peers) {
+    FunctionDirectory directory = running(self, function, peers);
+    directory.publish(directory.view().own(row(self, 1, function, true)));
+    return directory;
+  }
 }

@@ -130,7 +130,7 @@ final class TestEngine {
 
   <T> CompletableFuture<T> transact(List<String> names, Function<Transaction, T> body) {
     CompletableFuture<T> reply = new CompletableFuture<>();
-    engine.transact(OBJECT, names, true, body, reply);
+    engine.transact(OBJECT, names, true, null, body, reply);
     return reply;
   }
 

@@ -12,6 +12,7 @@ import io.miso.node.settings.SettingsFiles;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
+import io.miso.sdk.RestoreMode;
 import io.miso.sdk.binding.proxy.BoundMiso;
 import io.miso.surroundings.HostName;
 import io.miso.surroundings.Variables;
@@ -120,6 +121,37 @@ public final class EmbeddedMiso {
     NodeSettings settings = node.settings();
     return bound(
         node.forFunctions(), settings, node.host(), function, settings.nodeName(), () -> {});
+  }
+
+  /** Like {@link #of(MisoNode, String)}, with another mode than the node's {@code miso.restore.mode}. */
+  public static Miso of(MisoNode node, String function, RestoreMode mode) {
+    requireFunction(function);
+    return bound(
+        in(mode, node.operations()),
+        node.settings(),
+        node.host(),
+        function,
+        defaultReplicaId(),
+        () -> {});
+  }
+
+  /** Like {@link #of(LocalNode, String)}, with another mode than the node's {@code miso.restore.mode}. */
+  public static Miso of(LocalNode node, String function, RestoreMode mode) {
+    requireFunction(function);
+    NodeSettings settings = node.settings();
+    return bound(
+        in(mode, node.forFunctions()),
+        settings,
+        node.host(),
+        function,
+        settings.nodeName(),
+        () -> {});
+  }
+
+  private static NodeOperations in(RestoreMode mode, NodeOperations operations) {
+    return mode == RestoreMode.NODE_DEFAULT
+        ? operations
+        : operations.withRestoreMode(io.miso.node.operation.RestoreMode.valueOf(mode.name()));
   }
 
   /** A node's settings, with a free port unless the environment names one. */

@@ -60,7 +60,9 @@ final class TwoNodes {
         "miso.discovery.seeds",
         seeds,
         "miso.replication.interval",
-        "1 h");
+        "1 h",
+        "miso.restore.near", // so that a busy machine does not make the peer distant
+        "250 ms");
     return NodeSettings.from(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.load()));
   }
 }

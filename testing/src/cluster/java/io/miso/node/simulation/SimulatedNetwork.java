@@ -240,6 +240,9 @@ public final class SimulatedNetwork {
     } else if (frame.hasRestoreAnswer()) {
       delivered.merge(
           new Direction(from, to), (long) frame.getRestoreAnswer().getUpdatesCount(), Long::sum);
+    } else if (frame.hasFetchAnswer()) {
+      delivered.merge(
+          new Direction(from, to), (long) frame.getFetchAnswer().getUpdatesCount(), Long::sum);
     }
   }
 }

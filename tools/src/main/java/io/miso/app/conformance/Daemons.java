@@ -17,8 +17,10 @@ final class Daemons implements AutoCloseable {
    * Nothing goes out but by a sync, so that what a scenario has happen at the same time does: neither the interval nor a comparison of the
    * nodes carries it over before. A first operation waits for the other node for longer than usual: on a busy machine two that have just started are slow.
    */
-  static final Map<String, String> SETTINGS =
-      Map.of("miso.replication.repair-interval", "1 h", "miso.restore.timeout", "4 s");
+  static final Map<String, String> SETTINGS = Map.of(
+      "miso.replication.repair-interval", "1 h",
+      "miso.restore.timeout", "4 s",
+      "miso.restore.near", "2 s");
 
   private static final String AN_HOUR_MS = "3600000";
 

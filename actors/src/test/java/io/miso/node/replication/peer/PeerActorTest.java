@@ -11,6 +11,7 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -322,11 +323,15 @@ final class PeerActorTest {
           full -> heard.add(full + " " + (node.objects.table().get(TestScope.COUNTER) != null))));
     }
     settle();
-    List<Long> requests = stream.wire.frames(FrameCase.RESTORE_REQUEST).stream()
-        .map(frame -> frame.getRestoreRequest().getRequest())
+    List<Long> requests = stream.wire.frames(FrameCase.FETCH_REQUEST).stream()
+        .filter(frame -> frame.getFetchRequest().getAddressesCount() > 0)
+        .map(frame -> frame.getFetchRequest().getFirst())
         .toList();
     stream.frame(answer(requests.get(0), counted(2), true));
-    stream.frame(answer(requests.get(1), counted(3), false));
+    stream.frame(PeerFrame.newBuilder()
+        .setFetchAnswer(
+            FetchAnswer.newBuilder().setFirst(requests.get(1)).addUpdates(update(counted(3), true)))
+        .build());
     settle();
 
     assertThat(heard).containsExactly("true true", "false true");

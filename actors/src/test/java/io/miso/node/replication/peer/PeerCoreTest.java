@@ -9,13 +9,13 @@ import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
-import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.debounce.Delta;
@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -56,7 +57,7 @@ final class PeerCoreTest {
   @Test
   void peerWithoutAStream_isWaitedForByNobody() {
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
-    peer.ask(OBJECT, "counter", full -> ran.add("asked " + full), 0);
+    peer.ask(new PeerCore.Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
     peer.drain(key -> true, () -> ran.add("drained"), 0);
 
     assertThat(ran).containsExactly("synced false", "asked false", "drained");
@@ -68,11 +69,9 @@ final class PeerCoreTest {
     RecordedStream wire = attach(0);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 8_000);
     peer.drain(key -> true, () -> ran.add("drained"), 8_000);
-    peer.ask(OBJECT, "counter", full -> ran.add("asked " + full), 8_000);
+    peer.ask(new PeerCore.Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 8_000);
     assertThat(ran).containsExactly("synced false", "drained", "asked false");
-    assertThat(wire.frames(FrameCase.RESTORE_REQUEST))
-        .as("what it holds is joined when it comes")
-        .hasSize(1);
+    assertThat(askedNames(wire)).as("what it holds is joined when it comes").hasSize(1);
     assertThat(peer.status(8_000).getReachability()).isEqualTo(Reachability.SUSPECTED);
 
     peer.heard(Frames.acknowledgement(1, true), 8_000);
@@ -203,25 +202,21 @@ final class PeerCoreTest {
   void questionsAndSyncs_goOn_whereTheStreamEndsBeforeTheOtherOneIsThere() throws Exception {
     copies.put(COUNTER, counted(5), true);
     RecordedStream before = attach(0);
-    peer.ask(OBJECT, "early", full -> ran.add("asked early " + full), 0);
+    peer.ask(new PeerCore.Ask(OBJECT, "early", full -> ran.add("asked early " + full)), 0);
 
     endInFavourOfAnother(1_000);
-    peer.ask(OBJECT, "late", full -> ran.add("asked late " + full), 1_999);
+    peer.ask(new PeerCore.Ask(OBJECT, "late", full -> ran.add("asked late " + full)), 1_999);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 1_999);
     peer.tick(1_999);
     assertThat(ran).isEmpty();
     assertThat(peer.status(1_999).getReachability()).isEqualTo(Reachability.REACHABLE);
     RecordedStream after = attach(1_999);
 
-    assertThat(before.frames(FrameCase.RESTORE_REQUEST)).hasSize(1);
-    List<PeerFrame> asked = after.frames(FrameCase.RESTORE_REQUEST);
-    assertThat(asked)
-        .extracting(frame -> frame.getRestoreRequest().getAddress().getName())
-        .containsExactly("early", "late");
+    assertThat(askedNames(before)).containsExactly("early");
+    assertThat(askedNames(after)).containsExactly("early", "late");
     peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), 2_000);
     peer.take(Frames.acknowledgement(sequenceOf(after, 0), true), 2_000);
-    peer.take(answer(asked.get(0)), 2_000);
-    peer.take(answer(asked.get(1)), 2_000);
+    peer.take(answer(after.frames(FrameCase.FETCH_REQUEST).get(0)), 2_000);
     assertThat(ran).containsExactly("synced true", "asked early true", "asked late true");
   }
 
@@ -230,7 +225,7 @@ final class PeerCoreTest {
     copies.put(COUNTER, counted(5), true);
     attach(0);
     peer.sync(Covered.all(OBJECT), had -> ran.add("synced " + had), 0);
-    peer.ask(OBJECT, "counter", full -> ran.add("asked " + full), 0);
+    peer.ask(new PeerCore.Ask(OBJECT, "counter", full -> ran.add("asked " + full)), 0);
 
     endInFavourOfAnother(1_000);
     peer.tick(2_000);
@@ -566,10 +561,17 @@ final class PeerCoreTest {
   }
 
   private static PeerFrame answer(PeerFrame question) {
-    return Frames.restoreAnswer(RestoreAnswer.newBuilder()
-        .setRequest(question.getRestoreRequest().getRequest())
-        .setComplete(true)
-        .build());
+    FetchAnswer.Builder answer =
+        FetchAnswer.newBuilder().setFirst(question.getFetchRequest().getFirst());
+    IntStream.range(0, question.getFetchRequest().getAddressesCount()).forEach(answer::addComplete);
+    return PeerFrame.newBuilder().setFetchAnswer(answer).build();
+  }
+
+  private static List<String> askedNames(RecordedStream wire) {
+    return wire.frames(FrameCase.FETCH_REQUEST).stream()
+        .flatMap(frame -> frame.getFetchRequest().getAddressesList().stream())
+        .map(address -> address.getName())
+        .toList();
   }
 
   private static long bytes(List<PeerFrame> frames) {

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.BatchAcknowledgement;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.EscrowRow;
+import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.Gift;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
@@ -17,6 +18,7 @@ import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.ForwardingDurability;
 import io.miso.node.engine.table.ForwardingStoredReplicas;
 import io.miso.node.engine.table.Replication;
+import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.Births;
@@ -24,8 +26,10 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.stream.StreamHandler;
+import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Disk;
 import io.miso.node.storage.ForwardingDisk;
@@ -338,10 +342,42 @@ final class BrokenCores {
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {
         @Override
-        public void restore(ObjectKey object, String name, FetchEnd proceed) {
+        public void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {
           proceed.run();
         }
       };
+    }
+  }
+
+  /** A fetch is answered from memory, whether or not that is on disk. */
+  static final class UnsavedAnswers implements CoreVariant {
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(FaultKind.FULL_DISK, FaultKind.CRASH_WITH_DISK, FaultKind.UNREGISTRATION);
+    }
+
+    @Override
+    public void responds(NodeLife life, PeerFrame frame, StreamLink link) {
+      FetchAnswer.Builder answer =
+          FetchAnswer.newBuilder().setFirst(frame.getFetchRequest().getFirst());
+      for (CrdtAddress asked : Frames.spelledOut(frame.getFetchRequest().getAddressesList())) {
+        for (CrdtHandle replica : life.table().here(Frames.object(asked), asked.getName())) {
+          answer.addUpdates(Frames.update(replica.key(), replica.published().state(), true));
+        }
+      }
+      if (answer.getUpdatesCount() > 0) {
+        link.send(PeerFrame.newBuilder().setFetchAnswer(answer).build());
+      }
+    }
+  }
+
+  /** A peer is told that it has caught up as soon as it asks. */
+  static final class EarlyCatchUp implements CoreVariant {
+    @Override
+    public void responds(NodeLife life, PeerFrame frame, StreamLink link) {
+      if (frame.hasCatchUpRequest()) {
+        link.send(PeerFrame.newBuilder().setCaughtUp(frame.getCatchUpRequest()).build());
+      }
     }
   }
 
@@ -391,8 +427,8 @@ final class BrokenCores {
     }
 
     @Override
-    public void restore(ObjectKey object, String name, FetchEnd proceed) {
-      sound.restore(object, name, proceed);
+    public void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {
+      sound.restore(object, name, mode, proceed);
     }
 
     @Override

@@ -223,6 +223,7 @@ final class Checks {
     List<CrdtUpdate> updates =
         new ArrayList<>(Frames.spelledOut(frame.getBatch()).getUpdatesList());
     updates.addAll(frame.getRestoreAnswer().getUpdatesList());
+    updates.addAll(frame.getFetchAnswer().getUpdatesList());
     updates.addAll(frame.getRightsAnswer().getUpdatesList());
     for (CrdtUpdate update : updates) {
       String function = update.getAddress().getFunction();
@@ -256,9 +257,8 @@ final class Checks {
    */
   void sent(NodeLife from, NodeLife to, PeerFrame frame, int bytes) {
     Violation.unless(bytes <= NodeLife.MAX_FRAME_BYTES, "{} sends {} bytes at once", from, bytes);
-    if (frame.hasRestoreRequest()) {
-      asked.add(
-          new Question(from.identity(), to.identity(), frame.getRestoreRequest().getAddress()));
+    for (CrdtAddress address : Frames.spelledOut(frame.getFetchRequest().getAddressesList())) {
+      asked.add(new Question(from.identity(), to.identity(), address));
     }
     if (!frame.hasBatch()) {
       return;

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -49,21 +51,21 @@ final class CoreSimTest {
   /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
   private static final Map<Class<?>, Integer> KNOWN_SEEDS = Map.of(
       BrokenCores.RawClocks.class,
-      23,
+      32,
       BrokenCores.GoneByAge.class,
-      134,
+      91,
       BrokenCores.EndlessCopies.class,
       15,
       BrokenCores.ForgetfulDisk.class,
-      86,
+      122,
       BrokenCores.TrustedBackup.class,
       24,
       BrokenCores.LostResend.class,
-      7,
+      58,
       BrokenCores.HastyReturn.class,
-      37,
+      180,
       BrokenCores.OtherSettings.class,
-      20);
+      64);
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;
@@ -305,6 +307,29 @@ final class CoreSimTest {
     assertCaught(new BrokenCores.MissingRestore(), "went on without what holders have");
   }
 
+  /** The other runs have the default mode. Leases end here, so that functions start again and again. */
+  @ParameterizedTest
+  @ValueSource(strings = {"always", "reads", "never"})
+  void inEveryRestoreMode_nothingIsLost(String mode) {
+    NodeSettings settings = TestNodes.settings(
+        "functions { lease = 4 s, check-interval = 1 s, drop-after = 5 s }, restore.mode = "
+            + mode);
+    runs(
+        CASES_OF_DEPARTURES,
+        seed -> run(seed, settings, CoreVariant.SOUND),
+        report -> assertThat(report.restoresChecked).as("restores checked").isPositive());
+  }
+
+  @Test
+  void coreThatAnswersAFetch_withUnsavedChanges_isCaught() {
+    assertCaught(new BrokenCores.UnsavedAnswers(), "answers with unsaved changes");
+  }
+
+  @Test
+  void coreThatConfirmsACatchUp_tooEarly_isCaught() {
+    assertCaught(new BrokenCores.EarlyCatchUp(), "has not caught up");
+  }
+
   @Test
   void coreThatDropsByAge_whatADeletionLeft_isCaught() {
     assertCaught(new BrokenCores.GoneByAge(), FORGETFUL, "was deleted, and is");
@@ -461,6 +486,7 @@ final class CoreSimTest {
     assertThat(report.evicted).as("copies that left memory").isPositive();
     assertThat(report.cameBack).as("copies that came back from disk").isPositive();
     assertThat(report.restoresChecked).as("restores checked").isPositive();
+    assertThat(report.catchUpsChecked).as("catch-ups checked").isPositive();
     assertThat(report.syncsChecked).as("syncs checked").isPositive();
     assertThat(report.sold).as("sales of what was left").isPositive();
     assertThat(report.valuesChecked).as("values checked").isPositive();

@@ -9,6 +9,7 @@ import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.stream.StreamHandler;
+import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Disk;
 import java.util.EnumSet;
@@ -94,6 +95,9 @@ interface CoreVariant {
   default boolean sends(PeerFrame frame) {
     return true;
   }
+
+  /** Lets a node respond to a frame before its cores see it. */
+  default void responds(NodeLife life, PeerFrame frame, StreamLink link) {}
 
   /** What objects ask of replication. */
   default Replication replication(Replication sound) {

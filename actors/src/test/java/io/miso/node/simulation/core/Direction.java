@@ -42,6 +42,14 @@ final class Direction {
         && waiting.isEmpty();
   }
 
+  /** Returns true if a frame takes no longer than on a LAN. */
+  boolean isQuick() {
+    return isHealthy()
+        && delayMs + jitterMs == 0
+        && reordering == 0
+        && lastArrivalMs <= time.nowMs() + BASE_DELAY_MS;
+  }
+
   void cut() {
     cuts++;
   }

@@ -3,10 +3,12 @@ package io.miso.node.simulation.core;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Replication;
+import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -57,10 +59,10 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
-  public void restore(ObjectKey object, String name, FetchEnd proceed) {
+  public void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {
     Name asked = new Name(object, name);
     asking.add(asked);
-    Runnable ask = () -> peers.restore(object, name, new FetchEnd() {
+    Runnable ask = () -> peers.restore(object, name, mode, new FetchEnd() {
       @Override
       public void run() {
         asking.remove(asked);
@@ -81,8 +83,8 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
-  public boolean restoresAtOnce(String function) {
-    return open && peers.restoresAtOnce(function);
+  public boolean restoresAtOnce(String function, RestoreMode mode) {
+    return open && peers.restoresAtOnce(function, mode);
   }
 
   @Override

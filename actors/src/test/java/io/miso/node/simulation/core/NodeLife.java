@@ -233,6 +233,9 @@ final class NodeLife {
   /** A copy is no more. */
   void dropped(CrdtKey key, Crdt<?> last) {
     identity.dropped().put(key, last);
+    if (!last.isLive()) {
+      world.collected().merge(key, last, Crdt::join);
+    }
   }
 
   /** See {@link Checks#forgetHistory}. */
@@ -377,6 +380,7 @@ final class NodeLife {
         if (frame.hasFunctionRow()) {
           acquaintances.said(from, frame.getFunctionRow());
         }
+        world.variant().responds(NodeLife.this, frame, link);
         CompletionStage<?> handled = link.onFrame(frame);
         if (acquaintances.heardOf() == world.places().size() - 1) {
           firstRound.open();

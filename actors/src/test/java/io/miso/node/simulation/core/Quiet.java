@@ -85,13 +85,21 @@ final class Quiet {
 
   /** Nodes that want the function and do not have all that there is. Of what was deleted some may have dropped the rest. */
   private List<NodeLife> lagging(List<NodeLife> lives, CrdtKey key) {
-    Crdt<?> union = world.union(key);
+    Crdt<?> union = comparable(key, world.union(key));
     return wanting(lives, key.object().function()).stream()
         .filter(life -> {
-          Crdt<?> state = Workload.state(life, key);
+          Crdt<?> state = comparable(key, Workload.state(life, key));
           return state.digest() != union.digest() && (state.isLive() || union.isLive());
         })
         .toList();
+  }
+
+  /** If a name is used again after only some nodes have collected its tombstone, only anti-entropy makes the tombstones equal. */
+  private Crdt<?> comparable(CrdtKey key, Crdt<?> state) {
+    Crdt<?> collected = world.collected().get(key);
+    return collected == null || world.variant().comparesCopies()
+        ? state
+        : Crdt.join(state, collected);
   }
 
   private static List<NodeLife> wanting(List<NodeLife> lives, String function) {
@@ -133,7 +141,8 @@ final class Quiet {
     Crdt<?> state = Workload.state(wanting.get(0), key);
     for (NodeLife life : wanting) {
       Violation.unless(
-          !state.isLive() || Workload.state(life, key).equals(state),
+          !state.isLive()
+              || comparable(key, Workload.state(life, key)).equals(comparable(key, state)),
           "{} has another {} of equal digest",
           life,
           key);

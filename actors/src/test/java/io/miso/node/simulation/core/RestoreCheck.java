@@ -1,10 +1,13 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Done;
+import io.miso.node.operation.RestoreMode;
+import io.miso.node.replication.fetch.FetchTarget;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,6 +59,9 @@ final class RestoreCheck {
         || (own != null && own.isFetched())) {
       return List.of();
     }
+    if (!asksAllHolders(world, life, key)) {
+      return List.of();
+    }
     List<Crdt<?>> held = new ArrayList<>();
     for (NodeId holder : life.view().holdingPeers(key.object().function())) {
       NodeLife other = world.healthy(life, holder);
@@ -73,5 +79,31 @@ final class RestoreCheck {
     // What a deletion left may be dropped there before it is asked for, or here already: then the
     // answer brings nothing.
     return held.stream().allMatch(Crdt::isLive) ? held : List.of();
+  }
+
+  /** Returns true if the node's mode requires it to ask every holder. {@link FetchChecks} checks when a node counts as caught up. */
+  private static boolean asksAllHolders(World world, NodeLife life, CrdtKey key) {
+    RestoreMode mode = world.settings().restore().mode();
+    if (mode == RestoreMode.ALWAYS || key.type() == CrdtType.BOUNDED_COUNTER) {
+      return true;
+    }
+    String function = key.object().function();
+    boolean isNew = life.table().get(key) == null;
+    boolean isBehind = false;
+    boolean allNear = true;
+    for (NodeId holder : life.view().holdingPeers(function)) {
+      FetchTarget peer = life.peers().fetchTarget(holder);
+      NodeLife other = world.healthy(life, holder);
+      if (peer == null || other == null) {
+        return false;
+      }
+      isBehind |= !peer.isCaughtUp(function);
+      allNear &= peer.isNearAndResponsive()
+          && world.direction(life.place(), other.place()).isQuick()
+          && world.direction(other.place(), life.place()).isQuick();
+    }
+    // An evicted replica is loaded first, and the node may catch up meanwhile.
+    return (isBehind && !life.table().isEvicted(key))
+        || (mode == RestoreMode.NEAR && isNew && allNear);
   }
 }

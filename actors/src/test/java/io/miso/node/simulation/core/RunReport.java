@@ -12,6 +12,7 @@ final class RunReport {
   long batches;
   long bytes;
   long restoresChecked;
+  long catchUpsChecked;
   long syncsChecked;
   long valuesChecked;
   long dropped;
@@ -67,6 +68,7 @@ final class RunReport {
     batches += other.batches;
     bytes += other.bytes;
     restoresChecked += other.restoresChecked;
+    catchUpsChecked += other.catchUpsChecked;
     syncsChecked += other.syncsChecked;
     valuesChecked += other.valuesChecked;
     dropped += other.dropped;

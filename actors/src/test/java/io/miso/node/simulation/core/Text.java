@@ -1,5 +1,6 @@
 package io.miso.node.simulation.core;
 
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -21,6 +22,12 @@ final class Text {
       case RESTORE_REQUEST ->
         "asks for " + frame.getRestoreRequest().getAddress().getName();
       case RESTORE_ANSWER -> "answers" + updates(frame.getRestoreAnswer().getUpdatesList());
+      case FETCH_REQUEST ->
+        "asks for "
+            + frame.getFetchRequest().getAddressesList().stream()
+                .map(CrdtAddress::getName)
+                .toList();
+      case FETCH_ANSWER -> "responds" + updates(frame.getFetchAnswer().getUpdatesList());
       case FUNCTION_ROW ->
         "row " + frame.getFunctionRow().getVersion() + " runs "
             + frame.getFunctionRow().getFunctionsList().stream()

@@ -1,11 +1,12 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.TestNodes;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.exchange.Frames;
 import io.miso.node.settings.NodeSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ final class World implements Wire.Watcher {
   private final Ledger ledger = new Ledger(this);
   private final List<Place> places = new ArrayList<>();
   private final Direction[][] directions;
+  private final FetchChecks fetchChecks;
+  private final Map<CrdtKey, Crdt<?>> collected = new HashMap<>();
   private final List<Wire> wires = new ArrayList<>();
 
   /** What nodes that are down have on disk. */
@@ -49,6 +52,7 @@ final class World implements Wire.Watcher {
     this.random = random;
     this.variant = variant;
     this.trace = new Trace(traced, time);
+    this.fetchChecks = new FetchChecks(report);
     this.directions = new Direction[size][size];
     for (int from = 0; from < size; from++) {
       places.add(new Place(from, this));
@@ -212,9 +216,10 @@ final class World implements Wire.Watcher {
     report.refusals += frame.hasBatchRefusal() ? 1 : 0;
     report.summaries += frame.getSummaryAnswer().hasSummary() ? 1 : 0;
     checks.sent(from, to, frame, bytes);
-    if (frame.hasRestoreRequest()) {
-      RestoreRequest request = frame.getRestoreRequest();
-      from.requestsTo(to).put(request.getAddress(), request.getRequest());
+    fetchChecks.sent(from, to, frame);
+    List<CrdtAddress> asked = Frames.spelledOut(frame.getFetchRequest().getAddressesList());
+    for (int i = 0; i < asked.size(); i++) {
+      from.requestsTo(to).put(asked.get(i), frame.getFetchRequest().getFirst() + i);
     }
     if (!frame.hasHeartbeat()) {
       trace.note(() -> from + " -> " + to + " " + Text.of(frame));
@@ -237,5 +242,10 @@ final class World implements Wire.Watcher {
     wire.breakSilently();
     time.after(random.nextInt(2_000), () -> wire.dialling().closed(new IOException("broken")));
     time.after(random.nextInt(2_000), () -> wire.accepting().closed(new IOException("broken")));
+  }
+
+  /** Returns the join of the tombstones that any node has collected. Modifiable. */
+  Map<CrdtKey, Crdt<?>> collected() {
+    return collected;
   }
 }

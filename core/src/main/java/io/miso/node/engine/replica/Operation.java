@@ -38,6 +38,11 @@ public interface Operation {
   /** Returns the updates in order; empty if the operation only reads. */
   List<Update> updates();
 
+  /** Returns true if the operation has updates and no reads. */
+  default boolean onlyWrites() {
+    return !updates().isEmpty();
+  }
+
   /** Returns true if the operation waits while memory is short. Reads do not. */
   default boolean mayBeThrottled() {
     return true;
@@ -161,6 +166,11 @@ public interface Operation {
           .filter(Step.Change.class::isInstance)
           .map(step -> ((Step.Change) step).update())
           .toList();
+    }
+
+    @Override
+    public boolean onlyWrites() {
+      return steps.steps().stream().allMatch(Step.Change.class::isInstance);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import java.util.Map;
 
 /** The engine's interface to replication. Thread-safe, nothing blocks. */
@@ -35,15 +36,15 @@ public interface Replication {
   void confirm(NodeId peer, CrdtKey key);
 
   /**
-   * Asks every reachable holder for what it has, joins what comes and then runs {@code proceed}: after the first full state, after the
-   * last answer, or when the restore timeout is over, whichever is first.
+   * Asks peers for their replicas, joins them, and runs {@code proceed} after the first complete answer, the last answer or the deadline.
    *
    * @param name a CRDT's name; empty for everything in the object
+   * @param mode selects the peers if this node has caught up on the function; {@code READS} and {@code NEVER} select none
    */
-  void restore(ObjectKey object, String name, FetchEnd proceed);
+  void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed);
 
-  /** Whether there is nobody to ask about a function, so that a {@link #restore} is over before it began; it is counted as one then. */
-  default boolean restoresAtOnce(String function) {
+  /** Returns true if a {@link #restore} would ask no peer. That counts as a fetch, except in mode {@code READS}. */
+  default boolean restoresAtOnce(String function, RestoreMode mode) {
     return false;
   }
 

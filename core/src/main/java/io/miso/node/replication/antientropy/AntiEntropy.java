@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -310,6 +311,11 @@ public final class AntiEntropy {
       withheld.forgetIf(key -> !copies.isHere(key));
     }
     remembered = outbox.known().size() + withheld.size();
+  }
+
+  /** See {@link Progress}. */
+  public BooleanSupplier progress(String function) {
+    return new Progress(function, copies, outbox.known(), settled);
   }
 
   /** Whether the peer's row came on this stream. */

@@ -49,6 +49,12 @@ final class SettledRanges {
     return Optional.empty();
   }
 
+  /** Returns true if a range was equal on both nodes in this state or a later one. */
+  boolean wasEqualSince(String function, Range range) {
+    Range equal = functions.getOrDefault(function, Trie.empty()).get(range.key());
+    return equal != null && equal.lastEviction() >= range.lastEviction();
+  }
+
   /** Forgets all other functions. */
   void retain(Set<String> these) {
     functions.keySet().retainAll(these);

@@ -23,6 +23,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.Packing.Outgoing;
 import io.miso.node.replication.stream.PeerIdentity;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -156,8 +157,12 @@ public final class Frames {
    * @param before the object of the update before; null for the first
    */
   public static CrdtAddress shortAddress(CrdtKey key, @Nullable ObjectKey before) {
-    CrdtAddress.Builder address = CrdtAddress.newBuilder().setName(key.name());
-    ObjectKey object = key.object();
+    return shortAddress(key.object(), key.name(), before);
+  }
+
+  public static CrdtAddress shortAddress(
+      ObjectKey object, String name, @Nullable ObjectKey before) {
+    CrdtAddress.Builder address = CrdtAddress.newBuilder().setName(name);
     if (!object.equals(before)) {
       address
           .setFunction(object.function())
@@ -178,6 +183,19 @@ public final class Frames {
       whole.addUpdates(update.toBuilder().setAddress(address(object, told.getName())));
     }
     return whole.build();
+  }
+
+  /** Expands a list of {@link #shortAddress short} addresses. */
+  public static List<CrdtAddress> spelledOut(List<CrdtAddress> addresses) {
+    List<CrdtAddress> whole = new ArrayList<>(addresses.size());
+    @Nullable ObjectKey object = null;
+    for (CrdtAddress each : addresses) {
+      if (object == null || !each.getFunction().isEmpty()) {
+        object = ObjectKey.of(each.getFunction(), each.getObjectId());
+      }
+      whole.add(address(object, each.getName()));
+    }
+    return whole;
   }
 
   public static CrdtAddress address(ObjectKey object, String name) {

@@ -16,14 +16,15 @@ import io.miso.node.engine.table.Intake;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.RowExchange;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.antientropy.AntiEntropy;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.RestoreExchange;
 import io.miso.node.replication.exchange.RightsExchange;
 import io.miso.node.replication.exchange.SummaryExchange;
+import io.miso.node.replication.fetch.FetchTarget;
+import io.miso.node.replication.fetch.PeerFetches;
+import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.peer.Shipping.BatchRateLimiter;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -51,6 +53,9 @@ public final class Peer {
 
     /** Has {@link Peer#wake} called after so long. */
     void wakeAfter(long ms);
+
+    /** Has {@link Peer#flushFetches} called soon. Thread-safe. */
+    default void wakeForFetches() {}
 
     /** How many peers this node has. */
     int peers();
@@ -96,9 +101,8 @@ public final class Peer {
   private final BatchRateLimiter pace;
   private final StreamInUse stream;
   private final AntiEntropy antiEntropy;
-  private final RestoreExchange restores = new RestoreExchange();
+  private final PeerFetches fetches;
   private final RightsExchange rights = new RightsExchange();
-  private final long restoreTimeoutMs;
   private final RowExchange rows;
   private final TheirRow theirRow;
   private PeerIdentity identity;
@@ -114,7 +118,6 @@ public final class Peer {
       Effects effects) {
     NodeSettings.Replication replication = settings.replication();
     this.identity = identity;
-    this.restoreTimeoutMs = settings.restore().timeout().toMillis();
     this.theirRow = new TheirRow(view);
     this.rows = new RowExchange(settings, view, identity.rowReceiver());
     this.copies = copies;
@@ -132,6 +135,53 @@ public final class Peer {
         new SplittableRandom(identity.id().low() + 31L * ownRow.getNodeId().hashCode());
     this.antiEntropy = new AntiEntropy(
         replication, ownRow, outbox, traffic, copies, jitter, this::send, effects::acknowledged);
+    this.fetches =
+        new PeerFetches(settings.restore(), identity, ownRow, copies, traffic, new FetchLink());
+  }
+
+  private final class FetchLink implements PeerFetches.Link {
+    @Override
+    public void send(PeerFrame frame) {
+      stream.send(frame);
+    }
+
+    @Override
+    public boolean isReachable(long nowMs) {
+      return reachable(nowMs);
+    }
+
+    @Override
+    public void wake() {
+      effects.wakeForFetches();
+    }
+
+    @Override
+    public void answerLater(RestoreRequest request, long nowMs) {
+      answer(request, nowMs);
+    }
+
+    @Override
+    public void afterCommit(Runnable action) {
+      whenSafe(isSaved -> action.run());
+    }
+
+    @Override
+    public boolean replicates(String function) {
+      return antiEntropy.isPeerKnown() && !isUnwanted(function);
+    }
+
+    @Override
+    public BooleanSupplier progress(String function) {
+      return antiEntropy.progress(function);
+    }
+  }
+
+  FetchTarget fetchTarget() {
+    return fetches.target();
+  }
+
+  void flushFetches(long nowMs) {
+    fetches.flush(nowMs);
   }
 
   public PeerIdentity identity() {
@@ -170,7 +220,7 @@ public final class Peer {
       send(heartbeat());
     }
     rows.attached(who.rowReceiver(), nowMs).forEach(this::send);
-    restores.again().forEach(this::send);
+    fetches.attached(who, nowMs);
     rights.again().forEach(this::send);
   }
 
@@ -216,6 +266,7 @@ public final class Peer {
     traffic.ownRow(changed);
     send(rows.row(changed, nowMs));
     antiEntropy.ownRow(changed, nowMs);
+    fetches.ownRow(changed, nowMs);
     ship(nowMs);
   }
 
@@ -268,7 +319,7 @@ public final class Peer {
    * lost, and send it again and again, after the CRDT was deleted as well.
    */
   public boolean isAlwaysTaken(CrdtKey key) {
-    return !identity.knowsRefusals() || restores.isAsked(key);
+    return !identity.knowsRefusals() || fetches.isAsked(key);
   }
 
   /** Ends a wait of {@link #sync} without telling. */
@@ -291,15 +342,9 @@ public final class Peer {
     }
   }
 
-  /** Asks the peer for what it holds; without a stream it has nothing. A suspected one is asked, but nobody waits for its answer. */
-  public void ask(ObjectKey object, String name, RestoreExchange.Listener answered, long nowMs) {
-    boolean waits = reachable(nowMs);
-    if (stream.isOpen() || waits) {
-      send(restores.ask(object, name, waits ? answered : late -> {}));
-    }
-    if (!waits) {
-      answered.unanswered();
-    }
+  /** Asks the peer for its replicas. A suspected peer is asked too, but the question does not wait for it. */
+  public void ask(Question question, long nowMs) {
+    fetches.ask(question, nowMs);
   }
 
   /**
@@ -341,6 +386,9 @@ public final class Peer {
             .taken(frame.getFunctionRow())
             .ifPresent(taken -> antiEntropy.peerRow(taken, nowMs));
       case BATCH -> {
+        if (Intake.count(untaken) > 0) {
+          fetches.fellBehind();
+        }
         Map<CrdtKey, Long> left = antiEntropy.leftovers().received(frame.getBatch());
         long sequence = frame.getBatch().getSequence();
         whenSafe(isSaved -> {
@@ -357,7 +405,8 @@ public final class Peer {
       }
       case BATCH_ACKNOWLEDGEMENT -> shipping.acknowledged(frame.getBatchAcknowledgement(), nowMs);
       case RESTORE_REQUEST -> answer(frame.getRestoreRequest(), nowMs);
-      case RESTORE_ANSWER -> restores.answered(frame.getRestoreAnswer());
+      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CATCH_UP_REQUEST, CAUGHT_UP ->
+        fetches.take(frame, nowMs);
       case RIGHTS_REQUEST -> give(frame.getRightsRequest());
       case RIGHTS_ANSWER -> rights.answered(frame.getRightsAnswer());
       case RIGHTS_OFFER -> effects.offered(RightsExchange.counter(frame.getRightsOffer()));
@@ -381,6 +430,7 @@ public final class Peer {
       }
     }
     antiEntropy.tellAcknowledged();
+    fetches.progressed();
     ship(nowMs);
   }
 
@@ -417,7 +467,7 @@ public final class Peer {
   /** The heartbeat is due. The stream of a peer that was silent for too long is taken for broken instead, which leads to a new one. */
   public void tick(long nowMs) {
     outbox.shed(copies::isHere);
-    restores.forgetOverdue(nowMs, restoreTimeoutMs);
+    fetches.tick(nowMs, effects.isFull());
     StreamLink open = stream.link();
     if (open == null) {
       if (stream.isNextMissing(nowMs)) {
@@ -491,6 +541,7 @@ public final class Peer {
   /** What was under way goes out on the next stream, questions too. */
   private void replaced() {
     outbox.streamReplaced();
+    fetches.streamReplaced();
     antiEntropy.streamLost();
   }
 
@@ -498,7 +549,7 @@ public final class Peer {
     outbox.streamLost();
     evicted.fail();
     antiEntropy.streamLost();
-    restores.streamLost();
+    fetches.streamLost();
     rights.streamLost();
   }
 

@@ -29,7 +29,7 @@ import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.RestoreExchange;
+import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
@@ -140,11 +140,21 @@ public final class PeerCore implements Core<PeerCore.Command> {
    */
   record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {}
 
-  /** Asks the peer for what it holds; the answer says whether it had anything, after it was joined. */
-  record Ask(ObjectKey object, String name, RestoreExchange.Listener answered) implements Command {
+  /** Asks the peer for its replicas, without a deadline. */
+  record Ask(ObjectKey object, String name, Consumer<Boolean> reply) implements Command, Question {
+    @Override
+    public void answered(boolean complete) {
+      reply.accept(complete);
+    }
+
+    @Override
+    public void unanswered() {
+      reply.accept(false);
+    }
+
     @Override
     public void on(PeerCore core) {
-      core.peer.ask(object, name, answered, core.now());
+      core.peer.ask(this, core.now());
     }
   }
 
@@ -208,6 +218,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         traffic,
         scope.liveness().get(),
         new Effects(table, identity));
+    table.setFetchTarget(identity.id(), peer.fetchTarget());
     runner.tellEvery(
         "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));
   }
@@ -334,6 +345,14 @@ public final class PeerCore implements Core<PeerCore.Command> {
       }
       case RESTORE_ANSWER ->
         scope.objects().join(decode(frame.getRestoreAnswer().getUpdatesList()), counted);
+      case FETCH_ANSWER -> {
+        List<CrdtUpdate> updates = frame.getFetchAnswer().getUpdatesList();
+        if (updates.isEmpty()) {
+          count(link, frame, Intake.NOTHING, handled);
+        } else {
+          scope.objects().join(decode(updates), counted);
+        }
+      }
       case RIGHTS_ANSWER ->
         scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
       default -> count(link, frame, Intake.NOTHING, handled);
@@ -440,6 +459,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void wakeAfter(long ms) {
       runner.tellAfter("wake", Duration.ofMillis(ms), core -> core.peer.wake(core.now()));
+    }
+
+    @Override
+    public void wakeForFetches() {
+      runner.tell(core -> core.peer.flushFetches(core.now()));
     }
 
     @Override

@@ -5,14 +5,17 @@ import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Replication;
+import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
+import io.miso.node.replication.fetch.FetchTarget;
+import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
 import java.util.Comparator;
@@ -32,10 +35,9 @@ public final class PeerReplication implements Replication {
   private final FunctionDirectory directory;
   private final PeerTable table;
   private final CrdtTable copies;
-  private final CompletableFuture<Mailbox<Consumer<PeersCore>>> peers = new CompletableFuture<>();
+  private final CompletableFuture<Fetches> fetches = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
-  private volatile PeerCore.@Nullable Scope scope;
 
   public PeerReplication(FunctionDirectory directory, PeerTable table, CrdtTable copies) {
     this.directory = directory;
@@ -54,8 +56,16 @@ public final class PeerReplication implements Replication {
       PeerCore.Scope ofPeers,
       Consumer<String> firstHeld,
       Consumer<String> lastReleased) {
-    scope = ofPeers;
-    peers.complete(started);
+    fetches.complete(new Fetches(
+        new Fetches.Scope(
+            ofPeers.settings().restore(),
+            ofPeers.clock(),
+            directory::view,
+            ofPeers.firstRound(),
+            table::fetchTarget,
+            ofPeers.heap(),
+            ofPeers.events()),
+        (delay, action) -> started.tell(peers -> peers.afterFetchDelay(delay, action))));
     held.complete(firstHeld);
     released.complete(lastReleased);
   }
@@ -108,20 +118,17 @@ public final class PeerReplication implements Replication {
 
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
-  public void restore(ObjectKey object, String name, FetchEnd proceed) {
-    peers.thenAccept(all -> all.tell(core -> core.restore(object, name, proceed)));
+  public void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {
+    if (fetches.isDone()) {
+      fetches.join().fetch(object, name, mode, proceed);
+    } else {
+      fetches.thenAccept(started -> started.fetch(object, name, mode, proceed));
+    }
   }
 
   @Override
-  public boolean restoresAtOnce(String function) {
-    PeerCore.Scope known = scope;
-    if (known == null
-        || !known.firstRound().apply(function).toCompletableFuture().isDone()
-        || !RestoreCore.holders(known, table, function).isEmpty()) {
-      return false;
-    }
-    known.events().restored(Restored.NOTHING);
-    return true;
+  public boolean restoresAtOnce(String function, RestoreMode mode) {
+    return fetches.isDone() && fetches.join().needsNoPeer(function, mode);
   }
 
   @Override
@@ -185,6 +192,7 @@ public final class PeerReplication implements Replication {
     private final ConcurrentHashMap<NodeId, Mailbox<PeerCore.Command>> peers =
         new ConcurrentHashMap<>();
     private final ConcurrentHashMap<NodeId, PeerIdentity> identities = new ConcurrentHashMap<>();
+    private final Map<NodeId, FetchTarget> fetchTargets = new ConcurrentHashMap<>();
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
 
@@ -197,6 +205,15 @@ public final class PeerReplication implements Replication {
     @Nullable
     Mailbox<PeerCore.Command> get(NodeId node) {
       return peers.get(node);
+    }
+
+    /** Returns null if the node is not a known peer. */
+    public @Nullable FetchTarget fetchTarget(NodeId node) {
+      return fetchTargets.get(node);
+    }
+
+    void setFetchTarget(NodeId node, FetchTarget target) {
+      fetchTargets.put(node, target);
     }
 
     /** Who a node said it is when it was last connected. */
@@ -259,6 +276,7 @@ public final class PeerReplication implements Replication {
     @Nullable
     Mailbox<PeerCore.Command> remove(NodeId node) {
       identities.remove(node);
+      fetchTargets.remove(node);
       connected.remove(node);
       inSync.remove(node);
       identitiesChanged();

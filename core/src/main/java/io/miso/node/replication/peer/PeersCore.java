@@ -5,14 +5,12 @@ import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.engine.table.Replication;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.replication.exchange.Covered;
-import io.miso.node.replication.exchange.Restore;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -30,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The peers of a node: starts and ends the conversation with each, and what asks several of them, restores and syncs. */
+/** The peers of a node: starts and ends the conversation with each, and what asks several of them. */
 public final class PeersCore implements Core<Consumer<PeersCore>> {
   /**
    * Who hears of what peers say about the overlay; called from any thread.
@@ -110,10 +108,9 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     table.all().values().forEach(peer -> peer.tell(new PeerCore.Tell(frame)));
   }
 
-  /** See {@link io.miso.node.engine.table.Replication#restore}. */
-  void restore(ObjectKey object, String name, Replication.FetchEnd proceed) {
-    var unused = runner.<Consumer<Restore>>start(
-        "restore", own -> new RestoreCore(scope, table, object, name, proceed, own));
+  /** Runs the timer of the fetches' deadlines. */
+  void afterFetchDelay(Duration delay, Runnable action) {
+    runner.tellAfter("fetches", delay, peers -> action.run());
   }
 
   /** Asks all holders of an object; answers how many could not be reached, once what the others sent is joined. */

@@ -15,9 +15,9 @@ import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
-import io.miso.node.replication.exchange.RestoreExchange;
 import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.exchange.Withheld;
+import io.miso.node.replication.fetch.FetchReply;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.Packing.Outgoing;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
@@ -178,7 +178,7 @@ final class Shipping {
       RestoreRequest request,
       Function<ObjectKey, Optional<LongPredicate>> unsettled,
       Consumer<PeerFrame> peer) {
-    RestoreExchange.Reply reply = RestoreExchange.reply(request, copies, to.maxFrameBytes());
+    FetchReply reply = FetchReply.of(request, copies, to.maxFrameBytes());
     ObjectKey object = Frames.object(request.getAddress());
     Optional<LongPredicate> mayLack =
         request.getAddress().getName().isEmpty() ? unsettled.apply(object) : Optional.empty();

@@ -17,6 +17,7 @@ import io.miso.node.settings.NodeSettings.Seed;
  * @param knowsFieldEnds true if it supports the expiry of map fields
  * @param readsShortAddresses whether a batch need not spell out the object of each update
  * @param knowsWriteTimes true if it records write times and supports open lifetimes
+ * @param batchesFetches true if it answers a {@code FetchRequest}, and confirms that this node has caught up
  */
 public record PeerIdentity(
     NodeId id,
@@ -29,7 +30,8 @@ public record PeerIdentity(
     boolean knowsExpiry,
     boolean knowsFieldEnds,
     boolean readsShortAddresses,
-    boolean knowsWriteTimes) {
+    boolean knowsWriteTimes,
+    boolean batchesFetches) {
 
   /** A node of this release. */
   public PeerIdentity(
@@ -53,6 +55,7 @@ public record PeerIdentity(
         address,
         maxFrameBytes,
         durable,
+        givesRights,
         givesRights,
         givesRights,
         givesRights,

@@ -3,10 +3,12 @@ package io.miso.node.engine.table;
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Keeps what objects asked of replication, for tests to look at and to answer. */
 public final class RecordedReplication implements Replication {
   /** A restore that was asked for. */
-  public record Asked(ObjectKey object, String name, FetchEnd proceed) {}
+  public record Asked(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {}
 
   /** A request for rights. */
   public record AskedForRights(RightsQuestion question, Runnable answered) {}
@@ -39,6 +41,9 @@ public final class RecordedReplication implements Replication {
 
   /** Whether it is known that there is nobody to ask. */
   public volatile boolean isAlone;
+
+  /** True if the mode of a fetch decides whether peers are asked. */
+  public volatile boolean isCaughtUp;
 
   /** True if the test answers {@link #askedForRights}; otherwise peers refuse at once. */
   public volatile boolean holdsRightsAnswers;
@@ -70,8 +75,8 @@ public final class RecordedReplication implements Replication {
   }
 
   @Override
-  public void restore(ObjectKey object, String name, FetchEnd proceed) {
-    asked.add(new Asked(object, name, proceed));
+  public void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {
+    asked.add(new Asked(object, name, mode, proceed));
     if (answering) {
       proceed.run();
     }
@@ -86,8 +91,8 @@ public final class RecordedReplication implements Replication {
   }
 
   @Override
-  public boolean restoresAtOnce(String function) {
-    return isAlone;
+  public boolean restoresAtOnce(String function, RestoreMode mode) {
+    return isAlone || (isCaughtUp && (mode == RestoreMode.NEVER || mode == RestoreMode.READS));
   }
 
   @Override

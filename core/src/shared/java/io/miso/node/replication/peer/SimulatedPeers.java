@@ -5,6 +5,7 @@ import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The peers of one node without actors, and what is looked at from outside. */
 public final class SimulatedPeers {
@@ -53,6 +55,11 @@ public final class SimulatedPeers {
   /** The peer is gone for good. */
   public void forget(NodeId id) {
     peers.tell(all -> all.remove(id));
+  }
+
+  /** Returns null if the node is not a known peer. */
+  public @Nullable FetchTarget fetchTarget(NodeId id) {
+    return table.fetchTarget(id);
   }
 
   /** Whether a peer is waited for when it is asked. */

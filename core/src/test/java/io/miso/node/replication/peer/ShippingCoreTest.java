@@ -90,6 +90,7 @@ final class ShippingCoreTest {
         true,
         true,
         false,
+        false,
         false));
     List<CrdtKey> keys = addOfSeveralObjects();
 

@@ -6,6 +6,7 @@ import io.miso.grpc.session.v1.Farewell;
 import io.miso.grpc.session.v1.Hello;
 import io.miso.grpc.session.v1.Limits;
 import io.miso.grpc.session.v1.Response;
+import io.miso.grpc.session.v1.RestoreMode;
 import io.miso.grpc.session.v1.Results;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.Welcome;
@@ -133,7 +134,15 @@ public final class SessionCore {
             .setParts(true)
             .setMoving(true)
             .setDifferences(true)
-            .setMapDifferences(true))
+            .setMapDifferences(true)
+            .setRestoreMode(
+                switch (settings.restoreMode()) {
+                  case NODE_DEFAULT -> RestoreMode.RESTORE_MODE_UNSPECIFIED;
+                  case NEAR -> RestoreMode.RESTORE_MODE_NEAR;
+                  case READS -> RestoreMode.RESTORE_MODE_READS;
+                  case NEVER -> RestoreMode.RESTORE_MODE_NEVER;
+                  case ALWAYS -> RestoreMode.RESTORE_MODE_ALWAYS;
+                }))
         .build();
   }
 

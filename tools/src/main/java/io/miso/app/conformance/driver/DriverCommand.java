@@ -72,8 +72,10 @@ public final class DriverCommand implements Tool, Callable<Integer> {
     // As the daemons of the runner have them.
     NodeSettings settings = NodeSettings.from(NodeEnvironment.of(environment)
         .overrides()
-        .withFallback(ConfigFactory.parseMap(
-            Map.of("miso.replication.repair-interval", "1 h", "miso.restore.timeout", "4 s")))
+        .withFallback(ConfigFactory.parseMap(Map.of(
+            "miso.replication.repair-interval", "1 h",
+            "miso.restore.timeout", "4 s",
+            "miso.restore.near", "2 s")))
         .withFallback(SettingsFiles.load()));
     try (MisoNode node = MisoNode.start(settings);
         Miso miso = EmbeddedMiso.of(node, Variables.text(environment, "MISO_FUNCTION_NAME"))) {

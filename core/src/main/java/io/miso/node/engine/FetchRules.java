@@ -1,0 +1,73 @@
+package io.miso.node.engine;
+
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.operation.RestoreMode;
+import io.miso.node.operation.Update;
+
+/** Decides which peers a request needs for its initial fetch (docs/adr/0035-initial-fetch.md). */
+final class FetchRules {
+  private FetchRules() {}
+
+  /**
+   * Returns the mode of one fetch. {@link RestoreMode#READS} means that the request is a blind write: it asks no peer, and leaves the
+   * fetch to the next request that reads.
+   */
+  static RestoreMode mode(ObjectCore object, String name, Request request, boolean isDamaged) {
+    RestoreMode chosen = request.restoreMode();
+    RestoreMode mode = chosen == null ? object.scope().settings().restore().mode() : chosen;
+    if (mode == RestoreMode.ALWAYS
+        || isDamaged
+        || object.scope().durability().isIncomplete()
+        || (request instanceof Request.OnCrdt one
+            && one.key().type() == CrdtType.BOUNDED_COUNTER)) {
+      return RestoreMode.ALWAYS;
+    }
+    if (isReplicated(object, name)) {
+      return RestoreMode.NEVER;
+    }
+    return mode == RestoreMode.READS
+            && !(request instanceof Request.OnCrdt one
+                && isBlind(one.key().type(), one.operation()))
+        ? RestoreMode.NEAR
+        : mode;
+  }
+
+  /** Returns true if the name has content from a peer or from disk. Replication keeps that current on a node that has caught up. */
+  private static boolean isReplicated(ObjectCore object, String name) {
+    for (CrdtHandle replica : object.replicas.ofName(name)) {
+      if (replica.hasContent() && replica.published().joinedVersion() > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isBlind(CrdtType type, Operation operation) {
+    for (Update update : operation.updates()) {
+      if (!isBlind(type, update)) {
+        return false;
+      }
+    }
+    return operation.onlyWrites();
+  }
+
+  /** Returns true if the update takes effect even on the writes that it has not seen. */
+  private static boolean isBlind(CrdtType type, Update update) {
+    if (update instanceof Update.Lasting withTtl) {
+      return isBlind(type, withTtl.update());
+    }
+    if (update instanceof Update.MapUpdate inMap) {
+      return isBlind(inMap.field().type(), inMap.update());
+    }
+    return switch (type) {
+      case GCOUNTER, PNCOUNTER -> update instanceof Update.OfCounter;
+      case GSET, OR_SET -> update instanceof Update.SetAdd;
+      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER -> update instanceof Update.RegisterAssign;
+      case EW_FLAG -> update instanceof Update.FlagAssign flag && flag.value();
+      case DW_FLAG -> update instanceof Update.FlagAssign flag && !flag.value();
+      case MV_REGISTER, RW_SET, OR_MAP, BOUNDED_COUNTER -> false;
+    };
+  }
+}

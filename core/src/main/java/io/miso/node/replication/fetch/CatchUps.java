@@ -1,0 +1,139 @@
+package io.miso.node.replication.fetch;
+
+import io.miso.grpc.replication.v1.CatchUp;
+import io.miso.grpc.replication.v1.PeerFrame;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Establishes on which functions this node has caught up with one peer, and the peer with this node. Only the sender knows what it has
+ * yet to deliver, so each node asks the other. The result holds while the stream lasts and the node wants the function.
+ */
+final class CatchUps {
+  /** Requests are repeated, because the peer ignores one that overtakes the membership record. */
+  static final long RETRY_MS = 5_000;
+
+  /** A quarter of the smallest frame limit, for three bytes per character. */
+  private static final int MAX_FRAME_CHARS = 16 * 1024;
+
+  private static final int ENTRY_CHARS = 8;
+
+  private record Owed(long request, BooleanSupplier hasArrived) {}
+
+  private final PeerFetches.Link link;
+  private final Set<String> caughtUp;
+
+  /** The number of this node's open request for each function. */
+  private final Map<String, Long> awaited = new TreeMap<>();
+
+  /** The peer's open requests. Bounded by the functions in its membership record. */
+  private final Map<String, Owed> owed = new TreeMap<>();
+
+  private long lastRequest;
+  private long retryAtMs;
+
+  /** @param caughtUp receives the functions on which this node has caught up */
+  CatchUps(PeerFetches.Link link, Set<String> caughtUp) {
+    this.link = link;
+    this.caughtUp = caughtUp;
+  }
+
+  /** Forgets the other functions, and asks about those that are new. */
+  void want(Set<String> functions, long nowMs) {
+    caughtUp.retainAll(functions);
+    awaited.keySet().retainAll(functions);
+    Map<String, Long> added = new TreeMap<>();
+    for (String function : functions) {
+      if (!caughtUp.contains(function) && !awaited.containsKey(function)) {
+        added.put(function, ++lastRequest);
+      }
+    }
+    if (awaited.isEmpty()) {
+      retryAtMs = nowMs + RETRY_MS;
+    }
+    awaited.putAll(added);
+    request(added);
+  }
+
+  void retry(long nowMs) {
+    if (nowMs >= retryAtMs) {
+      retryAtMs = nowMs + RETRY_MS;
+      request(awaited);
+    }
+  }
+
+  /** Notes that this node may have missed writes of the peer. */
+  void fellBehind() {
+    caughtUp.clear();
+    awaited.clear();
+  }
+
+  void streamEnded() {
+    fellBehind();
+    owed.clear();
+  }
+
+  void confirmed(CatchUp answer) {
+    answer.getFunctionsMap().forEach((function, request) -> {
+      if (awaited.remove(function, request)) {
+        caughtUp.add(function);
+      }
+    });
+  }
+
+  /** Takes a request of the peer. The changes from before the request must be on disk. */
+  void requested(CatchUp request) {
+    request.getFunctionsMap().forEach((function, number) -> {
+      Owed before = owed.get(function);
+      if (link.replicates(function) && (before == null || before.request() < number)) {
+        owed.put(function, new Owed(number, link.progress(function)));
+      }
+    });
+    confirm();
+  }
+
+  /** Tells the peer on which functions it has caught up since the last call. */
+  void confirm() {
+    if (owed.isEmpty()) {
+      return;
+    }
+    Map<String, Long> reached = new HashMap<>();
+    for (Iterator<Map.Entry<String, Owed>> all = owed.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<String, Owed> each = all.next();
+      if (!link.replicates(each.getKey())) {
+        all.remove();
+      } else if (each.getValue().hasArrived().getAsBoolean()) {
+        reached.put(each.getKey(), each.getValue().request());
+        all.remove();
+      }
+    }
+    send(reached, part -> PeerFrame.newBuilder().setCaughtUp(part));
+  }
+
+  private void request(Map<String, Long> functions) {
+    send(functions, part -> PeerFrame.newBuilder().setCatchUpRequest(part));
+  }
+
+  private void send(
+      Map<String, Long> functions, Function<CatchUp.Builder, PeerFrame.Builder> frame) {
+    CatchUp.Builder part = CatchUp.newBuilder();
+    int chars = 0;
+    for (Map.Entry<String, Long> each : functions.entrySet()) {
+      part.putFunctions(each.getKey(), each.getValue());
+      chars += each.getKey().length() + ENTRY_CHARS;
+      if (chars >= MAX_FRAME_CHARS) {
+        link.send(frame.apply(part).build());
+        part = CatchUp.newBuilder();
+        chars = 0;
+      }
+    }
+    if (chars > 0) {
+      link.send(frame.apply(part).build());
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.miso.node.replication.fetch;
+
+import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One initial fetch. It ends with the first complete answer, the last answer or its deadline. Thread-safe. */
+final class Fetch {
+
+  /** The question to one peer. */
+  private final class Part implements Question {
+    private final FetchTarget peer;
+    private boolean responded;
+    private boolean closed;
+
+    private Part(FetchTarget peer) {
+      this.peer = peer;
+    }
+
+    @Override
+    public ObjectKey object() {
+      return object;
+    }
+
+    @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public void answered(boolean complete) {
+      synchronized (Fetch.this) {
+        anyAnswer = true;
+        if (complete) {
+          end(Restored.FOUND);
+        }
+        close(this);
+      }
+    }
+
+    @Override
+    public void unanswered() {
+      close(this);
+    }
+
+    @Override
+    public void deferred() {
+      synchronized (Fetch.this) {
+        responded = true;
+      }
+    }
+
+    @Override
+    public boolean isObsolete() {
+      return over;
+    }
+  }
+
+  private final ObjectKey object;
+  private final String name;
+  private final FetchEnd end;
+  private final PeerEvents events;
+  private final List<Part> parts;
+  private final long timeoutAtMs;
+  private long deadlineMs;
+  private int open;
+  private boolean anyAnswer;
+  private boolean anyLate;
+  private volatile boolean over;
+
+  /**
+   * Creates a fetch that {@link #start} sends.
+   *
+   * @param deadlineMs when every peer must have responded
+   * @param timeoutAtMs when the fetch also stops waiting for deferred answers
+   */
+  Fetch(
+      ObjectKey object,
+      String name,
+      List<FetchTarget> peers,
+      long deadlineMs,
+      long timeoutAtMs,
+      FetchEnd end,
+      PeerEvents events) {
+    this.object = object;
+    this.name = name;
+    this.deadlineMs = deadlineMs;
+    this.timeoutAtMs = timeoutAtMs;
+    this.end = end;
+    this.events = events;
+    this.open = peers.size();
+    this.parts = new ArrayList<>(open);
+    peers.forEach(peer -> parts.add(new Part(peer)));
+  }
+
+  void start() {
+    parts.forEach(part -> part.peer.submit(part));
+  }
+
+  boolean isOver() {
+    return over;
+  }
+
+  synchronized long deadlineMs() {
+    return deadlineMs;
+  }
+
+  /** Stops waiting for the peers that have not responded. If others have deferred their answers, the deadline moves to the timeout. */
+  synchronized void deadlinePassed() {
+    if (over) {
+      return;
+    }
+    boolean isTimeout = deadlineMs >= timeoutAtMs;
+    deadlineMs = timeoutAtMs;
+    // All peers first, because the caller's next name follows as soon as the last part closes.
+    parts.stream()
+        .filter(part -> !part.closed && !part.responded)
+        .forEach(part -> part.peer.missedDeadline());
+    for (Part part : parts) {
+      if (!part.closed && (isTimeout || !part.responded)) {
+        anyLate = true;
+        close(part);
+      }
+    }
+  }
+
+  private synchronized void close(Part part) {
+    if (!part.closed) {
+      part.closed = true;
+      if (--open == 0) {
+        end(anyLate ? Restored.TIMEOUT : Restored.NOTHING);
+      }
+    }
+  }
+
+  private void end(Restored result) {
+    if (over) {
+      return;
+    }
+    over = true;
+    events.restored(result);
+    if (anyAnswer && result != Restored.TIMEOUT) {
+      end.run();
+    } else {
+      end.unanswered();
+    }
+  }
+}

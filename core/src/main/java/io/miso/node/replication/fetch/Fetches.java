@@ -1,0 +1,136 @@
+package io.miso.node.replication.fetch;
+
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.function.FunctionView;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
+import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts a node's initial fetches: selects the peers and the deadline. Thread-safe; the event loops call it directly. */
+public final class Fetches {
+  /** Added to two near round trips. With the default and a timer that is two ticks late, a caller waits under 100 ms. */
+  private static final long NEAR_GRACE_MS = 55;
+
+  /** A thread-safe timer whose actions run one at a time. */
+  @FunctionalInterface
+  public interface Timer {
+    void after(Duration delay, Runnable action);
+  }
+
+  /**
+   * What fetches need from their node.
+   *
+   * @param firstRound completes when a function need not wait for peer discovery any more
+   * @param peers returns null for a node that is not a known peer
+   */
+  public record Scope(
+      NodeSettings.Restore settings,
+      NodeClock clock,
+      Supplier<FunctionView> view,
+      Function<String, CompletionStage<Void>> firstRound,
+      Function<NodeId, @Nullable FetchTarget> peers,
+      HeapRoom heap,
+      PeerEvents events) {}
+
+  private record Selection(List<FetchTarget> peers, long deadlineMs) {}
+
+  private static final Selection NOBODY = new Selection(List.of(), 0);
+
+  private final Scope scope;
+  private final long timeoutMs;
+  private final long nearDeadlineMs;
+  private final FetchDeadlines deadlines;
+
+  public Fetches(Scope scope, Timer timer) {
+    this.scope = scope;
+    this.timeoutMs = Math.max(1, scope.settings().timeout().toMillis());
+    this.nearDeadlineMs =
+        Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
+    this.deadlines = new FetchDeadlines(scope.clock(), timer, nearDeadlineMs);
+  }
+
+  /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
+  public boolean needsNoPeer(String function, RestoreMode mode) {
+    if (!firstRound(function).isDone() || !select(function, mode).peers().isEmpty()) {
+      return false;
+    }
+    if (mode != RestoreMode.READS) {
+      scope.events().restored(Restored.NOTHING);
+    }
+    return true;
+  }
+
+  /** See {@link io.miso.node.engine.table.Replication#restore}. */
+  @SuppressWarnings("FutureReturnValueIgnored") // starting a fetch does not fail
+  public void fetch(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
+    CompletableFuture<Void> discovered = firstRound(object.function());
+    if (discovered.isDone()) {
+      start(object, name, mode, end);
+    } else {
+      discovered.whenComplete((done, failure) -> start(object, name, mode, end));
+    }
+  }
+
+  private CompletableFuture<Void> firstRound(String function) {
+    return scope.firstRound().apply(function).toCompletableFuture();
+  }
+
+  private void start(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
+    Selection selection = select(object.function(), mode);
+    if (selection.peers().isEmpty()) {
+      scope.events().restored(Restored.NOTHING);
+      end.unanswered();
+      return;
+    }
+    long nowMs = scope.clock().steadyMillis();
+    Fetch fetch = new Fetch(
+        object,
+        name,
+        selection.peers(),
+        nowMs + selection.deadlineMs(),
+        nowMs + timeoutMs,
+        end,
+        scope.events());
+    deadlines.add(fetch);
+    fetch.start();
+  }
+
+  private Selection select(String function, RestoreMode mode) {
+    FunctionView view = scope.view().get();
+    List<NodeId> holders = view.holdingPeers(function);
+    if (holders.isEmpty()) {
+      return NOBODY;
+    }
+    List<FetchTarget> peers = new ArrayList<>(holders.size());
+    // Peers withhold new names from a node whose heap is full.
+    boolean isCaughtUp = view.wantsHere(function) && !scope.heap().isFull();
+    for (NodeId holder : holders) {
+      FetchTarget peer = scope.peers().apply(holder);
+      if (peer != null && peer.connected) {
+        peers.add(peer);
+        isCaughtUp &= peer.isCaughtUp(function);
+      }
+    }
+    if (mode == RestoreMode.ALWAYS || !isCaughtUp) {
+      return new Selection(peers, timeoutMs);
+    }
+    if (mode != RestoreMode.NEAR) {
+      return NOBODY;
+    }
+    peers.removeIf(peer -> !peer.isNearAndResponsive());
+    return new Selection(peers, nearDeadlineMs);
+  }
+}

@@ -1,0 +1,25 @@
+package io.miso.node.replication.fetch;
+
+import io.miso.node.operation.ObjectKey;
+
+/** A name that one peer is asked about. Exactly one of {@link #answered} and {@link #unanswered} follows. */
+public interface Question {
+  ObjectKey object();
+
+  /** Returns the name, or the empty string for the whole object. */
+  String name();
+
+  /** Reports the peer's answer, after its states were joined. */
+  void answered(boolean complete);
+
+  /** Reports that the peer will not answer. */
+  void unanswered();
+
+  /** Reports that the peer has responded, and sends its answer later. */
+  default void deferred() {}
+
+  /** Returns true if the question need not be sent any more. */
+  default boolean isObsolete() {
+    return false;
+  }
+}

@@ -1,0 +1,361 @@
+package io.miso.node.replication.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
+import io.miso.grpc.replication.v1.FetchAnswer;
+import io.miso.grpc.replication.v1.FetchRequest;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RestoreAnswer;
+import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.node.TestNodes;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.function.FunctionView;
+import io.miso.node.function.KnownRows;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.RestoreMode;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.HeldCopies;
+import io.miso.node.replication.outbox.PeerTraffic;
+import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** One node's fetches from two peers, frame by frame. */
+final class FetchesCoreTest {
+  private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
+  private static final NodeSettings.Restore SETTINGS = TestNodes.settings("").restore();
+
+  private final FunctionView view = KnownRows.runningToo(
+          TestNodes.id(1), "f", TestNodes.id(2), TestNodes.id(3))
+      .view();
+  private final HeldCopies copies = new HeldCopies();
+  private final HeapRoom heap = new HeapRoom();
+  private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
+  private final Map<NodeId, FetchTarget> targets = new HashMap<>();
+  private final List<String> ended = new ArrayList<>();
+  private long nowMs;
+  private long timerMs;
+  private @Nullable Runnable timer;
+  private final Fetches fetches = new Fetches(
+      new Fetches.Scope(
+          SETTINGS,
+          () -> nowMs,
+          () -> view,
+          function -> firstRound,
+          targets::get,
+          heap,
+          new PeerEvents()),
+      (delay, action) -> {
+        timerMs = nowMs + delay.toMillis();
+        timer = action;
+      });
+
+  private final class Remote implements PeerFetches.Link {
+    private final List<PeerFrame> sent = new ArrayList<>();
+    private final List<RestoreRequest> later = new ArrayList<>();
+    private final PeerFetches peer;
+
+    private Remote(PeerIdentity identity) {
+      peer = new PeerFetches(
+          SETTINGS, identity, view.ownRow(), copies, new PeerTraffic(10, new PeerEvents()), this);
+      targets.put(identity.id(), peer.target());
+      peer.attached(identity, nowMs);
+    }
+
+    /** Answers the first probe at once, and confirms the catch-up. */
+    private Remote caughtUp() throws MalformedStateException {
+      peer.take(
+          PeerFrame.newBuilder().setCaughtUp(sent.get(0).getCatchUpRequest()).build(), nowMs);
+      answer(FetchAnswer.newBuilder());
+      sent.clear();
+      return this;
+    }
+
+    private FetchRequest last() {
+      return sent.get(sent.size() - 1).getFetchRequest();
+    }
+
+    private void answer(FetchAnswer.Builder answer) throws MalformedStateException {
+      peer.take(
+          PeerFrame.newBuilder()
+              .setFetchAnswer(answer.setFirst(last().getFirst()))
+              .build(),
+          nowMs);
+    }
+
+    private void complete(long request) throws MalformedStateException {
+      peer.take(
+          Frames.restoreAnswer(
+              RestoreAnswer.newBuilder().setRequest(request).setComplete(true).build()),
+          nowMs);
+    }
+
+    @Override
+    public void send(PeerFrame frame) {
+      sent.add(frame);
+    }
+
+    @Override
+    public boolean isReachable(long atMs) {
+      return true;
+    }
+
+    @Override
+    public void wake() {
+      peer.flush(nowMs);
+    }
+
+    @Override
+    public void answerLater(RestoreRequest request, long atMs) {
+      later.add(request);
+    }
+
+    @Override
+    public void afterCommit(Runnable action) {
+      action.run();
+    }
+
+    @Override
+    public boolean replicates(String function) {
+      return true;
+    }
+
+    @Override
+    public BooleanSupplier progress(String function) {
+      return () -> true;
+    }
+  }
+
+  @Test
+  void nobodyIsAsked_beforeTheFirstRoundIsOver() throws Exception {
+    Remote two = remote(2).caughtUp();
+    assertThat(fetches.needsNoPeer("unheld", RestoreMode.NEAR)).isFalse();
+    fetches.fetch(OBJECT, "a", RestoreMode.NEAR, end("a"));
+    assertThat(two.sent).isEmpty();
+
+    firstRound.complete(null);
+
+    assertThat(two.last().getAddresses(0).getName()).isEqualTo("a");
+    assertThat(fetches.needsNoPeer("unheld", RestoreMode.NEAR)).isTrue();
+  }
+
+  @Test
+  void fetch_endsOnce_withTheFirstCompleteAnswerOrTheLast() throws Exception {
+    Remote two = remote(2).caughtUp();
+    Remote three = remote(3).caughtUp();
+    fetch("found");
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+    assertThat(ended).containsExactly("found");
+    three.answer(FetchAnswer.newBuilder().addComplete(0));
+
+    fetch("absent");
+    two.answer(FetchAnswer.newBuilder());
+    assertThat(ended).containsExactly("found");
+    three.answer(FetchAnswer.newBuilder());
+    pass(1_000);
+
+    assertThat(ended).containsExactly("found", "absent");
+  }
+
+  @Test
+  void namesThatArriveDuringARoundTrip_shareTheNextFrame() throws Exception {
+    Remote two = remote(2).caughtUp();
+    List.of("a", "b", "c").forEach(this::fetch);
+    assertThat(two.sent).hasSize(1);
+
+    two.answer(FetchAnswer.newBuilder());
+
+    assertThat(two.last().getAddressesList())
+        .extracting(each -> each.getName())
+        .containsExactly("b", "c");
+  }
+
+  @Test
+  void peerThatMissesTheDeadline_isNotAsked_untilItAnswers() throws Exception {
+    Remote two = remote(2).caughtUp();
+    fetch("a");
+    pass(64);
+    assertThat(ended).isEmpty();
+    pass(1);
+    assertThat(ended).containsExactly("a unanswered");
+    assertThat(fetches.needsNoPeer("f", RestoreMode.NEAR)).isTrue();
+    assertThat(fetches.needsNoPeer("f", RestoreMode.ALWAYS)).isFalse();
+
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+
+    assertThat(ended).hasSize(1);
+    assertThat(fetches.needsNoPeer("f", RestoreMode.NEAR)).isFalse();
+  }
+
+  @Test
+  void deferredAnswer_isAwaitedUntilTheTimeout() throws Exception {
+    Remote two = remote(2).caughtUp();
+    fetch("saved in time");
+    long request = two.last().getFirst();
+    two.answer(FetchAnswer.newBuilder().addDeferred(0));
+    fetch("too late");
+    two.answer(FetchAnswer.newBuilder().addDeferred(0));
+
+    pass(499);
+    two.complete(request);
+    assertThat(ended).containsExactly("saved in time");
+    pass(1);
+
+    assertThat(ended).containsExactly("saved in time", "too late unanswered");
+    assertThat(two.peer.target().isNearAndResponsive()).isTrue();
+  }
+
+  @Test
+  void catchUp_endsWithARefusal_andAnEarlierConfirmationDoesNotRenewIt() throws Exception {
+    firstRound.complete(null);
+    Remote two = remote(2);
+    PeerFrame stale =
+        PeerFrame.newBuilder().setCaughtUp(two.sent.get(0).getCatchUpRequest()).build();
+    assertThat(fetches.needsNoPeer("f", RestoreMode.NEVER)).isFalse();
+    two.caughtUp();
+    assertThat(fetches.needsNoPeer("f", RestoreMode.NEVER)).isTrue();
+
+    two.peer.fellBehind();
+    two.peer.tick(nowMs, false);
+    two.peer.take(stale, nowMs);
+
+    assertThat(fetches.needsNoPeer("f", RestoreMode.NEVER)).isFalse();
+  }
+
+  @Test
+  void lostStream_endsOpenFetches_andALateAnswerIsIgnored() throws Exception {
+    Remote two = remote(2).caughtUp();
+    fetch("a");
+
+    two.peer.streamLost();
+    two.answer(FetchAnswer.newBuilder().addComplete(0));
+
+    assertThat(ended).containsExactly("a unanswered");
+    assertThat(fetches.needsNoPeer("f", RestoreMode.ALWAYS)).isTrue();
+  }
+
+  @Test
+  void peerOfRelease02_getsOnlyTheOldFrames_andALimitedNumber() throws Exception {
+    Remote old = new Remote(TestNodes.released(2));
+    fetch("");
+    for (int i = 0; i < PeerFetches.MAX_OPEN + 10; i++) {
+      fetch("n" + i);
+    }
+    assertThat(old.sent).hasSize(PeerFetches.MAX_OPEN).allMatch(PeerFrame::hasRestoreRequest);
+    old.complete(old.sent.get(2).getRestoreRequest().getRequest());
+    assertThat(ended).containsExactly("n1");
+
+    pass(1_000);
+    old.peer.tick(nowMs, false);
+    old.peer.tick(nowMs + 499, false);
+    assertThat(isAsked(old, "n0")).isTrue();
+    old.peer.tick(nowMs + 500, false);
+
+    assertThat(old.sent).allMatch(PeerFrame::hasRestoreRequest);
+    assertThat(isAsked(old, "any")).as("the whole object is never forgotten").isTrue();
+    old.complete(1);
+    assertThat(isAsked(old, "n0")).isFalse();
+    assertThat(isAsked(old, "n" + (PeerFetches.MAX_OPEN - 1))).isTrue();
+  }
+
+  @Test
+  void request_isAnsweredAtOnce_exceptForWholeObjects_andIsLimited() throws Exception {
+    Remote two = remote(2).caughtUp();
+    copies.put(
+        new CrdtKey(OBJECT, "held", CrdtType.PNCOUNTER),
+        PNCounter.empty().add(new ReplicaId(9, 9, 1), 1).state(),
+        true);
+    FetchRequest.Builder request = FetchRequest.newBuilder().setFirst(7);
+    List.of("absent", "held", "")
+        .forEach(name -> request.addAddresses(Frames.address(OBJECT, name)));
+
+    two.peer.take(PeerFrame.newBuilder().setFetchRequest(request).build(), nowMs);
+
+    FetchAnswer answer = two.sent.get(0).getFetchAnswer();
+    assertThat(answer.getUpdatesList())
+        .extracting(each -> each.getAddress().getName())
+        .containsExactly("held");
+    assertThat(answer.getCompleteList()).containsExactly(1);
+    assertThat(answer.getDeferredList()).containsExactly(2);
+    assertThat(two.later).extracting(RestoreRequest::getRequest).containsExactly(9L);
+    request.addAllAddresses(Collections.nCopies(FetchResponder.MAX_NAMES, request.getAddresses(0)));
+    assertThatThrownBy(
+            () -> two.peer.take(PeerFrame.newBuilder().setFetchRequest(request).build(), nowMs))
+        .isInstanceOf(MalformedStateException.class);
+  }
+
+  @Test
+  void busyPeer_staysNear_whileOneRoundTripPerWindowIsQuick() {
+    Distance distance = new Distance(Duration.ofMillis(5));
+    for (int i = 0; i < 8; i++) {
+      assertThat(distance.isNear(0)).isTrue();
+      distance.add(50, 0);
+    }
+    assertThat(distance.isNear(0)).isFalse();
+
+    distance.add(4, 1_000);
+    assertThat(distance.isProbeDue(1_000 + Distance.IDLE_PROBE_MS - 1)).isFalse();
+    for (int i = 0; i < 1_000; i++) {
+      distance.add(50, 2_000);
+    }
+
+    assertThat(distance.isNear(Distance.WINDOW_MS)).isTrue();
+    assertThat(distance.isNear(1_000 + Distance.WINDOW_MS)).isFalse();
+  }
+
+  private static boolean isAsked(Remote remote, String name) {
+    return remote.peer.isAsked(new CrdtKey(OBJECT, name, CrdtType.PNCOUNTER));
+  }
+
+  private Remote remote(long number) {
+    return new Remote(TestNodes.peer(number));
+  }
+
+  private void fetch(String name) {
+    firstRound.complete(null);
+    fetches.fetch(OBJECT, name, RestoreMode.NEAR, end(name));
+  }
+
+  private FetchEnd end(String name) {
+    return new FetchEnd() {
+      @Override
+      public void run() {
+        ended.add(name);
+      }
+
+      @Override
+      public void unanswered() {
+        ended.add(name + " unanswered");
+      }
+    };
+  }
+
+  private void pass(long ms) {
+    long untilMs = nowMs + ms;
+    while (timer != null && timerMs <= untilMs) {
+      Runnable due = timer;
+      timer = null;
+      nowMs = timerMs;
+      due.run();
+    }
+    nowMs = untilMs;
+  }
+}
