@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Very many small counters on daemons with a small heap, as users start and reach them. One daemon is filled, restarted and read. Or it is filled, a second one gets all
@@ -40,6 +41,7 @@ public final class MillionBenchmark {
   private static final int UNDER_WAY = 100;
   private static final int LOOKS = 5_000;
   private static final int RESTARTS = 4;
+  private static final Duration POLL = Duration.ofMillis(200);
 
   /** Counters that tell whether the nodes agree yet. */
   private static final int PROBES = 500;
@@ -67,7 +69,7 @@ public final class MillionBenchmark {
     this.report = report;
     this.counters =
         report.setting("counters", arguments.number("--counters", 2 * LOOKS, 1_000_000));
-    this.heap = report.setting("heap, MiB", arguments.number("--heap", 32, 256));
+    this.heap = report.setting("heap, MiB", arguments.number("--heap", 0, 256));
     this.before = report.setting(
         "additions per counter before the partition", arguments.number("--before", 0, 1));
     this.steps = report.table("step", "seconds", "peak resident memory per daemon so far, MB");
@@ -98,10 +100,12 @@ public final class MillionBenchmark {
       }
       resident = done("fill", daemon);
       if (withPeer) {
+        resident = cutAndHeal(daemon, miso);
+        if (heap == 0) {
+          return; // the targets for memory assume a small heap
+        }
         report.atMost(
-            "peak resident memory while a network partition heals, MB",
-            Series.of(cutAndHeal(daemon, miso)),
-            400);
+            "peak resident memory while a network partition heals, MB", Series.of(resident), 400);
         report.headline(scale());
         JvmMemory.Resident atLast = jvm.resident();
         report
@@ -138,7 +142,7 @@ public final class MillionBenchmark {
   }
 
   private String scale() {
-    return Table.text(counters) + " counters, " + heap + " MiB heap";
+    return Table.text(counters) + " counters, " + (heap > 0 ? heap + " MiB" : "default") + " heap";
   }
 
   /** Both are bytes by class. */
@@ -208,29 +212,61 @@ public final class MillionBenchmark {
     return cold;
   }
 
+  /** Returns the peak resident memory of either daemon. */
   private double cutAndHeal(MeasuredProcess daemon, Miso here) throws Exception {
+    Series redis = report.samples("Redis full resynchronisation, s", RedisResync.seconds(counters));
+    report.table("Redis full resynchronisation, s").row(redis);
     Machine second = Machine.create(2);
+    stepBegan = System.nanoTime();
     try (MeasuredProcess peer = start(second, Daemon.directory());
-        Miso there = connect(second)) {
-      sync(here);
-      done("replicate to the peer", daemon, peer);
-      cut(second, here, there);
-      addToAll(here, there);
-      done("write during the partition", daemon, peer);
-      second.cut(false);
-      Wait.until("the nodes agree", Duration.ofSeconds(5), () -> agree(here, there));
-      sync(here);
-      sync(there);
-      done("heal", daemon, peer);
-      // Or a read could fetch from the peer what replication did not bring.
-      cut(second, here, there);
-      forAll(
-          List.of(here, there),
-          (counter, number) -> counter
-              .getValueAsync()
-              .thenAccept(sum -> Report.require("counter " + number, sum, before + 2)));
-      return done("check all sums", daemon, peer);
+        StatusClient status = new StatusClient(second)) {
+      done("start the peer", daemon, peer);
+      long began = System.nanoTime();
+      try (Miso there = connect(second)) {
+        there.statefulObject().registerServerlessFunction();
+        Wait.until(
+            "the peer has all counters", POLL, () -> status.crdts() > (before == 0 ? 0 : counters));
+        done("replicate to the peer", daemon, peer);
+        sync(here);
+        if (before > 0) {
+          atMostTimesRedis("an empty node gets all counters", began, redis, 10);
+        }
+        done("confirm by `sync`", daemon, peer);
+        cut(second, here, there);
+        requireAll(List.of(here, there), counter -> counter.addAsync(1), before + 1);
+        done("write during the partition", daemon, peer);
+        second.cut(false);
+        began = System.nanoTime();
+        Wait.until("the nodes reconnect", POLL, status::reachesPeer);
+        done("reconnect", daemon, peer);
+        Wait.until("the nodes agree", POLL, () -> agree(here, there));
+        done("reconcile", daemon, peer);
+        sync(here);
+        sync(there);
+        atMostTimesRedis("two nodes reconcile all counters", began, redis, 25);
+        done("confirm by `sync` on both", daemon, peer);
+        // Otherwise a read could fetch from the peer what replication did not deliver.
+        cut(second, here, there);
+        requireAll(List.of(here, there), PNCounter::getValueAsync, before + 2);
+        return done("check all sums", daemon, peer);
+      }
     }
+  }
+
+  private void atMostTimesRedis(String what, long began, Series redis, double limit) {
+    double seconds = Wait.millisSince(began) / 1e3;
+    report.atMost(
+        what + " / Redis full resynchronisation", Series.of(seconds / redis.median()), limit);
+    report.headline(Table.text(seconds) + " / " + Table.text(redis.median()) + " s; " + scale());
+  }
+
+  private void requireAll(
+      List<Miso> functions, Function<PNCounter, CompletionStage<Long>> call, long sum)
+      throws InterruptedException {
+    forAll(
+        functions,
+        (counter, number) -> call.apply(counter)
+            .thenAccept(value -> Report.require("counter " + number, value, sum)));
   }
 
   private static void cut(Machine machine, Miso... functions) throws Exception {
@@ -243,14 +279,12 @@ public final class MillionBenchmark {
     }
   }
 
+  /** Stops at the first wrong sum, so that polling costs the nodes little. */
   private boolean agree(Miso here, Miso there) {
-    long right = random
+    return random
         .ints(PROBES, 0, counters)
-        .filter(number -> counter(here, number).getValue() == before + 2
-            && counter(there, number).getValue() == before + 2)
-        .count();
-    report.progress(right + " of " + PROBES + " sums are right on both nodes");
-    return right == PROBES;
+        .allMatch(number -> counter(here, number).getValue() == before + 2
+            && counter(there, number).getValue() == before + 2);
   }
 
   private void sync(Miso miso) throws Exception {
@@ -258,7 +292,7 @@ public final class MillionBenchmark {
       StatefulObject object = object(miso, number);
       Wait.until(
           "the peer has an object",
-          Duration.ofSeconds(1),
+          POLL,
           () -> !object.sync(Duration.ofMinutes(1)).acknowledged().isEmpty());
       tell(number + PER_OBJECT);
     }
@@ -307,7 +341,9 @@ public final class MillionBenchmark {
 
   private MeasuredProcess start(Machine machine, Path data) throws IOException {
     ProcessBuilder command = machine.run(Daemon.command());
-    command.environment().merge("MISO_JAVA_OPTS", " -Xmx" + heap + "m", String::concat);
+    if (heap > 0) {
+      command.environment().merge("MISO_JAVA_OPTS", " -Xmx" + heap + "m", String::concat);
+    }
     return Daemon.start(command, data, machine.node(first, Machine.PORT));
   }
 

@@ -1,6 +1,7 @@
 package io.miso.bench.scaling;
 
 import io.miso.bench.comparison.Arguments;
+import io.miso.bench.comparison.Daemon;
 import io.miso.bench.comparison.LocalNodes;
 import io.miso.bench.comparison.MeasuredProcess;
 import io.miso.bench.comparison.Series;
@@ -27,7 +28,7 @@ import java.util.stream.IntStream;
 
 /**
  * The study's two tables of replication: load on one of 20 nodes by the interval, and spread load by the number of nodes that run the function. Up to 30 nodes and
- * the client are in this one process, since as many JVMs would do nothing but compile on two cores. They share an actor system, and have real connections and no disks.
+ * the client are in this one process, since as many JVMs would do nothing but compile on two cores. They share an actor system, and have real connections. They have storage only if {@code MISO_STORAGE_MODE} says so.
  */
 public final class ReplicationBenchmark {
   private static final List<Integer> INTERVALS = List.of(0, 5, 10, 50, 200, 1_000, 5_000);
@@ -58,9 +59,27 @@ public final class ReplicationBenchmark {
   }
 
   public static void main(String[] args) {
-    Report.of(report -> new ReplicationBenchmark(
-            report, new Arguments(Set.of("--rounds", "--requests", "--seconds"), args))
-        .run());
+    Report.of(report -> {
+      Arguments arguments =
+          new Arguments(Set.of("--rounds", "--requests", "--seconds", "--spread"), args);
+      ReplicationBenchmark benchmark = new ReplicationBenchmark(report, arguments);
+      if (arguments.all("--spread").isEmpty()) {
+        benchmark.run();
+      } else {
+        benchmark.spreadAlone(arguments.number("--spread", 6, 20));
+      }
+    });
+  }
+
+  /** Measures only the spread load on five nodes and on more. The first loads warm up the JVM. */
+  private void spreadAlone(int size) throws Exception {
+    growTo(5);
+    growTo(size);
+    for (int i = 0; i < rounds; i++) {
+      on(5).load(5, 200, requests);
+      on(size).load(size, 200, requests);
+    }
+    costsOfMoreNodes(size);
   }
 
   /** The nodes end with the process. */
@@ -79,7 +98,7 @@ public final class ReplicationBenchmark {
         bySize.ratio(20, 5, Load::perSecond),
         0.9);
     report.headline(bySize.medians(20, 5, Load::perSecond) + " requests/s");
-    costsOfTwenty();
+    costsOfMoreNodes(20);
     convergence();
     report
         .table("heap per node after GC, MiB", "peak resident memory with 30 nodes, MiB")
@@ -90,7 +109,13 @@ public final class ReplicationBenchmark {
   private void growTo(int size) throws Exception {
     report.progress("starting " + size + " nodes");
     while (nodes.size() < size) {
-      LocalNodes.joinInOneSystem(nodes, Map.of());
+      LocalNodes.joinInOneSystem(
+          nodes,
+          Map.of(
+              "miso.storage.mode",
+              Daemon.storage(),
+              "miso.storage.directory",
+              Daemon.directory().toString()));
       clients.add(new CounterClient(nodes.get(nodes.size() - 1).port()));
     }
     functions.put(
@@ -202,18 +227,20 @@ public final class ReplicationBenchmark {
         .sum();
   }
 
-  /** What twenty nodes have more than five, one thing after the other: connections of the client, nodes that are called, and batches during the load. */
-  private void costsOfTwenty() throws Exception {
+  /** Separates the costs of more than five nodes: the client's connections, the nodes that are called, and the batches during the load. */
+  private void costsOfMoreNodes(int size) throws Exception {
     List<CounterClient> five = clients.subList(0, 5);
-    List<CounterClient> twenty = clients.subList(0, 20);
-    List<CounterClient> twentyToFive = IntStream.range(0, 20)
+    List<CounterClient> all = clients.subList(0, size);
+    List<CounterClient> allToFive = IntStream.range(0, size)
         .mapToObj(number -> new CounterClient(nodes.get(number % 5).port()))
         .toList();
+    String few = "5; " + size + "; 200 ms";
+    String many = size + "; " + size + "; 200 ms";
     Turns<String, Load> turns = new Turns<String, Load>()
         .add("5; 5; 200 ms", () -> on(5).briefLoad(five, 200))
-        .add("5; 20; 200 ms", () -> on(5).briefLoad(twentyToFive, 200))
-        .add("20; 20; 5,000 ms", () -> on(20).briefLoad(twenty, 5_000))
-        .add("20; 20; 200 ms", () -> on(20).briefLoad(twenty, 200))
+        .add(few, () -> on(5).briefLoad(allToFive, 200))
+        .add(size + "; " + size + "; 5,000 ms", () -> on(size).briefLoad(all, 5_000))
+        .add(many, () -> on(size).briefLoad(all, 200))
         .run(report, 1, briefRounds);
     String along = "nodes; client connections; interval";
     turns.show(report, "apart", "load on all nodes, 1 s turns: " + along, briefColumns());
@@ -221,6 +248,12 @@ public final class ReplicationBenchmark {
     for (String each : turns.contenders()) {
       ratios.row(each, turns.ratio(each, turns.contenders().get(0), Load::perSecond));
     }
+    report.atLeast(
+        "throughput, load on all nodes over %1$d connections, 200 ms interval: %1$d nodes / 5 nodes"
+            .formatted(size),
+        turns.ratio(many, few, Load::perSecond),
+        0.85);
+    report.headline(turns.medians(many, few, Load::perSecond) + " requests/s");
   }
 
   private static Map<String, ToDoubleFunction<Load>> columns() {
