@@ -15,7 +15,7 @@
     <archive>${project.build.directory}/miso-${project.version}.tar.gz</archive>
     <completions>${project.build.directory}/completions</completions>
     <licences>${project.build.directory}/licences</licences>
-    <rocksdb>${project.build.directory}/rocksdb</rocksdb>
+    <trimmed>${project.build.directory}/trimmed</trimmed>
   </properties>
 
   <dependencies>
@@ -51,7 +51,7 @@
                   <includes>
                     <include>*.tar.gz</include>
                     <include>*.deb</include>
-                    <include>rocksdb/*.jar</include>
+                    <include>trimmed/*.jar</include>
                   </includes>
                 </fileset>
               </filesets>
@@ -102,7 +102,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>rocksdb</id>
+            <id>trim-jars</id>
             <phase>package</phase>
             <goals>
               <goal>exec</goal>
@@ -113,8 +113,8 @@
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>-cp</argument>
                 <classpath/>
-                <argument>${project.basedir}/src/main/rocksdb/SplitRocksDb.java</argument>
-                <argument>${rocksdb}</argument>
+                <argument>${project.basedir}/src/main/native/TrimJars.java</argument>
+                <argument>${trimmed}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -11,7 +11,10 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.miso:miso-tools</exclude>
+        <!-- TrimJars copies these. -->
         <exclude>org.rocksdb:rocksdbjni</exclude>
+        <exclude>io.grpc:grpc-netty-shaded</exclude>
+        <exclude>org.jline:jline-native</exclude>
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -25,7 +28,7 @@
   </dependencySets>
   <fileSets>
     <fileSet>
-      <directory>${rocksdb}</directory>
+      <directory>${trimmed}</directory>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -72,7 +75,7 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>src/main/rocksdb/NOTICE.txt</source>
+      <source>src/main/native/NOTICE.txt</source>
       <outputDirectory>lib/native</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
