@@ -287,6 +287,10 @@ public final class MisoNode implements AutoCloseable {
    */
   @Override
   public void close() {
+    if (stopped.isDone()) {
+      // After a failure, each step of leaving would wait for its timeout.
+      return;
+    }
     try {
       leave().thenCompose(done -> stop()).toCompletableFuture().get();
     } catch (InterruptedException e) {
