@@ -1,6 +1,7 @@
 package io.miso.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.miso.node.MisoNode;
 import io.miso.sdk.Miso;
@@ -15,6 +16,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -28,20 +35,20 @@ final class DamagedDirectoryIT {
   private static final int DAMAGES = Integer.getInteger("miso.damages", 20);
   private static final int FIRST_SEED = Integer.getInteger("miso.seed", 0);
   private static final int COUNTERS = 1_000;
+  private static final int SERIES = 5;
 
   @TempDir
   private Path directory;
-
-  private final long[] values = new long[COUNTERS];
 
   @Test
   void withoutAPeer_everyReadIsRightOrFails() throws IOException {
     Path data = directory.resolve("data");
     Path crashed = directory.resolve("crashed");
+    long[] values = new long[COUNTERS];
     for (int start = 0; start < 3; start++) {
       try (MisoNode node = LocalNodes.start(data);
           Miso miso = LocalNodes.function(node)) {
-        write(miso, new Random(start), COUNTERS);
+        write(miso, values, new Random(start), COUNTERS);
         if (start == 2) {
           var unused = miso.statefulObject().sync(Duration.ofSeconds(10)); // waits for the commit
           LocalNodes.copy(data, crashed);
@@ -54,30 +61,49 @@ final class DamagedDirectoryIT {
       String what = damage(copy, seed);
       try (MisoNode node = LocalNodes.start(copy);
           Miso miso = LocalNodes.function(node)) {
-        served += readable(miso, what);
+        served += readable(miso, values, what);
       }
     }
     assertThat(served).as("reads that succeeded").isGreaterThan(DAMAGES * COUNTERS / 4);
   }
 
+  /** A node that has become incomplete stays so, and asks its peer about every name. So each series starts with new nodes. */
   @Test
-  void withAPeer_everyValueComesBack() throws IOException {
-    Path data = directory.resolve("data");
-    try (MisoNode peer = LocalNodes.start(directory.resolve("peer"));
+  void withAPeer_everyValueComesBack() throws Exception {
+    List<Callable<Void>> all = new ArrayList<>();
+    for (int seed = FIRST_SEED; seed < FIRST_SEED + DAMAGES; seed += SERIES) {
+      int first = seed;
+      all.add(() -> {
+        damageRepeatedly(first, Math.min(first + SERIES, FIRST_SEED + DAMAGES));
+        return null;
+      });
+    }
+    // A series mostly waits for its nodes to connect and to stop.
+    ExecutorService threads = Executors.newFixedThreadPool(2);
+    try {
+      assertThat(threads.invokeAll(all))
+          .allSatisfy(series -> assertThatCode(series::get).doesNotThrowAnyException());
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private void damageRepeatedly(int firstSeed, int endSeed) throws IOException {
+    Path series = Files.createDirectory(directory.resolve("from-" + firstSeed));
+    Path data = series.resolve("data");
+    long[] values = new long[COUNTERS];
+    try (MisoNode peer = LocalNodes.start(series.resolve("peer"));
         Miso there = LocalNodes.function(peer)) {
       there.statefulObject().registerServerlessFunction();
       String what = "no damage";
-      for (int seed = FIRST_SEED; seed <= FIRST_SEED + DAMAGES; seed++) {
-        Path next = directory.resolve("" + seed);
-        try (MisoNode node = LocalNodes.start(data, peer);
+      for (int seed = firstSeed; seed <= endSeed; seed++) {
+        try (MisoNode node = recover(data, peer, values, what);
             Miso here = LocalNodes.function(node)) {
-          String last = what;
-          MisoProcess.await("all values after " + last, () -> readable(here, last) == COUNTERS);
-          write(here, new Random(seed), seed == FIRST_SEED ? 3 * COUNTERS : COUNTERS / 10);
+          write(here, values, new Random(seed), seed == firstSeed ? 3 * COUNTERS : COUNTERS / 10);
           DaemonCluster.sync(here, 1);
-          assertThat(readable(there, "the peer, after " + last)).isEqualTo(COUNTERS);
+          assertThat(readable(there, values, "the peer, after " + what)).isEqualTo(COUNTERS);
           if (seed % 2 == 1) {
-            data = LocalNodes.copy(data, next); // as a crash leaves it
+            data = LocalNodes.copy(data, series.resolve("" + seed)); // as a crash leaves it
           }
         }
         what = damage(data, seed);
@@ -85,27 +111,55 @@ final class DamagedDirectoryIT {
     }
   }
 
-  private void write(Miso miso, Random random, int additions) {
+  /** Starts a node and waits for all values. A running node stops if it cannot name its loss, so it may take a second start. */
+  private static MisoNode recover(Path data, MisoNode peer, long[] values, String what) {
+    for (int start = 0; start < 2; start++) {
+      MisoNode node = LocalNodes.start(data, peer);
+      Future<?> stopped = node.whenStopped().toCompletableFuture();
+      boolean isRecovered = false;
+      try (Miso miso = LocalNodes.function(node)) {
+        MisoProcess.await(
+            "all values after " + what,
+            () -> stopped.isDone() || readable(miso, values, what) == COUNTERS);
+        isRecovered = !stopped.isDone();
+      } finally {
+        if (!isRecovered) {
+          node.close();
+        }
+      }
+      if (isRecovered) {
+        return node;
+      }
+    }
+    throw new AssertionError("the node stopped twice after " + what);
+  }
+
+  private static void write(Miso miso, long[] values, Random random, int additions) {
+    List<CompletableFuture<Long>> writes = new ArrayList<>();
     random.ints(additions, 0, COUNTERS).forEach(number -> {
-      counter(miso, number).add(1);
+      writes.add(counter(miso, number).addAsync(1).toCompletableFuture());
       values[number]++;
     });
+    writes.forEach(CompletableFuture::join);
   }
 
   /** Returns how many counters can be read. Each of them must be right. */
-  private int readable(Miso miso, String what) {
-    return (int) IntStream.range(0, COUNTERS)
-        .filter(number -> {
-          try {
-            assertThat(counter(miso, number).getValue())
-                .as("counter %d, %s", number, what)
-                .isEqualTo(values[number]);
-            return true;
-          } catch (MisoException.Unavailable e) {
-            return false;
-          }
-        })
-        .count();
+  private static int readable(Miso miso, long[] values, String what) {
+    List<CompletableFuture<Long>> reads = IntStream.range(0, COUNTERS)
+        .mapToObj(number -> counter(miso, number).getValueAsync().toCompletableFuture())
+        .toList();
+    int readable = 0;
+    for (int number = 0; number < COUNTERS; number++) {
+      try {
+        assertThat(reads.get(number).join())
+            .as("counter %d, %s", number, what)
+            .isEqualTo(values[number]);
+        readable++;
+      } catch (CompletionException e) {
+        assertThat(e).as(what).hasCauseInstanceOf(MisoException.Unavailable.class);
+      }
+    }
+    return readable;
   }
 
   /** Damages one file, mostly a table or a log, and returns a description. */
