@@ -96,7 +96,7 @@ public final class Backup implements AutoCloseable {
     finished = true;
   }
 
-  /** Removes what was written, unless the backup is finished. */
+  /** Removes the written files, unless the backup is finished. */
   @Override
   public void close() throws IOException {
     directory.close();

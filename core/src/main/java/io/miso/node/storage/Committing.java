@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * call would take two commits. The next commit therefore waits until as many callers are back, but no longer than the last commit took or half of the interval.
  */
 public final class Committing implements Core<Consumer<Committing>>, Storage.Committer {
-  /** In mode {@code async}, the most commits per interval. */
+  /** In mode {@code async}, the maximum number of commits per interval. */
   private static final int COMMITS_IN_AN_INTERVAL = 5;
 
-  /** How long a stop writes checkpoints. The next start replays what remains of the journal. */
+  /** How long a stop writes checkpoints. The next start replays the rest of the journal. */
   private static final long DRAIN_MS = 1_000;
 
   /** After waiting for callers in vain, this many commits do not wait. */

@@ -75,7 +75,7 @@ record Metadata(Head head, NodeRecord node, FunctionTable functions) {
   /**
    * Adds the head to a batch, and the other records if they have changed.
    *
-   * @param stored what the store has; null to write all records
+   * @param stored the records in the store; null to write all records
    */
   void write(@Nullable Metadata stored, Batch batch) {
     put(Keys.Meta.HEAD, head.encode(), batch);

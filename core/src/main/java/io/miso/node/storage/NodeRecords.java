@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Assembles the node's own records from its lives and from what it knows of other nodes. */
+/** Assembles the node's own records from its lives and from its knowledge of other nodes. */
 final class NodeRecords {
   private final long incarnation;
   private final long writersFrom;

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares a store for a start: repairs what was lost, replays the journal into the checkpoints, and
+ * Prepares a store for a start: repairs any damage, replays the journal into the checkpoints, and
  * deletes the journal. It may be killed at any point, because the journal and the record of the loss
  * go last.
  */

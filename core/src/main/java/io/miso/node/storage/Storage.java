@@ -124,7 +124,7 @@ public final class Storage implements AutoCloseable {
   /**
    * Opens the storage on a disk, and commits a new incarnation. Records of format 1 are migrated.
    *
-   * @param strict true if callers may see only what is on disk
+   * @param strict true if callers may see only durable states
    * @param fresh the id of a node that has none
    * @param nowMs Unix time
    * @throws IOException if the disk cannot be read or written
@@ -279,7 +279,7 @@ public final class Storage implements AutoCloseable {
         SavedCopies.none());
   }
 
-  /** Deletes what the node held under an earlier id. */
+  /** Deletes the data of an earlier node id. */
   public void over(NodeId id) {
     LifeStorage present = present();
     lives.stream()
@@ -314,7 +314,7 @@ public final class Storage implements AutoCloseable {
     records.setPeers(others);
   }
 
-  /** Reports a change in what the node knows of other nodes. */
+  /** Reports a change in the membership table or the known peers. */
   public void knowsMore() {
     records.changed();
     commitSoon();
@@ -330,7 +330,7 @@ public final class Storage implements AutoCloseable {
     return fault == null ? writer.committed() : catchUpCommit;
   }
 
-  /** Returns true if callers may see only what is on disk. */
+  /** Returns true if callers may see only durable states. */
   public boolean isStrict() {
     return strict;
   }
@@ -357,7 +357,7 @@ public final class Storage implements AutoCloseable {
     return attempted;
   }
 
-  /** Takes a snapshot of what is committed; see {@link KeyValueStore#snapshot}. Fails while the node cannot commit. */
+  /** Takes a snapshot of the committed data; see {@link KeyValueStore#snapshot}. Fails while the node cannot commit. */
   public Snapshot snapshot() throws IOException {
     String why = fault;
     if (why != null) {
@@ -380,7 +380,7 @@ public final class Storage implements AutoCloseable {
     }
   }
 
-  /** @param endsWaiting true to tell the committer again, because it may be waiting for more callers */
+  /** @param endsWaiting true to notify the committer again, because it may be waiting for more callers */
   private void commitNow(boolean endsWaiting) {
     if (asked.getAndSet(NOW) != NOW || endsWaiting) {
       tellCommitter(Committer::now);

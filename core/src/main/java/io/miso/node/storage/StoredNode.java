@@ -9,7 +9,7 @@ import io.miso.node.identity.NodeId;
 import java.util.Map;
 
 /**
- * A node under one id, as it begins: with what storage has of it, or empty.
+ * The initial state of a node under one id: its stored data, or none.
  *
  * @param incarnation rises with each start
  * @param births allocates its replica ids

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 record StoredState(Crdt<?> state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {
 
-  /** Returns the state as the engine would publish it before it has looked at the clock. */
+  /** Returns the state as the engine would publish it before it checks for expired data. */
   Published published() {
     return new Published(state, false, 1, 0, writer, 0);
   }

@@ -49,7 +49,7 @@ final class TotalsLog {
     return all;
   }
 
-  /** Discards what is cached, because the records were rewritten. */
+  /** Clears the cache, because the records were rewritten. */
   void invalidate() {
     functions.clear();
   }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of a simulated machine: what was committed outlives the nodes on it. Thread-safe. */
+/** The disk of a simulated machine: committed records survive a restart of its node. Thread-safe. */
 public final class MemoryDisk {
   private final TreeMap<Long, byte[]> records = new TreeMap<>();
   private final Map<Long, byte[]> index = new HashMap<>();
@@ -22,12 +22,12 @@ public final class MemoryDisk {
   private long version;
   private boolean full;
 
-  /** For a node that starts on the machine. What the one before it still writes is lost, as with a crash. */
+  /** Opens the disk for a starting node. Further writes of the previous node are lost, as in a crash. */
   public synchronized Disk mount() {
     return new Mounted(++node);
   }
 
-  /** A copy of all that is on it, for another machine. */
+  /** Returns a copy of the disk, for another machine. */
   public synchronized MemoryDisk copied() {
     MemoryDisk other = new MemoryDisk();
     other.records.putAll(records);
@@ -36,12 +36,12 @@ public final class MemoryDisk {
     return other;
   }
 
-  /** The machine loses its power. */
+  /** Simulates a power loss. */
   public synchronized void crash() {
     node++;
   }
 
-  /** From now on nothing can be written, or it can again. */
+  /** Makes commits fail, or succeed again. */
   public synchronized void full(boolean isFull) {
     full = isFull;
   }
@@ -69,7 +69,7 @@ public final class MemoryDisk {
     return copied().mount();
   }
 
-  /** From now on tells the number of each record that is read, but for those of {@link Disk#read}. */
+  /** Reports the number of each record that is read from now on, except by {@link Disk#read}. */
   public void tellReads(LongConsumer told) {
     reads = told;
   }
@@ -78,12 +78,12 @@ public final class MemoryDisk {
     return full;
   }
 
-  /** The bytes of all that was ever written. */
+  /** Returns the total bytes written. */
   public synchronized long written() {
     return written;
   }
 
-  /** The bytes of all records. */
+  /** Returns the size of the current records in bytes. */
   public synchronized long bytes() {
     return records.values().stream().mapToLong(record -> record.length).sum();
   }
@@ -130,7 +130,7 @@ public final class MemoryDisk {
   private final class Mounted implements Disk {
     private final int by;
 
-    /** What a start gave to records, for the next commit; null for none. */
+    /** The index entries that the next commit writes; null for none. */
     private final Map<Long, byte @Nullable []> given = new HashMap<>();
 
     private Mounted(int by) {
@@ -186,7 +186,7 @@ public final class MemoryDisk {
 
     @Override
     public void close() {
-      // Nobody else waits for it.
+      // No other thread waits for it.
     }
   }
 }

@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy that an earlier process left on disk.
+ * A replica that an earlier process left on disk.
  *
- * @param replica under which it writes; null where it has not written
- * @param sessions what they did to it, and may ask for again
- * @param loaded told which copy it is from now on, from any thread, before that changes
+ * @param replica the id under which it writes; null before its first write
+ * @param sessions the results that clients may request again
+ * @param loaded receives the replica in memory, on any thread, before its first change
  */
 public record SavedCrdt(
     CrdtKey key,

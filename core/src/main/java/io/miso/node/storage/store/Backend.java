@@ -46,7 +46,7 @@ interface Backend extends AutoCloseable {
   /** Returns a small backend of the same kind that shares nothing with this one. */
   Backend independent();
 
-  /** Frees what the databases shared. They must be closed. */
+  /** Frees the resources that the databases shared. They must be closed. */
   @Override
   void close();
 }

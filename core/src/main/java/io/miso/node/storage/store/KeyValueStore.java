@@ -50,7 +50,7 @@ public interface KeyValueStore extends AutoCloseable {
   void write(Batch batch) throws IOException;
 
   /**
-   * Checks all data and removes what is unreadable, keeping damaged files aside. Takes time in proportion to the size of the store; other calls may
+   * Checks all data and removes unreadable entries. Keeps the damaged files in a separate directory. Takes time in proportion to the size of the store; other calls may
    * wait meanwhile. It can be killed or repeated at any point.
    *
    * @return the new value of {@link #loss}

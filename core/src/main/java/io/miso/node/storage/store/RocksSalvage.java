@@ -20,7 +20,7 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
 /**
- * Extracts what is readable from a damaged RocksDB.
+ * Extracts the readable entries from a damaged RocksDB.
  *
  * <p>RocksDB's merged iterator stops at the first bad block of any table. So each table is read on its own, only to find keys, and a point lookup then
  * gives each key's current value. A lookup fails only if a damaged block may hold a newer version. The key then keeps the newest readable version, and
@@ -153,7 +153,7 @@ final class RocksSalvage {
     }
   }
 
-  /** Reads what recovery replayed from the write-ahead log, which is newer than every table. */
+  /** Reads the entries that recovery replayed from the write-ahead log, which are newer than every table. */
   private void readLog(RocksDatabase database) throws IOException {
     try (ReadOptions inMemory = new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER);
         RocksIterator entries = database.db().newIterator(inMemory)) {
