@@ -2,10 +2,11 @@ package io.miso.node.storage.store;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.JarURLConnection;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,18 +45,19 @@ final class RocksLibrary {
     return Optional.of(String.join("; ", failures.stream().distinct().toList()));
   }
 
+  /** Does not use the class's code source, because an AOT cache keeps the path that the jar had when the cache was created. */
   private static boolean loadInstalled(List<String> failures) {
-    CodeSource jar = RocksDB.class.getProtectionDomain().getCodeSource();
-    if (jar == null
-        || jar.getLocation() == null
-        || !jar.getLocation().getProtocol().equals("file")) {
-      return false;
-    }
+    URL member = RocksDB.class.getResource("RocksDB.class");
     try {
-      Path directory = Path.of(jar.getLocation().toURI()).resolveSibling("native");
+      if (member == null
+          || !(member.openConnection() instanceof JarURLConnection jar)
+          || !jar.getJarFileURL().getProtocol().equals("file")) {
+        return false;
+      }
+      Path directory = Path.of(jar.getJarFileURL().toURI()).resolveSibling("native");
       return Files.exists(directory.resolve(fileName())) && loadFrom(directory, failures);
-    } catch (URISyntaxException | IllegalArgumentException e) {
-      failures.add("cannot locate " + jar.getLocation());
+    } catch (IOException | URISyntaxException | IllegalArgumentException e) {
+      failures.add("cannot locate " + member);
       return false;
     }
   }
