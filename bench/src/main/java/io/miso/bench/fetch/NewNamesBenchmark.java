@@ -77,6 +77,10 @@ public final class NewNamesBenchmark {
       } finally {
         signal("CONT", peer);
       }
+      if (waits[round] == 0) {
+        throw new IllegalStateException(
+            "no call waited, so the node does not treat its peer as near");
+      }
       miso.statefulObject("frozen").sync(Duration.ofMinutes(1));
     }
     report.atMost(

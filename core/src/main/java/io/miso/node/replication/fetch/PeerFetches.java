@@ -204,7 +204,7 @@ public final class PeerFetches {
   private void answered(FetchAnswer answer, long nowMs) {
     target.silent = false;
     open.answered(answer).ifPresent(atMs -> distance.add(nowMs - atMs, nowMs));
-    target.near = distance.isNear(nowMs);
+    target.near = distance.isNear();
     flush(nowMs);
     if (distance.isUndecided(nowMs)) {
       probe(nowMs);

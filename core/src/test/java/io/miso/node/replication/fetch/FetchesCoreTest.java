@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -303,22 +304,47 @@ final class FetchesCoreTest {
   }
 
   @Test
-  void busyPeer_staysNear_whileOneRoundTripPerWindowIsQuick() {
+  void verySlowPeer_isFar_unlessOneRoundTripPerWindowIsQuick() {
     Distance distance = new Distance(Duration.ofMillis(5));
     for (int i = 0; i < 8; i++) {
-      assertThat(distance.isNear(0)).isTrue();
+      assertThat(distance.isNear()).isTrue();
       distance.add(50, 0);
     }
-    assertThat(distance.isNear(0)).isFalse();
+    assertThat(distance.isNear()).isFalse();
 
     distance.add(4, 1_000);
     assertThat(distance.isProbeDue(1_000 + Distance.IDLE_PROBE_MS - 1)).isFalse();
     for (int i = 0; i < 1_000; i++) {
-      distance.add(50, 2_000);
+      distance.add(50, Distance.WINDOW_MS);
     }
+    assertThat(distance.isNear()).isTrue();
 
-    assertThat(distance.isNear(Distance.WINDOW_MS)).isTrue();
-    assertThat(distance.isNear(1_000 + Distance.WINDOW_MS)).isFalse();
+    distance.add(50, 1_000 + Distance.WINDOW_MS);
+    assertThat(distance.isNear()).isFalse();
+  }
+
+  @Test
+  void slowRoundTrips_showDistanceIfSteady_andLoadIfTheyVary() {
+    assertThat(measured(i -> 10 + i % 3).isNear()).as("10 ms away").isFalse();
+    assertThat(measured(i -> 50 + 7 * i % 90).isNear())
+        .as("50 ms away and busy")
+        .isFalse();
+    assertThat(measured(i -> 12 + 7 * i % 30).isNear()).as("a busy neighbour").isTrue();
+    assertThat(measured(i -> i == 0 ? 1 : 10).isNear())
+        .as("a neighbour under constant load")
+        .isTrue();
+    assertThat(measured(i -> 12 + 7 * i % 30).isUndecided(200_000))
+        .as("probes without a pause")
+        .isFalse();
+  }
+
+  /** Measures one round trip per second for 200 s. */
+  private static Distance measured(IntUnaryOperator roundTripMs) {
+    Distance distance = new Distance(Duration.ofMillis(5));
+    for (int i = 0; i < 200; i++) {
+      distance.add(roundTripMs.applyAsInt(i), 1_000L * i);
+    }
+    return distance;
   }
 
   private static boolean isAsked(Remote remote, String name) {
