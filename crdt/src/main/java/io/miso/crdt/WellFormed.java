@@ -9,12 +9,13 @@ final class WellFormed {
    * @throws IllegalArgumentException if a surrogate stands alone
    */
   static void require(String text) {
-    // The JIT compiler removes this simple loop for Latin-1 strings, but not the second one.
+    // The JIT compiler removes the first loop for Latin-1 strings, if its bound is a local.
+    int length = text.length();
     int plain = 0;
-    while (plain < text.length() && text.charAt(plain) < Character.MIN_SURROGATE) {
+    while (plain < length && text.charAt(plain) < Character.MIN_SURROGATE) {
       plain++;
     }
-    for (int i = plain; i < text.length(); i++) {
+    for (int i = plain; i < length; i++) {
       if (Character.isSurrogate(text.charAt(i))) {
         if (!Character.isSupplementaryCodePoint(text.codePointAt(i))) {
           throw new IllegalArgumentException("the string has a lone surrogate at index " + i);

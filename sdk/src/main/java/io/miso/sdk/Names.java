@@ -27,12 +27,13 @@ public final class Names {
    * @throws MisoException.InvalidRequest if the string contains a lone surrogate
    */
   public static String requireWellFormed(String field, String text) {
-    // The JIT compiler removes this simple loop for Latin-1 strings, but not the second one.
+    // The JIT compiler removes the first loop for Latin-1 strings, if its bound is a local.
+    int length = text.length();
     int plain = 0;
-    while (plain < text.length() && text.charAt(plain) < Character.MIN_SURROGATE) {
+    while (plain < length && text.charAt(plain) < Character.MIN_SURROGATE) {
       plain++;
     }
-    for (int i = plain; i < text.length(); i++) {
+    for (int i = plain; i < length; i++) {
       if (Character.isSurrogate(text.charAt(i)) && !isPaired(text, i)) {
         throw new MisoException.InvalidRequest(
             field, field + ": contains a lone surrogate, which cannot be encoded as UTF-8");
