@@ -96,8 +96,6 @@
     <!-- Sources of miso-testing. Upstream modules cannot depend on that artifact, so they compile these with their tests. -->
     <simulated.cluster>${project.basedir}/../testing/src/cluster/java</simulated.cluster>
     <simulated.disk>${project.basedir}/../testing/src/disk/java</simulated.disk>
-    <!-- Overridden by modules that hold generated sources alone. -->
-    <skip.lint>false</skip.lint>
     <!-- Set by JaCoCo where it runs; empty where it does not. -->
     <jacoco.args/>
     <!-- Test JVMs are too short-lived to win back what the optimizing compiler takes of two cores. -->
@@ -351,27 +349,12 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
-            <!-- For all modules here and in the profile launch alone: a module that appends to them brings back what launch leaves out. -->
+            <!-- Set only here and in the profiles: a module that appends to them brings back what the profile launch leaves out. -->
             <compilerArgs>
               <!-- Else the first text that is put together makes classes at run time, which a short function waits for. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>-Xlint:all,-processing,-classfile,-options</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -548,25 +531,63 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
+      <!-- The formatter check, Error Prone and NullAway, on main and test code. They make compiling several times slower, so they are off by default; .ci/run uses them. -->
+      <id>lint</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- What ./miso builds with: the same classes without lint and without tests, which the build for developers is there for. -->
       <id>launch</id>
       <properties>
         <skipTests>true</skipTests>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <plugins>
@@ -580,7 +601,6 @@
               <compilerArgs combine.self="override">
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
             <executions>
               <execution>
