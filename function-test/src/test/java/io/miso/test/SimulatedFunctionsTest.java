@@ -53,7 +53,7 @@ final class SimulatedFunctionsTest {
       cluster.pause(0);
       assertThatThrownBy(() -> here.add(1))
           .isInstanceOf(MisoException.Unconfirmed.class)
-          .hasStackTraceContaining("add on node-0 got no response in time");
+          .hasStackTraceContaining("change on node-0 got no response in time");
     }
   }
 
