@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -138,8 +139,12 @@ final class StorageFaultsIT {
   /** A value that was read is on disk, so later rounds must find it too. */
   private void check(Daemon daemon) {
     try (Miso miso = daemon.open(FUNCTION)) {
+      List<CompletableFuture<Long>> reads = new ArrayList<>();
       for (int number = 0; number < COUNTERS; number++) {
-        long value = counter(miso, number).getValue();
+        reads.add(counter(miso, number).getValueAsync().toCompletableFuture());
+      }
+      for (int number = 0; number < COUNTERS; number++) {
+        long value = reads.get(number).join();
         assertThat(value)
             .as("counter %d", number)
             .isBetween(acknowledged.get(number), possible.get(number));
