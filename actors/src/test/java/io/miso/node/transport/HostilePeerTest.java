@@ -53,7 +53,6 @@ final class HostilePeerTest {
         node-name = under-test
         grpc.port = 0
         discovery.methods = [config]
-        peers.handshake-timeout = 500 ms
         replication.max-frame-bytes = 1 MiB
         replication.pending-bytes = 256 KiB
         """));

@@ -100,7 +100,8 @@ final class RawPeer implements AutoCloseable {
   PeerFrame hear() throws Exception {
     byte[] message = received.poll(PATIENCE_S, TimeUnit.SECONDS);
     if (message == null) {
-      throw new AssertionError("the node says nothing");
+      throw new AssertionError(
+          ended.isDone() ? "the stream ended with " + ended.get() : "the node sent no frame");
     }
     return PeerFrame.parseFrom(message);
   }
