@@ -35,6 +35,7 @@ public enum CrdtType {
   /** A counter that never falls below 0. */
   BOUNDED_COUNTER(12, "BoundedCounter", BoundedCounter.empty());
 
+  private static final CrdtType[] ALL = values();
   private static final List<CrdtType> MAP_VALUES =
       Arrays.stream(values()).filter(CrdtType::isMapValue).toList();
 
@@ -98,7 +99,7 @@ public enum CrdtType {
    * @throws IllegalArgumentException if no type has that number
    */
   public static CrdtType ofNumber(int number) {
-    for (CrdtType type : values()) {
+    for (CrdtType type : ALL) {
       if (type.number == number) {
         return type;
       }

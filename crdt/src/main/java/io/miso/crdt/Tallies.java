@@ -53,6 +53,10 @@ abstract sealed class Tallies extends Store<Tallies> {
 
   private static Tallies of(
       Collection<CounterEntry> additions, Collection<CounterEntry> subtractions, WriteTimes times) {
+    if (additions.size() == 1 && subtractions.isEmpty() && times.isEmpty()) {
+      CounterEntry only = additions.iterator().next();
+      return entry(ADDED, only.replica(), only.total(), only.removed());
+    }
     SortedMap<ReplicaId, long[]> rows = new TreeMap<>();
     additions.forEach(entry -> put(rows, ADDED, entry));
     subtractions.forEach(entry -> put(rows, SUBTRACTED, entry));

@@ -51,6 +51,10 @@ public final class WriteTimes {
 
   /** Rebuilds the times from {@link #toMap()}. Ignores times that are not positive. */
   public static WriteTimes of(Map<ReplicaId, Long> times) {
+    if (times.size() == 1) {
+      Map.Entry<ReplicaId, Long> only = times.entrySet().iterator().next();
+      return NONE.with(only.getKey(), only.getValue());
+    }
     SortedMap<ReplicaId, Long> known = new TreeMap<>(times);
     known.values().removeIf(timeMs -> timeMs <= UNKNOWN);
     return of(
