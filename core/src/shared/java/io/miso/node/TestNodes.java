@@ -49,6 +49,7 @@ public final class TestNodes {
         true,
         true,
         false,
+        false,
         false);
   }
 

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,9 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
       this.interval = interval;
     }
   }
+
+  /** An exact timer cannot be cancelled, only ignored, so a long one would keep its message in memory. */
+  private static final Duration MAX_EXACT = Duration.ofMillis(500);
 
   private final ActorContext<M> context;
   private final ActorMailbox<M> self;
@@ -163,25 +168,36 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   }
 
   private void start(Timer<M> timer, Duration delay) {
+    register(timer);
+    schedule(timer, delay);
+  }
+
+  private void register(Timer<M> timer) {
     cancel(timer.name);
     if (timers == null) {
       timers = new HashMap<>(2);
     }
     timers.put(timer.name, timer);
-    schedule(timer, delay);
   }
 
   private void schedule(Timer<M> timer, Duration delay) {
     timer.next = context.scheduleOnce(delay, self.actor().unsafeUpcast(), timer);
   }
 
-  /** Akka's scheduler takes a timer just after a tick, and counts its delay from the next one. */
+  /** Akka's scheduler rounds a delay up to its tick and counts from the next one, so short delays use the JDK's. */
   @Override
-  public int lagMs() {
-    return context.getSystem().classicSystem().scheduler()
-            instanceof LightArrayRevolverScheduler wheel
-        ? (int) wheel.TickDuration().toMillis()
-        : 0;
+  public void tellAfterExactly(Object name, Duration delay, M message) {
+    Timer<M> timer = new Timer<>(name, message, null);
+    if (delay.compareTo(MAX_EXACT) > 0
+        || !(context.getSystem().classicSystem().scheduler()
+            instanceof LightArrayRevolverScheduler)) {
+      start(timer, delay);
+      return;
+    }
+    register(timer);
+    Mailbox<Object> own = new ActorMailbox<>(self.actor().unsafeUpcast(), self.stopped());
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(() -> own.tell(timer));
   }
 
   @Override

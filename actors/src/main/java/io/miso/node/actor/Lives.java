@@ -20,7 +20,6 @@ import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -141,7 +140,7 @@ public final class Lives implements Present {
       Delta delta = new Delta(state, life.node().clock().steadyMillis(), Versions.UNKNOWN);
       life.node()
           .durability()
-          .whenSaved(() -> life.node().replication().publish(Map.of(key, delta)));
+          .whenSaved(() -> life.node().replication().publishImported(key, delta));
     }
   }
 }

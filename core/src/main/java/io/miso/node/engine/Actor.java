@@ -62,10 +62,7 @@ final class Actor implements Core<Runnable> {
       tell(task);
       return;
     }
-    withRunner(own -> {
-      int lagMs = own.lagMs();
-      own.tellAfter(timer, delay.toMillis() < 2L * lagMs ? delay : delay.minusMillis(lagMs), task);
-    });
+    withRunner(own -> own.tellAfterExactly(timer, delay, task));
   }
 
   void tellEvery(Object timer, Duration interval, Runnable task) {

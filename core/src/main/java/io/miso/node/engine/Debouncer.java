@@ -3,16 +3,15 @@ package io.miso.node.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Additions;
 import io.miso.node.engine.table.Replication;
-import io.miso.node.operation.CrdtKey;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Debouncer {
 
-  /** The joined local changes of one replica. */
+  /** The joined local changes of one replica. Once it is taken from the replica, it belongs to the thread that publishes it. */
   static final class Pending {
     private final Debouncer debouncer;
+    private final Replica replica;
     private final long sinceMs;
     private int index;
+    private boolean joinsPrevious;
 
     /** The join of the deltas before {@link #additions}; null if there are none. */
     private @Nullable Crdt<?> delta;
@@ -39,7 +40,8 @@ final class Debouncer {
     /** The version before the first of these additions. */
     private long beforeAdditions;
 
-    private Pending(Debouncer debouncer) {
+    private Pending(Debouncer debouncer, Replica replica) {
+      this.replica = replica;
       this.debouncer = debouncer;
       this.sinceMs = debouncer.shard.clock.steadyMillis();
       this.index = debouncer.waiting.size();
@@ -74,8 +76,9 @@ final class Debouncer {
     }
   }
 
-  /** The deltas that reach peers in one frame. */
-  private record Parcel(List<Replica> replicas, List<Delta> deltas) {}
+  /** Receives the prefetched values, so that the compiler cannot remove the loads. */
+  @SuppressWarnings("UnusedVariable")
+  private static long sink;
 
   private final Shard shard;
   private final Actor actor;
@@ -89,7 +92,7 @@ final class Debouncer {
     this.actor = actor;
     this.interval = interval;
     this.whenEmpty = whenEmpty;
-    actor.tellAfter(this, interval, () -> send(shard, List.copyOf(waiting)));
+    actor.tellAfter(this, interval, this::expire);
   }
 
   Duration interval() {
@@ -98,7 +101,7 @@ final class Debouncer {
 
   /** Queues a replica. The caller must add a change to its {@link Replica#pending}. */
   void add(Replica replica) {
-    replica.pending = new Pending(this);
+    replica.pending = new Pending(this, replica);
     replica.object.unsent++;
     waiting.add(replica);
   }
@@ -108,38 +111,44 @@ final class Debouncer {
    * not see a change that a crash could undo: this node would then reuse its dots.
    */
   static void send(Shard shard, List<Replica> replicas) {
-    List<Parcel> parcels = new ArrayList<>(replicas.size());
+    List<Pending> changes = new ArrayList<>(replicas.size());
     List<Replica> tombstones = new ArrayList<>();
     for (Replica replica : replicas) {
       if (replica.pending != null) {
-        List<Replica> together = replica.object.takeJointChanges(replica);
-        List<Delta> deltas = new ArrayList<>(together.size());
-        for (Replica each : together) {
-          deltas.add(take(each));
-          if (each.isTombstone()) {
+        boolean joinsPrevious = false;
+        for (Replica each : replica.object.takeJointChanges(replica)) {
+          Pending taken = take(each);
+          taken.joinsPrevious = joinsPrevious;
+          changes.add(taken);
+          joinsPrevious = true;
+          if (each.state() == LifeCycle.TOMBSTONE || (each.actor != null && each.isTombstone())) {
             tombstones.add(each);
           }
         }
-        parcels.add(new Parcel(together, deltas));
       }
     }
-    if (parcels.isEmpty()) {
+    if (changes.isEmpty()) {
       return;
     }
     shard.scope.durability().whenSaved(() -> {
-      parcels.forEach(parcel -> publish(shard.scope.replication(), parcel));
+      publish(shard.scope.replication(), changes);
       if (!tombstones.isEmpty()) {
         shard.tell(() -> tombstones.forEach(each -> each.object.reconsider(each)));
       }
     });
   }
 
-  private static Delta take(Replica replica) {
+  private void expire() {
+    send(shard, List.copyOf(waiting));
+    shard.scope.durability().commitEvery(interval);
+  }
+
+  private static Pending take(Replica replica) {
     Pending pending = requireNonNull(replica.pending);
     pending.debouncer.remove(pending.index);
     replica.pending = null;
     replica.object.unsent--;
-    return pending.toDelta();
+    return pending;
   }
 
   private void remove(int index) {
@@ -153,23 +162,42 @@ final class Debouncer {
     }
   }
 
-  /** Runs on any thread. */
-  private static void publish(Replication replication, Parcel parcel) {
-    if (parcel.replicas().size() == 1) {
-      Replica only = parcel.replicas().get(0);
-      if (!only.withholdIfOnlyHere()) {
-        replication.publish(Map.of(only.key(), parcel.deltas().get(0)));
+  /** Runs on any thread. Building the deltas only now spares the event loop, and they become garbage at once. */
+  private static void publish(Replication replication, List<Pending> changes) {
+    List<LocalChange> needed = new ArrayList<>(changes.size());
+    boolean hasPrevious = false;
+    for (int i = 0; i < changes.size(); i++) {
+      if (i % Prefetcher.MAX_BATCH == 0) {
+        prefetch(changes.subList(i, Math.min(changes.size(), i + Prefetcher.MAX_BATCH)));
       }
-      return;
-    }
-    Map<CrdtKey, Delta> deltas = new LinkedHashMap<>();
-    for (int i = 0; i < parcel.replicas().size(); i++) {
-      if (!parcel.replicas().get(i).withholdIfOnlyHere()) {
-        deltas.put(parcel.replicas().get(i).key(), parcel.deltas().get(i));
+      Pending change = changes.get(i);
+      hasPrevious &= change.joinsPrevious;
+      if (!change.replica.withholdIfOnlyHere()) {
+        needed.add(new LocalChange(change.replica, change.toDelta(), hasPrevious));
+        hasPrevious = true;
       }
     }
-    if (!deltas.isEmpty()) {
-      replication.publish(deltas);
+    if (!needed.isEmpty()) {
+      replication.publish(needed);
     }
+  }
+
+  /** Loads what a log record is made of into the CPU's cache; see {@link Prefetcher}. */
+  private static void prefetch(List<Pending> group) {
+    long sum = 0;
+    for (Pending each : group) {
+      sum += each.replica.published().version() + each.replica.durable().version();
+    }
+    for (Pending each : group) {
+      sum += each.replica.key().name().length();
+    }
+    for (Pending each : group) {
+      sum += each.additions == null ? 0 : each.additions.weight();
+    }
+    for (Pending each : group) {
+      ReplicaId writer = each.replica.published().replica();
+      sum += writer == null ? 0 : writer.birth();
+    }
+    sink = sum;
   }
 }

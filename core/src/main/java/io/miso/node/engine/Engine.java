@@ -409,15 +409,15 @@ public final class Engine {
 
   /** Joins states that this node does not acknowledge. */
   public void join(Collection<Incoming> states, Runnable joined) {
-    join(states, damaged -> {}, joined);
+    join(states, JoinReport.NONE, joined);
   }
 
   /**
    * Joins the states of one frame. A transaction sees all or none of those for its object.
    *
-   * @param rejected receives, on any event loop and before {@code joined} runs, the key of each state that was not joined because its name is damaged
+   * @param report is complete before {@code joined} runs
    */
-  public void join(Collection<Incoming> states, Consumer<CrdtKey> rejected, Runnable joined) {
+  public void join(Collection<Incoming> states, JoinReport report, Runnable joined) {
     Map<ObjectKey, List<Incoming>> byObject = new LinkedHashMap<>();
     for (Incoming state : states) {
       byObject
@@ -426,7 +426,7 @@ public final class Engine {
     }
     Runnable next = countdown(byObject.size() + 1, joined);
     byObject.forEach(
-        (key, ofObject) -> onObject(key, object -> object.join(ofObject, rejected, next)));
+        (key, ofObject) -> onObject(key, object -> object.join(ofObject, report, next)));
     next.run();
   }
 

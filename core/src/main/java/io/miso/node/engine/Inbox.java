@@ -96,7 +96,7 @@ final class Inbox {
       if (entry instanceof Request.OnCrdt request) {
         ObjectCore object = shard.find(request.key().object());
         if (object != null && object.actor() == null) {
-          shard.prefetcher.add(object, request);
+          shard.prefetcher.add(object, request.hash());
         }
       }
     }

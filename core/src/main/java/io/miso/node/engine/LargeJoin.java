@@ -2,7 +2,6 @@ package io.miso.node.engine;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DotRange;
-import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake.Incoming;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +49,8 @@ final class LargeJoin {
       ObjectCore object, List<Incoming> states, Consumer<List<LargeJoin>> action, int attempts) {
     List<LargeJoin> joins = new ArrayList<>(0);
     for (Incoming theirs : states) {
-      Replica replica = object.find(theirs.key());
-      if (replica != null && isLarge(replica.published(), theirs.state())) {
+      Replica replica = isLarge(theirs.state()) ? object.find(theirs.key()) : null;
+      if (replica != null && replica.published().weight() > MAX_WEIGHT_ON_LOOP) {
         joins.add(new LargeJoin(replica, theirs));
       }
     }
@@ -74,10 +73,7 @@ final class LargeJoin {
     });
   }
 
-  private static boolean isLarge(Published ours, Crdt<?> theirs) {
-    if (ours.weight() <= MAX_WEIGHT_ON_LOOP) {
-      return false;
-    }
+  private static boolean isLarge(Crdt<?> theirs) {
     if (theirs.weight() > MAX_WEIGHT_ON_LOOP) {
       return true;
     }

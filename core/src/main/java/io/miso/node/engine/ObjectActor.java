@@ -63,7 +63,7 @@ final class ObjectActor {
       Iterator<Request> requests = queued.iterator();
       for (int i = 0; i < count; i++) {
         if (requests.next() instanceof Request.OnCrdt request) {
-          shard.prefetcher.add(object, request);
+          shard.prefetcher.add(object, request.hash());
         }
       }
       shard.prefetcher.prefetch();

@@ -181,32 +181,43 @@ final class ObjectCore {
   }
 
   /** Joins states of a peer. No transaction sees only some of them. The callbacks are those of {@link Engine#join}. */
-  void join(List<Incoming> states, Consumer<CrdtKey> rejected, Runnable joined) {
+  void join(List<Incoming> states, JoinReport report, Runnable joined) {
     Consumer<List<LargeJoin>> joinAll = prepared -> {
       boolean all = true;
       for (Incoming state : states) {
-        all &= joinNow(state, prepared, rejected);
+        all &= joinNow(state, prepared, report);
       }
       if (all) {
         joined.run();
       }
     };
+    prefetch(states);
     whenLoaded(
         states.stream().map(state -> state.key().name()).toList(),
         () -> LargeJoin.prepare(this, states, joinAll));
   }
 
-  private boolean joinNow(Incoming theirs, List<LargeJoin> prepared, Consumer<CrdtKey> rejected) {
+  private void prefetch(List<Incoming> states) {
+    for (int i = 0; i < states.size(); i++) {
+      shard().prefetcher.add(this, ObjectReplicas.hash(states.get(i).key()));
+      if ((i + 1) % Prefetcher.MAX_BATCH == 0) {
+        shard().prefetcher.prefetch();
+      }
+    }
+    shard().prefetcher.prefetch();
+  }
+
+  private boolean joinNow(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
     StoredName damaged = backlog == null ? null : backlog.damaged(theirs.key().name());
     if (damaged == null) {
-      return joinIntact(theirs, prepared);
+      return joinIntact(theirs, prepared, report);
     }
     // A delta is not the value, so only a full state repairs the replica.
     boolean[] joined = {true};
     if (theirs.isFull() && damaged.keys().contains(theirs.key())) {
-      replaceDamaged(theirs.key().name(), () -> joined[0] = joinIntact(theirs, prepared));
+      replaceDamaged(theirs.key().name(), () -> joined[0] = joinIntact(theirs, prepared, report));
     } else {
-      rejected.accept(theirs.key());
+      report.damaged().accept(theirs.key());
     }
     return joined[0];
   }
@@ -242,15 +253,19 @@ final class ObjectCore {
     }
   }
 
-  private boolean joinIntact(Incoming theirs, List<LargeJoin> prepared) {
+  private boolean joinIntact(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
     CrdtKey crdt = theirs.key();
     Replica known = find(crdt);
     if ((known == null || known.state() == LifeCycle.ABSENT) && isObsolete(theirs)) {
       return true;
     }
-    Replica replica = obtain(crdt, isFetched(crdt.name()));
+    Replica replica = known == null ? obtain(crdt, isFetched(crdt.name())) : known;
+    replica.enterCurrentEra();
     try {
       replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
+      if (replica.isTombstone()) {
+        report.tombstone().accept(theirs);
+      }
       return true;
     } catch (RuntimeException bug) {
       failed(replica, bug);
@@ -269,7 +284,7 @@ final class ObjectCore {
 
   /** Runs an action once the replicas of the names are in memory. */
   void whenLoaded(List<String> names, Runnable action) {
-    if (names.size() == 1 && !isPinned(names.get(0)) && !Backlog.isOffHeap(this, names.get(0))) {
+    if (names.stream().noneMatch(name -> isPinned(name) || Backlog.isOffHeap(this, name))) {
       action.run();
     } else {
       backlog().whenLoaded(names, action);

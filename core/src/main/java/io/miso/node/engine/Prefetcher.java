@@ -31,11 +31,11 @@ final class Prefetcher {
   private final int[] hashes = new int[MAX_BATCH];
   private int size;
 
-  /** Adds a request to the next batch, of at most {@link #MAX_BATCH}. */
-  void add(ObjectCore object, Request.OnCrdt request) {
-    if (size == 0 || hashes[size - 1] != request.hash()) {
+  /** Adds a name, by its {@link ObjectReplicas#hash}, to the next batch of at most {@link #MAX_BATCH}. */
+  void add(ObjectCore object, int hash) {
+    if (size == 0 || hashes[size - 1] != hash) {
       objects[size] = object.replicas;
-      hashes[size++] = request.hash();
+      hashes[size++] = hash;
     }
   }
 

@@ -71,7 +71,8 @@ public final class Handshake {
             .setKnowsFieldEnds(true)
             .setReadsShortAddresses(true)
             .setKnowsWriteTimes(true)
-            .setBatchesFetches(true))
+            .setBatchesFetches(true)
+            .setReadsEncodedStates(true))
         .build();
   }
 
@@ -172,7 +173,8 @@ public final class Handshake {
             hello.getKnowsFieldEnds(),
             hello.getReadsShortAddresses(),
             hello.getKnowsWriteTimes(),
-            hello.getBatchesFetches()),
+            hello.getBatchesFetches(),
+            hello.getReadsEncodedStates()),
         hello.getStream(),
         hello.getProcess());
   }

@@ -19,9 +19,9 @@ public interface Runner<M> extends Mailbox<M> {
   /** Tells it the same again and again, each time so long after the time before. */
   void tellEvery(Object timer, Duration interval, M message);
 
-  /** By how much timers are late at least, as a rule. */
-  default int lagMs() {
-    return 0;
+  /** Like {@link #tellAfter}, whose message may come 20 ms late. This one is late by about a millisecond, and costs more. */
+  default void tellAfterExactly(Object timer, Duration delay, M message) {
+    tellAfter(timer, delay, message);
   }
 
   /** From now on nothing comes of the timer. */

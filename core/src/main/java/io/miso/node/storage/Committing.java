@@ -89,7 +89,14 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
 
   @Override
   public void now() {
-    runner.tell(Committing::commitNow);
+    runner.tell(own -> own.commitNow(gapMs));
+  }
+
+  @Override
+  public void every(Duration shorter) {
+    if (shorter.toMillis() < gapMs) {
+      runner.tell(own -> own.commitNow(shorter.toMillis()));
+    }
   }
 
   @Override
@@ -97,8 +104,8 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     runner.tell(Committing::startMaintenance);
   }
 
-  private void commitNow() {
-    long waitMs = begunMs + gapMs - clock.steadyMillis();
+  private void commitNow(long minGapMs) {
+    long waitMs = begunMs + minGapMs - clock.steadyMillis();
     if (failing) {
       return;
     }

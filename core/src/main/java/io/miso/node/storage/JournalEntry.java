@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of one commit. An entry has one section per life and function, and each section can
- * be decoded alone.
+ * be decoded alone. The replication log uses the same format, so a change to it also changes the protocol.
  *
  * <pre>
  * section: life, function, length, records
  * record:  object index (and the id, if the index is new), type and kind, name, {@link ReplicaCodec body}
  * </pre>
  */
-final class JournalEntry {
+public final class JournalEntry {
 
   /** How a record changes its replica. Only deltas are joins, so records must be replayed in order. */
   enum Kind {
@@ -47,6 +47,11 @@ final class JournalEntry {
     /** Receives one record. A removal has no body. */
     void record(long life, CrdtKey key, Kind kind, ReplicaCodec.@Nullable Body body)
         throws IOException;
+  }
+
+  /** Receives the records of {@link #addForPeers}. */
+  public interface PeerVisitor {
+    void record(CrdtKey key, Crdt<?> state, boolean isFull) throws IOException;
   }
 
   private static final int KIND_BITS = 2;
@@ -93,6 +98,11 @@ final class JournalEntry {
     deltas += kind == Kind.DELTA ? 1 : 0;
   }
 
+  /** Adds a record without the parts that concern only this node. */
+  public void addForPeers(CrdtKey key, Crdt<?> state, boolean isFull) {
+    add(0, key, isFull ? Kind.STATE : Kind.DELTA, state, null, List.of());
+  }
+
   private Section begin(long life, CrdtKey key, Kind kind) {
     String function = key.object().function();
     Section section = current;
@@ -112,7 +122,7 @@ final class JournalEntry {
     return section;
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     RecordBuffer out = new RecordBuffer(0);
     for (Section section : sections.values()) {
       out.putVarint(section.id.life())
@@ -130,6 +140,27 @@ final class JournalEntry {
       int outerLimit = in.pushLimit(in.readRawVarint32());
       decodeSection(id, in, visitor);
       in.popLimit(outerLimit);
+    }
+  }
+
+  /** Decodes an entry from a peer, which no checksum vouches for. */
+  public static void decodeForPeers(byte[] entry, PeerVisitor visitor) throws IOException {
+    try {
+      decode(entry, (life, key, kind, body) -> {
+        if (body == null || body.state() == null) {
+          throw new IOException("a record has no state");
+        }
+        if (key.object().function().isEmpty() || key.object().objectId().isEmpty()) {
+          throw new IOException("a record has no function or object id");
+        }
+        Crdt<?> state = body.state().get();
+        if (state.type() != key.type()) {
+          throw new IOException("a record has a state of another type");
+        }
+        visitor.record(key, state, kind == Kind.STATE);
+      });
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new IOException("a record is invalid: " + e.getMessage(), e);
     }
   }
 

@@ -13,6 +13,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +121,11 @@ final class LifeStorage implements Durability {
   @Override
   public void whenSaved(Runnable action) {
     storage.whenSaved(action);
+  }
+
+  @Override
+  public void commitEvery(Duration interval) {
+    storage.commitEvery(interval);
   }
 
   @Override

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -172,7 +171,10 @@ final class ReplicaCodec {
       NodeId node = nodes.get(reference - 1);
       lastReplica = new ReplicaId(node.high(), node.low(), in.readRawVarint64());
     }
-    return Objects.requireNonNull(lastReplica);
+    if (lastReplica == null) {
+      throw new IOException("the first replica id refers to a previous one");
+    }
+    return lastReplica;
   }
 
   private static List<SessionRecords.Saved> readSessions(CodedInputStream in) throws IOException {

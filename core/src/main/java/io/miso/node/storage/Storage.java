@@ -17,6 +17,7 @@ import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Snapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +47,9 @@ public final class Storage implements AutoCloseable {
 
     /** Commits without delay, because something waits for it. */
     void now();
+
+    /** Like {@link #now}, if commits are further apart than an interval. */
+    default void every(Duration interval) {}
 
     /** Has only {@link #maintain} called. */
     void maintain();
@@ -401,6 +405,13 @@ public final class Storage implements AutoCloseable {
   void whenSaved(Runnable action) {
     waiters.whenSaved(action);
     commitNow(waiters.stopExpecting());
+  }
+
+  void commitEvery(Duration interval) {
+    Committer current = committer;
+    if (current != null) {
+      current.every(interval);
+    }
   }
 
   void whenSafe(Consumer<Boolean> action) {

@@ -5,7 +5,6 @@ import static io.miso.node.engine.TestEngine.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.PNCounter;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.engine.table.Intake;
@@ -109,12 +108,7 @@ final class LoadLimitsCoreTest {
 
   private List<Intake.Incoming> takenOfPeer() {
     return new Intake(node.objects.table(), node.time.heap)
-        .take(
-            io.miso.grpc.replication.v1.Batch.newBuilder()
-                .addUpdates(CrdtUpdate.getDefaultInstance())
-                .build(),
-            List.of(new Intake.Incoming(LAST, PNCounter.empty())),
-            key -> false)
+        .take(List.of(new Intake.Incoming(LAST, PNCounter.empty())), key -> false)
         .states();
   }
 

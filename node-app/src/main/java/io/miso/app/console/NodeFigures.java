@@ -82,6 +82,7 @@ record NodeFigures(StatusResponse status, History history) {
     members.put("silentMs", peer.getSilentMs());
     members.put("full", peer.getFull());
     members.put("waiting", peer.getUnacknowledged());
+    members.put("bulkTransfers", StatusPage.bulkTransfers(peer));
     members.put("withheld", peer.getWithheld());
     members.put("oldestMs", peer.getOldestUnacknowledgedMs());
     members.put("changes", peer.getLag().getCount());

@@ -88,6 +88,7 @@ record StatusObject(StatusResponse status) {
     members.put("longestMs", lagMs < 0 ? null : peer.getLag().getMaxMs());
     members.put("unacknowledged", peer.getUnacknowledged());
     members.put("oldestMs", peer.getOldestUnacknowledgedMs());
+    members.put("bulkTransfers", StatusPage.bulkTransfers(peer));
     return members;
   }
 

@@ -2,6 +2,7 @@ package io.miso.app.status;
 
 import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.Table;
+import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LagBucket;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,9 @@ public record StatusPage(StatusResponse status) {
     lines.add("");
     section(lines, "functions", functions());
     section(lines, "peers", peers());
+    if (!bulkTransfers().isEmpty()) {
+      section(lines, "bulk transfers", bulkTransfers());
+    }
     section(lines, "refused by limits", limits());
     if (status.getSecurity().getUnprovenCount() > 0) {
       section(lines, "served without authentication", unproven());
@@ -181,6 +186,36 @@ public record StatusPage(StatusResponse status) {
           peer.getLag().getCount() == 0 ? "-" : time(peer.getLag().getMaxMs()),
           peer.getUnacknowledged(),
           peer.getOldestUnacknowledgedMs() == 0 ? "-" : time(peer.getOldestUnacknowledgedMs()));
+    }
+    return table;
+  }
+
+  /** Returns a peer's bulk transfers as the members of JSON objects. */
+  public static List<Map<String, Object>> bulkTransfers(PeerStatus peer) {
+    List<Map<String, Object>> transfers = new ArrayList<>();
+    for (BulkTransfer transfer : peer.getBulkTransfersList()) {
+      Map<String, Object> members = new LinkedHashMap<>();
+      members.put("function", transfer.getFunction());
+      members.put("incoming", transfer.getIncoming());
+      members.put("done", transfer.getDone());
+      members.put("total", transfer.getTotal());
+      transfers.add(members);
+    }
+    return transfers;
+  }
+
+  private Table bulkTransfers() {
+    Table table = new Table("FUNCTION", "DIRECTION", "PEER", ">CRDTS", ">OF ABOUT", ">PROGRESS");
+    for (PeerStatus peer : status.getPeersList()) {
+      for (BulkTransfer transfer : peer.getBulkTransfersList()) {
+        table.row(
+            transfer.getFunction(),
+            transfer.getIncoming() ? "from" : "to",
+            peer.getNode().getName(),
+            transfer.getDone(),
+            transfer.getTotal(),
+            100 * transfer.getDone() / Math.max(1, transfer.getTotal()) + " %");
+      }
     }
     return table;
   }

@@ -26,6 +26,13 @@ function back(absence, data, startedAt) {
     `Reconnected at ${time(startedAt + absence.untilMs)} after ${duration(absence.untilMs - absence.fromMs)} offline. `, has);
 }
 
+function catchUp(node, transfer) {
+  const percent = Math.floor((100 * transfer.done) / Math.max(1, transfer.total));
+  const head = transfer.incoming ? ['This node is catching up from ', peer(node)] : [peer(node), ' is catching up'];
+  return notice('warning', head,
+    'Function ', text(transfer.function), `: ${count(transfer.done)} of about ${several(transfer.total, 'value')} (${percent} %).`);
+}
+
 // What this node knows: its own changes, and whether it hears the others.
 function overall(data) {
   const reached = data.peers.filter((node) => node.state === 'reachable');
@@ -69,7 +76,10 @@ export function verdict(data, startedAt) {
   if (data.cutOff > MOST) {
     notices.push(notice('bad', [`${count(data.cutOff - MOST)} more are unreachable`], 'They are listed first in the table of nodes.'));
   }
-  notices.push(overall(data));
+  const transfers = data.peers
+    .filter((node) => node.state === 'reachable')
+    .flatMap((node) => (node.bulkTransfers ?? []).map((transfer) => catchUp(node, transfer)));
+  notices.push(...(transfers.length > 0 ? transfers.slice(0, MOST) : [overall(data)]));
   const isAway = (absence) => away.some((node) => node.name === absence.name && node.address === absence.address);
   notices.push(...data.absences
     .filter((absence) => data.uptimeMs - absence.untilMs < TOLD_MS && !isAway(absence))

@@ -2,6 +2,7 @@ package io.miso.app.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.FunctionTraffic;
 import io.miso.grpc.node.v1.LagBucket;
@@ -24,6 +25,24 @@ final class StatusPageTest {
         .addTraffic(
             FunctionTraffic.newBuilder().setFunction("f").setStatesSent(sent).setStatesReceived(1))
         .build();
+  }
+
+  @Test
+  void page_showsBulkTransfers_onlyWhileTheyRun() {
+    BulkTransfer.Builder transfer = BulkTransfer.newBuilder()
+        .setFunction("f")
+        .setIncoming(true)
+        .setDone(250)
+        .setTotal(1_000);
+    StatusResponse idle =
+        StatusResponse.newBuilder().addPeers(peer("edge-2", 1)).build();
+    StatusResponse catchingUp = StatusResponse.newBuilder()
+        .addPeers(peer("edge-2", 1).toBuilder().addBulkTransfers(transfer))
+        .build();
+
+    assertThat(new StatusPage(idle).lines()).doesNotContain("bulk transfers");
+    assertThat(String.join("\n", new StatusPage(catchingUp).lines()))
+        .containsPattern("f +from +edge-2 +250 +1,?000 +25 %");
   }
 
   @Test

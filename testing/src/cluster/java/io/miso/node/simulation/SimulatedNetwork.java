@@ -1,5 +1,6 @@
 package io.miso.node.simulation;
 
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.PeerTransport;
@@ -236,7 +237,12 @@ public final class SimulatedNetwork {
   synchronized void count(Seed from, Seed to, PeerFrame frame) {
     if (frame.hasBatch()) {
       delivered.merge(
-          new Direction(from, to), (long) frame.getBatch().getUpdatesCount(), Long::sum);
+          new Direction(from, to),
+          frame.getBatch().getUpdatesCount()
+              + frame.getBatch().getEncodedList().stream()
+                  .mapToLong(EncodedStates::getCount)
+                  .sum(),
+          Long::sum);
     } else if (frame.hasRestoreAnswer()) {
       delivered.merge(
           new Direction(from, to), (long) frame.getRestoreAnswer().getUpdatesCount(), Long::sum);

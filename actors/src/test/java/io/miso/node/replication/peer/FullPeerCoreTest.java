@@ -173,10 +173,8 @@ final class FullPeerCoreTest {
         .setSequence(7)
         .addUpdates(Frames.update(NEW, counted(1), true))
         .build();
-    peer.take(
-        Frames.batch(batch),
-        BatchRefusal.newBuilder().addLacking(KeyHash.of(NEW)).build(),
-        100);
+    peer.joined(
+        batch, BatchRefusal.newBuilder().addLacking(KeyHash.of(NEW)).build(), List.of(), 100);
 
     assertThat(next.frames(FrameCase.BATCH_ACKNOWLEDGEMENT)).isEmpty();
     assertThat(next.frames(FrameCase.BATCH_REFUSAL)).containsExactly(refusal(batch, NEW));
@@ -275,7 +273,7 @@ final class FullPeerCoreTest {
     }
 
     @Override
-    public int peers() {
+    public int receivers(String function) {
       return 1;
     }
 

@@ -20,6 +20,8 @@ import io.miso.node.TestNodes;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.table.Intake;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
@@ -344,11 +346,13 @@ final class PeerCoreTest {
     assertThat(compared(wire)).isZero();
     assertThat(acknowledged).contains(new Known.Has(COUNTER, 1, Known.SOMETIME));
 
-    peer.take(
-        Frames.batch(Batch.newBuilder()
+    peer.joined(
+        Batch.newBuilder()
             .setSequence(1)
             .addUpdates(Frames.update(COUNTER, counted(5), true))
-            .build()),
+            .build(),
+        Intake.NOTHING,
+        List.of(),
         2_000);
     peer.heard(PeerFrame.getDefaultInstance(), 15_000);
     peer.tick(15_000);
@@ -381,11 +385,13 @@ final class PeerCoreTest {
     copies.put(COUNTER, deleted(5), true);
     attachTold(0);
 
-    peer.take(
-        Frames.batch(Batch.newBuilder()
+    peer.joined(
+        Batch.newBuilder()
             .setSequence(1)
             .addUpdates(Frames.update(COUNTER, deleted(5), true))
-            .build()),
+            .build(),
+        Intake.NOTHING,
+        List.of(new Incoming(COUNTER, deleted(5))),
         0);
 
     assertThat(acknowledged).contains(new Known.Has(COUNTER, 1, Known.SOMETIME));
@@ -611,7 +617,7 @@ final class PeerCoreTest {
           }
 
           @Override
-          public int peers() {
+          public int receivers(String function) {
             return 1;
           }
 

@@ -4,13 +4,14 @@ import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.BatchAcknowledgement;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.EscrowRow;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.Gift;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
-import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtHandle;
@@ -27,6 +28,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.replication.stream.StreamLink;
@@ -259,7 +261,7 @@ final class BrokenCores {
         @Override
         public CompletionStage<?> onFrame(PeerFrame frame) {
           CompletionStage<?> handled = sound.onFrame(frame);
-          for (CrdtUpdate part : Frames.spelledOut(frame.getBatch()).getUpdatesList()) {
+          for (CrdtUpdate part : Batches.plain(frame.getBatch()).getUpdatesList()) {
             Long request = requests.remove(part.getAddress());
             if (request != null && Workload.isLong(part.getAddress().getName())) {
               handled = handled.thenCompose(joined -> sound.onFrame(complete(request)));
@@ -417,8 +419,8 @@ final class BrokenCores {
     }
 
     @Override
-    public void publish(Map<CrdtKey, Delta> deltas) {
-      sound.publish(deltas);
+    public void publish(List<LocalChange> changes) {
+      sound.publish(changes);
     }
 
     @Override
@@ -502,7 +504,7 @@ final class BrokenCores {
           if (!frame.hasBatch()) {
             return sound.onFrame(frame);
           }
-          PeerFrame.Builder endless = frame.toBuilder();
+          PeerFrame.Builder endless = frame.toBuilder().setBatch(Batches.plain(frame.getBatch()));
           endless
               .getBatchBuilder()
               .getUpdatesBuilderList()
@@ -553,6 +555,41 @@ final class BrokenCores {
     @Override
     public boolean sends(PeerFrame frame) {
       return !frame.hasDigests();
+    }
+  }
+
+  /** The receiver joins only the first log entry of a batch, and acknowledges all. */
+  static class SkippedEntries extends WithoutRepair {
+    List<EncodedStates> joined(List<EncodedStates> entries) {
+      return entries.subList(0, Math.min(1, entries.size()));
+    }
+
+    @Override
+    public StreamHandler streams(StreamHandler sound) {
+      return new StreamHandler() {
+        @Override
+        public CompletionStage<?> onFrame(PeerFrame frame) {
+          if (!frame.hasBatch()) {
+            return sound.onFrame(frame);
+          }
+          List<EncodedStates> joined = joined(frame.getBatch().getEncodedList());
+          return sound.onFrame(Frames.batch(
+              frame.getBatch().toBuilder().clearEncoded().addAllEncoded(joined).build()));
+        }
+
+        @Override
+        public void onClosed(@Nullable Throwable cause) {
+          sound.onClosed(cause);
+        }
+      };
+    }
+  }
+
+  /** A bulk transfer ends without its ranges. */
+  static final class SkippedRanges extends SkippedEntries {
+    @Override
+    List<EncodedStates> joined(List<EncodedStates> entries) {
+      return entries.stream().filter(entry -> !entry.hasBulk()).toList();
     }
   }
 

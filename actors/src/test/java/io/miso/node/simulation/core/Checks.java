@@ -16,6 +16,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
+import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -220,8 +221,7 @@ final class Checks {
 
   /** A node is sent state of what it wanted at some time or has on its disk, and of nothing else. */
   void joins(NodeLife life, PeerFrame frame) {
-    List<CrdtUpdate> updates =
-        new ArrayList<>(Frames.spelledOut(frame.getBatch()).getUpdatesList());
+    List<CrdtUpdate> updates = new ArrayList<>(Batches.plain(frame.getBatch()).getUpdatesList());
     updates.addAll(frame.getRestoreAnswer().getUpdatesList());
     updates.addAll(frame.getFetchAnswer().getUpdatesList());
     updates.addAll(frame.getRightsAnswer().getUpdatesList());
@@ -263,7 +263,7 @@ final class Checks {
     if (!frame.hasBatch()) {
       return;
     }
-    List<CrdtUpdate> updates = Frames.spelledOut(frame.getBatch()).getUpdatesList();
+    List<CrdtUpdate> updates = Batches.plain(frame.getBatch()).getUpdatesList();
     long most = LARGEST_PER_WEIGHT * world.settings().replication().batchBytes();
     Violation.unless(
         updates.size() == 1 || bytes <= most, "{} packs {} bytes into a batch", from, bytes);

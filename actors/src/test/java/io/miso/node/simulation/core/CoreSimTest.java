@@ -49,23 +49,18 @@ final class CoreSimTest {
   private static final int CASES_FOR_A_MISTAKE = 300;
 
   /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
-  private static final Map<Class<?>, Integer> KNOWN_SEEDS = Map.of(
-      BrokenCores.RawClocks.class,
-      32,
-      BrokenCores.GoneByAge.class,
-      91,
-      BrokenCores.EndlessCopies.class,
-      15,
-      BrokenCores.ForgetfulDisk.class,
-      122,
-      BrokenCores.TrustedBackup.class,
-      24,
-      BrokenCores.LostResend.class,
-      58,
-      BrokenCores.HastyReturn.class,
-      180,
-      BrokenCores.OtherSettings.class,
-      64);
+  private static final Map<Class<?>, Integer> KNOWN_SEEDS = Map.ofEntries(
+      Map.entry(BrokenCores.RawClocks.class, 40),
+      Map.entry(BrokenCores.GoneByAge.class, 118),
+      Map.entry(BrokenCores.EndlessCopies.class, 15),
+      Map.entry(BrokenCores.ForgetfulDisk.class, 122),
+      Map.entry(BrokenCores.TrustedBackup.class, 24),
+      Map.entry(BrokenCores.LostResend.class, 58),
+      Map.entry(BrokenCores.HastyReturn.class, 246),
+      Map.entry(BrokenCores.OtherSettings.class, 73),
+      Map.entry(BrokenCores.HastyCore.class, 12),
+      Map.entry(BrokenCores.SkippedEntries.class, 11),
+      Map.entry(BrokenCores.SkippedRanges.class, 24));
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;
@@ -97,6 +92,10 @@ final class CoreSimTest {
           "functions { drop-after = 1 s, idle-after = 1 s }, replication { collect-after = 20 s, repair-interval = 2 s }"),
       TestNodes.settings("replication { interval = 0, window = 2, pending-bytes = 1000 }"),
       TestNodes.settings("replication.interval = 1 s, limits.stashed-operations = 2"));
+
+  /** A peer's queue overflows after a few entries. */
+  private static final NodeSettings SHORT_LOG =
+      TestNodes.settings("replication { window = 2, batch-bytes = 2000, pending-bytes = 1000 }");
 
   /** Copies go soon, and there are others that have not changed for long. */
   private static final NodeSettings DEPARTING = TestNodes.settings(
@@ -293,6 +292,24 @@ final class CoreSimTest {
   }
 
   @Test
+  void bulkTransfers_replaceDroppedEntries_withoutAntiEntropy() {
+    runs(
+        CASES_OF_A_VARIANT,
+        seed -> run(seed, SHORT_LOG, new BrokenCores.WithoutRepair()),
+        report -> assertThat(report.bulkRanges).isPositive());
+  }
+
+  @Test
+  void coreThatSkipsTheRangesOfABulkTransfer_isCaught() {
+    assertCaught(new BrokenCores.SkippedRanges(), SHORT_LOG, "which it has not");
+  }
+
+  @Test
+  void coreThatAcknowledgesAPosition_withoutItsEntry_isCaught() {
+    assertCaught(new BrokenCores.SkippedEntries(), STEADY_SETTINGS.get(0), "which it has not");
+  }
+
+  @Test
   void coreThatAcknowledges_whatItDoesNotTake_isCaught() {
     assertCaught(new BrokenCores.HollowAcknowledgement(), "which it has not");
   }
@@ -480,6 +497,7 @@ final class CoreSimTest {
         .as("batches of which a full node did not take all")
         .isPositive();
     assertThat(report.summaries).as("summaries of large states").isPositive();
+    assertThat(report.bulkRanges).as("ranges of bulk transfers").isPositive();
     assertThat(report.leasesEnded).as("leases ended").isPositive();
     assertThat(report.leasesRenewed).as("leases begun again").isPositive();
     assertThat(report.dropped).as("copies dropped").isPositive();

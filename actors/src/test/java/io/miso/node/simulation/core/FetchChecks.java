@@ -28,10 +28,11 @@ final class FetchChecks {
   void sent(NodeLife from, NodeLife to, PeerFrame frame) {
     for (CrdtUpdate update : frame.getFetchAnswer().getUpdatesList()) {
       CrdtKey key = Frames.key(update);
-      CrdtHandle replica = from.table().get(key);
-      Crdt<?> saved = replica == null ? key.type().empty() : replica.durable().state();
       Violation.unless(
-          contains(saved, decode(update)), "{} answers with unsaved changes of {}", from, key);
+          contains(savedState(from, key), decode(update)),
+          "{} answers with unsaved changes of {}",
+          from,
+          key);
     }
     frame
         .getCatchUpRequest()
@@ -42,8 +43,14 @@ final class FetchChecks {
       Map<CrdtKey, Crdt<?>> states = due.remove(new Request(to, from, number));
       if (states != null && !to.isOver()) {
         report.catchUpsChecked += states.isEmpty() ? 0 : 1;
+        // A replica that was handed over to a third node meanwhile is no longer this node's to
+        // send.
         states.forEach((key, state) -> Violation.unless(
-            contains(to.hasHad(key), state), "{} has not caught up with {} on {}", to, from, key));
+            contains(to.hasHad(key), state) || !contains(savedState(from, key), state),
+            "{} has not caught up with {} on {}",
+            to,
+            from,
+            key));
       }
     }
   }
@@ -58,6 +65,11 @@ final class FetchChecks {
       }
     }
     return states;
+  }
+
+  private static Crdt<?> savedState(NodeLife life, CrdtKey key) {
+    CrdtHandle replica = life.table().get(key);
+    return replica == null ? key.type().empty() : replica.durable().state();
   }
 
   private static boolean contains(Crdt<?> state, Crdt<?> part) {

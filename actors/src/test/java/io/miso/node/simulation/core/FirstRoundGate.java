@@ -1,6 +1,6 @@
 package io.miso.node.simulation.core;
 
-import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
@@ -12,7 +12,6 @@ import io.miso.node.operation.RestoreMode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Replication as the peers have it, but nobody is asked before the first look for peers is over. */
@@ -48,9 +47,12 @@ final class FirstRoundGate implements Replication {
   }
 
   @Override
-  public void publish(Map<CrdtKey, Delta> deltas) {
-    life.targets(deltas.keySet().iterator().next().object().function());
-    peers.publish(deltas);
+  public void publish(List<LocalChange> changes) {
+    changes.stream()
+        .map(change -> change.replica().key().object().function())
+        .distinct()
+        .forEach(life::targets);
+    peers.publish(changes);
   }
 
   @Override

@@ -103,7 +103,8 @@ final class NodeLife {
     this.leases = new Leases(this, clock, world.settings().functions().lease(), world.report());
     CrdtTable copies = new CrdtTable();
     PeerTable table = new PeerTable();
-    PeerReplication replication = new PeerReplication(directory, table, copies);
+    PeerReplication replication =
+        new PeerReplication(directory, table, copies, settings.replication());
     this.firstRound = new FirstRoundGate(this, replication);
     Replication ofObjects = world.variant().replication(firstRound);
     this.objects = new SimulatedObjects(

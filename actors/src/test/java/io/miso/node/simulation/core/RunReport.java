@@ -43,6 +43,9 @@ final class RunReport {
 
   long summaries;
 
+  /** Key ranges of bulk transfers. */
+  long bulkRanges;
+
   /** Batches of which a full node did not take all. */
   long refusals;
 
@@ -81,6 +84,7 @@ final class RunReport {
     joint += other.joint;
     sold += other.sold;
     summaries += other.summaries;
+    bulkRanges += other.bulkRanges;
     refusals += other.refusals;
     leasesEnded += other.leasesEnded;
     leasesRenewed += other.leasesRenewed;

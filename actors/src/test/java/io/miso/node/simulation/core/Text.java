@@ -4,7 +4,7 @@ import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.Batches;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -16,7 +16,7 @@ final class Text {
     return switch (frame.getFrameCase()) {
       case BATCH ->
         "batch " + frame.getBatch().getSequence()
-            + updates(Frames.spelledOut(frame.getBatch()).getUpdatesList());
+            + updates(Batches.plain(frame.getBatch()).getUpdatesList());
       case BATCH_ACKNOWLEDGEMENT -> "has " + frame.getBatchAcknowledgement().getSequence();
       case BATCH_REFUSAL -> "does not take all of " + frame.getBatchRefusal().getSequence();
       case RESTORE_REQUEST ->

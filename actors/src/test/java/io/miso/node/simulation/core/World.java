@@ -2,6 +2,7 @@ package io.miso.node.simulation.core;
 
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.TestNodes;
 import io.miso.node.identity.NodeId;
@@ -213,6 +214,9 @@ final class World implements Wire.Watcher {
     report.frames++;
     report.batches += frame.hasBatch() ? 1 : 0;
     report.bytes += bytes;
+    report.bulkRanges += frame.getBatch().getEncodedList().stream()
+        .filter(EncodedStates::hasBulk)
+        .count();
     report.refusals += frame.hasBatchRefusal() ? 1 : 0;
     report.summaries += frame.getSummaryAnswer().hasSummary() ? 1 : 0;
     checks.sent(from, to, frame, bytes);

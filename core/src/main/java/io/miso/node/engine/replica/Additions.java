@@ -77,7 +77,7 @@ public final class Additions extends Published {
 
   /** Returns the delta of the last addition, which contains those of all earlier additions by the same writer. */
   public Crdt<?> delta() {
-    Crdt<?> state = state();
+    Crdt<?> state = transientState();
     ReplicaId writer = requireNonNull(replica());
     return state instanceof PNCounter counter
         ? counter.additionsOf(writer)

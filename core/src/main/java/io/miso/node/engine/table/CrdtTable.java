@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.crdt.Trie;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.watch.Watch;
@@ -12,6 +13,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.WatchedNames;
+import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -248,6 +250,30 @@ public final class CrdtTable {
   public FunctionDigests digests(String function) {
     FunctionReplicas replicas = functions.get(function);
     return replicas == null ? FunctionDigests.empty() : replicas.digests.look();
+  }
+
+  /** Returns the ranges of a function's evicted replicas, without updating the digests of those in memory. */
+  public Trie<EvictedDigests.Range> evictedRanges(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    if (replicas == null) {
+      return Trie.empty();
+    }
+    // Waits for a running eviction, whose replicas may have left memory already.
+    synchronized (replicas.evicted) {
+      return replicas.evicted.ranges();
+    }
+  }
+
+  /** Returns the result of the latest {@link #digests}. */
+  public FunctionDigests lastDigests(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas == null ? FunctionDigests.empty() : replicas.digests.last();
+  }
+
+  /** See {@link io.miso.node.replication.digest.DigestIndex#changes}. */
+  public long digestChanges(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas == null ? 0 : replicas.digests.changes();
   }
 
   /** Applies the changes that digests have queued while no peer asked for them. */

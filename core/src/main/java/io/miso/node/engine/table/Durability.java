@@ -2,6 +2,7 @@ package io.miso.node.engine.table;
 
 import io.miso.node.identity.HybridClock;
 import io.miso.node.operation.Outcome.Refused;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -70,6 +71,9 @@ public interface Durability extends HybridClock.HighWater {
   default void whenSafe(Consumer<Boolean> action) {
     whenSaved(() -> action.accept(true));
   }
+
+  /** Starts the commit that {@link #whenSaved} waits for at most this long after the previous one. */
+  default void commitEvery(Duration interval) {}
 
   /** Like {@link #whenSafe}, for a caller, who is likely to call again after the response. */
   default void whenSafeToAnswer(Consumer<Boolean> action) {

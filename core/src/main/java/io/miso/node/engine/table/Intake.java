@@ -1,7 +1,6 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
-import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.heap.HeapRoom;
@@ -49,17 +48,15 @@ public final class Intake {
   /**
    * Takes all where there is room on the heap. Another state that is joined at the same time may change what is refused, by no more than itself.
    *
-   * @param states those of the batch, in its order
    * @param always whether a CRDT is taken whatever it weighs: one that this node asked for, or a function would read it as empty
    */
-  public Taken take(Batch batch, List<Incoming> states, Predicate<CrdtKey> always) {
+  public Taken take(List<Incoming> states, Predicate<CrdtKey> always) {
     if (!room.isFull()) {
       return new Taken(states, NOTHING);
     }
     List<Incoming> taken = new ArrayList<>();
     BatchRefusal.Builder untaken = BatchRefusal.newBuilder();
-    for (int i = 0; i < states.size(); i++) {
-      Incoming theirs = states.get(i);
+    for (Incoming theirs : states) {
       @Nullable CrdtHandle here;
       try {
         here = table.get(theirs.key());
@@ -71,7 +68,7 @@ public final class Intake {
       @Nullable
       Published mine = here == null || here.published().version() == 0 ? null : here.published();
       // A tombstone can be dropped only once every holder has it.
-      boolean isTombstone = batch.getUpdates(i).getFull() && !theirs.state().isLive();
+      boolean isTombstone = theirs.isFull() && !theirs.state().isLive();
       boolean staysOnDisk =
           mine != null && mine.version() == Versions.EVICTED && !room.admitsLoads();
       if (always.test(theirs.key())

@@ -1,13 +1,13 @@
 package io.miso.node.engine.table;
 
-import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
-import java.util.Map;
+import java.util.List;
 
 /** The engine's interface to replication. Thread-safe, nothing blocks. */
 public interface Replication {
@@ -20,12 +20,8 @@ public interface Replication {
     }
   }
 
-  /**
-   * Hands deltas of local updates to the peers that run the function.
-   *
-   * @param deltas of CRDTs of one object; several were changed together, and leave in one batch where it has room for them
-   */
-  void publish(Map<CrdtKey, Delta> deltas);
+  /** Sends local changes, of any functions, to the peers that run them. Those of one transaction leave in one batch if they fit. */
+  void publish(List<LocalChange> changes);
 
   /** Returns false if {@link #publish} would send a delta of the function to no peer. */
   default boolean hasTargets(String function) {

@@ -1,10 +1,10 @@
 package io.miso.node.replication.antientropy;
 
-import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.Digests;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.CopyDigest;
@@ -13,12 +13,14 @@ import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.Withheld;
+import io.miso.node.replication.outbox.Gaps;
 import io.miso.node.replication.outbox.Known;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.Packing;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,9 @@ public final class AntiEntropy {
   /** After the first round of a stream, which leaves out what is just changing. */
   private static final long FOLLOW_UP_MS = 1_000;
 
+  /** The other functions need their rounds during a long bulk transfer, too. */
+  private static final int MAX_POSTPONED_ROUNDS = 5;
+
   private final NodeSettings.Replication settings;
   private final Outbox outbox;
   private final PeerTraffic traffic;
@@ -55,16 +60,26 @@ public final class AntiEntropy {
   private final Leftovers leftovers;
   private final Withheld withheld;
   private final Reconciliation reconciliation;
+  private final Divergence divergence;
+  private final Churn churn;
 
   /** What of the copies that are compared the peer was not seen to have. */
   private final Unsettled differing = new Unsettled();
 
+  private final Map<String, Progress> catchingUp = new HashMap<>();
   private final SettledRanges settled = new SettledRanges();
 
   private Set<CrdtKey> onTheirWay = Set.of();
   private boolean takesLeftovers;
+  private boolean takesBulk;
   private long nowMs;
   private long nextRoundMs;
+
+  /** True if the next round follows up on a new stream or function, and must not wait. */
+  private boolean followsUp;
+
+  private long roundBeganMs;
+  private long postponedUntilMs = Long.MIN_VALUE;
   private long nextOffersMs;
 
   /** Of how many copies something was known or withheld after {@link #forgetDropped}. */
@@ -99,11 +114,14 @@ public final class AntiEntropy {
     this.offers = new Offers(outbox, copies, sharing, withheld);
     this.reconciliation =
         new Reconciliation(new PeerView(), (outbox.bounds().maxEvicted() + 1) / 2);
+    this.churn = new Churn(copies);
     this.random = random;
     this.peer = peer;
     this.acknowledged = acknowledged;
     this.leftovers = new Leftovers(outbox, copies, acknowledged);
     outbox.known().whenForgotten(this::reopen);
+    outbox.known().comparedBy(differing::settledVersion, () -> differing.retain(Set.of()));
+    this.divergence = new Divergence(outbox.bounds().minBulk(), settings.repairInterval());
   }
 
   private void reopen(CrdtKey key) {
@@ -119,17 +137,45 @@ public final class AntiEntropy {
     }
 
     @Override
+    public boolean isStreaming(CopyDigest copy) {
+      Published latest = outbox.known().coverage().covers(copy.key().object().function())
+          ? copies.peek(copy.key())
+          : null;
+      return latest != null
+          && latest.isLive()
+          && latest.joinedVersion() == 0
+          && (latest.version() != copy.version() || isOnItsWay(copy));
+    }
+
+    @Override
     public boolean isKnown(CopyDigest copy) {
       return outbox.known().has(copy.key(), copy.version());
     }
 
     @Override
     public void repair(CopyDigest copy) {
+      if (leavesToBulk(copy)) {
+        return;
+      }
       withheld.has(copy.key());
       if (!copy.live() || !withheld.isInVain(copy.key(), nowMs)) {
         traffic.repaired();
         outbox.addFull(copy.key());
       }
+    }
+
+    private boolean leavesToBulk(CopyDigest copy) {
+      String function = copy.key().object().function();
+      if (!takesBulk || withheld.isFull()) {
+        return false;
+      }
+      Gaps gaps = outbox.log().gaps();
+      if (!gaps.has(function)
+          && !isOnItsWay(copy)
+          && divergence.differs(function, copies.count(function), nowMs)) {
+        gaps.open(function);
+      }
+      return gaps.has(function);
     }
 
     @Override
@@ -155,15 +201,19 @@ public final class AntiEntropy {
 
     @Override
     public void same(DigestTable table, long first, long last) {
+      divergence.equal(first, last);
       table.functions().forEach((function, digests) -> {
-        differing.settle(function, digests.live(), first, last, this::learned);
+        differing.settle(function, digests.live(), first, last, this::settled);
         settled.settle(function, digests.evicted(), first, last);
-        digests.leftovers().iterator(first, last).forEachRemaining(this::learned);
+        digests
+            .leftovers()
+            .iterator(first, last)
+            .forEachRemaining(entry -> entry.copies().forEach(this::same));
       });
     }
 
-    private boolean learned(DigestEntry entry) {
-      entry.copies().forEach(this::same);
+    private boolean settled(DigestEntry entry) {
+      entry.copies().forEach(copy -> outbox.known().compared(copy.key(), copy.version()));
       return true;
     }
   }
@@ -173,6 +223,7 @@ public final class AntiEntropy {
     withheld.clear().forEach(outbox.known()::forget);
     reconciliation.mayFindMore();
     sharing.peerUnknown();
+    outbox.known().coverage().endIf(function -> true);
     forgetUnshared();
   }
 
@@ -189,7 +240,7 @@ public final class AntiEntropy {
       schedule(now);
     }
     sharing.peer(row);
-    outbox.dropUnsent(key -> !sharing.wantedThere(key.object().function()));
+    outbox.dropFunctions(function -> !sharing.wantedThere(function));
     outbox.known().forgetIf(key -> !isFor(key));
     changed(before, now);
   }
@@ -209,8 +260,13 @@ public final class AntiEntropy {
   private void changed(Set<String> before, long now) {
     if (!before.containsAll(sharing.compared())) {
       startRound(now);
-      nextRoundMs = now + FOLLOW_UP_MS;
+      followUp(now);
     }
+    // Offers need by key what comparisons no longer keep.
+    before.stream()
+        .filter(sharing::offers)
+        .forEach(function -> differing.forEachSettled(
+            function, copy -> outbox.known().same(copy.key(), copy.version())));
     forgetUnshared();
     offers.offer();
   }
@@ -218,6 +274,9 @@ public final class AntiEntropy {
   private void forgetUnshared() {
     differing.retain(sharing.compared());
     settled.retain(sharing.compared());
+    divergence.retain(sharing.compared());
+    catchingUp.keySet().removeIf(function -> !sharing.wantedThere(function));
+    outbox.known().setTracking(!catchingUp.isEmpty());
     leftovers.retain(union(sharing.compared(), broughtTo()));
     offers.forgetUnshared();
   }
@@ -231,11 +290,24 @@ public final class AntiEntropy {
   /** A stream to the peer opened. */
   public void attached(PeerIdentity peer) {
     takesLeftovers = peer.takesLeftovers();
+    takesBulk = peer.readsLog();
   }
 
   /** What deletions left, here and in what the peer sends. */
   public Leftovers leftovers() {
     return leftovers;
+  }
+
+  /** Delays the next round, which would only find what a running bulk transfer is about to bring. */
+  public void postpone(long now) {
+    postponedUntilMs = now + FOLLOW_UP_MS;
+  }
+
+  /** Verifies the result of a bulk transfer. */
+  public void bulkCompleted(long now) {
+    postponedUntilMs = Long.MIN_VALUE;
+    divergence.transferred(outbox.log().gaps()::has, now);
+    startRound(now);
   }
 
   /** As below, on a node that has room. */
@@ -258,7 +330,11 @@ public final class AntiEntropy {
         && !isFull
         && !withheld.isFull()
         && outbox.waiting() <= maxEvicted / 8;
-    if (goesOn || now >= nextRoundMs || nextRoundMs - now > 2 * interval) {
+    boolean isPostponed =
+        now < postponedUntilMs && now - nextRoundMs < MAX_POSTPONED_ROUNDS * interval;
+    long extraMs = churn.extraIntervals() * interval;
+    boolean isDue = now >= nextRoundMs + (followsUp ? 0 : extraMs);
+    if (!isPostponed && (goesOn || isDue || nextRoundMs - now > 2 * interval)) {
       startRound(now);
     }
     if (outbox.waiting() >= maxEvicted) {
@@ -269,12 +345,12 @@ public final class AntiEntropy {
         .caughtUp(function -> sharing.compared().contains(function)
             ? reconciliation.findsNoMore() && isFullyCompared(function)
             : !sharing.offers(function));
-    differing.letGo(function -> copies.digests(function).live());
+    differing.letGo(function -> copies.lastDigests(function).live());
     if (outbox.known().size() + withheld.size() > remembered + maxEvicted) {
       forgetDropped();
     }
     // Rounds that the peer begins put off those of this node, for ever where it is always first.
-    if (now >= nextOffersMs || nextOffersMs - now > interval) {
+    if (now >= nextOffersMs + extraMs || nextOffersMs - now > interval) {
       nextOffersMs = now + interval;
       offers.offer();
       leftovers.bring(broughtTo());
@@ -289,12 +365,14 @@ public final class AntiEntropy {
         .mapToLong(each -> copies.digests(each).evicted().count())
         .sum();
     return evicted <= Reconciliation.ALWAYS_EXAMINED
-        || settled.unsettled(function, copies.digests(function).evicted()).isEmpty();
+        || settled
+            .unsettled(function, copies.digests(function).evicted().ranges())
+            .isEmpty();
   }
 
   /** Returns a test for the key hashes of the evicted replicas that the peer may lack; empty if it has all of the object's. */
   public Optional<LongPredicate> unsettled(ObjectKey object) {
-    return settled.unsettled(object.function(), copies.evicted(object));
+    return settled.unsettled(object.function(), copies.evictedRanges(object));
   }
 
   /** Of copies that were dropped here, or left memory, something would be known for ever. */
@@ -304,7 +382,7 @@ public final class AntiEntropy {
         .distinct()
         .mapToLong(copies::here)
         .sum();
-    if (outbox.known().size() > held) {
+    if (outbox.known().size() + differing.countSettled() > held) {
       outbox.known().forgetIf(key -> !copies.isHere(key));
     }
     if (withheld.size() > held) {
@@ -313,9 +391,26 @@ public final class AntiEntropy {
     remembered = outbox.known().size() + withheld.size();
   }
 
-  /** See {@link Progress}. */
-  public BooleanSupplier progress(String function) {
-    return new Progress(function, copies, outbox.known(), settled);
+  /**
+   * Returns a test of whether the peer has all that this node has of a function now.
+   *
+   * @param transferred true once a bulk transfer that starts later is complete
+   */
+  public BooleanSupplier progress(String function, BooleanSupplier transferred) {
+    Progress progress = new Progress(function, copies, outbox.known(), settled);
+    catchingUp.put(function, progress);
+    outbox.known().setTracking(true);
+    Runnable covered = outbox.known().coverage().catchingUp(function);
+    return () -> {
+      boolean isDone = transferred.getAsBoolean() || progress.getAsBoolean();
+      if (isDone) {
+        covered.run();
+      }
+      if (isDone && catchingUp.remove(function, progress)) {
+        outbox.known().setTracking(!catchingUp.isEmpty());
+      }
+      return isDone;
+    };
   }
 
   /** Whether the peer's row came on this stream. */
@@ -330,6 +425,7 @@ public final class AntiEntropy {
 
   public void take(Digests frame, long now) {
     if (Reconciliation.isStart(frame)) {
+      beginRound(now);
       schedule(now);
     }
     prepare(now);
@@ -350,6 +446,7 @@ public final class AntiEntropy {
     }
     if (isFull) {
       withheld.begin();
+      outbox.known().coverage().endIf(function -> true);
       outbox.dropWhole(
           key -> outbox.known().get(key) == null && !copies.isTombstone(key) && !asked.test(key));
       return;
@@ -358,7 +455,7 @@ public final class AntiEntropy {
     withheld.clear().forEach(outbox.known()::forget);
     if (sharing.isPeerKnown()) {
       startRound(now);
-      nextRoundMs = now + FOLLOW_UP_MS;
+      followUp(now);
       offers.offer();
     }
   }
@@ -371,10 +468,9 @@ public final class AntiEntropy {
   /** Whether the peer has no room for what it lacks of a copy, as far as is known. With a small one it is tried: another value may be as small as the last. */
   public boolean isInVain(Copies.Copy copy, long now) {
     CrdtKey key = copy.key();
-    Crdt<?> state = copy.latest().state();
     return withheld.isInVain(key, now)
         && copy.latest().isLive()
-        && (withheld.isLacking(key) || state.weight() > Packing.DIRECT_BYTES)
+        && (withheld.isLacking(key) || copy.latest().weight() > Packing.DIRECT_BYTES)
         && !outbox.known().has(key, copy.latest().version());
   }
 
@@ -407,12 +503,25 @@ public final class AntiEntropy {
     schedule(now);
     if (!sharing.compared().isEmpty()) {
       prepare(now);
+      beginRound(now);
       traffic.repairRound();
       peer.accept(Frames.digests(reconciliation.start(table())));
     }
   }
 
+  private void followUp(long now) {
+    nextRoundMs = now + FOLLOW_UP_MS;
+    followsUp = true;
+  }
+
+  private void beginRound(long now) {
+    roundBeganMs = now;
+    divergence.beginRound();
+    churn.roundBegan(sharing.compared());
+  }
+
   private void schedule(long now) {
+    followsUp = false;
     long interval = settings.repairInterval().toMillis();
     nextRoundMs = now + Math.round(interval * (1 + JITTER * (2 * random.nextDouble() - 1)));
   }
@@ -424,8 +533,22 @@ public final class AntiEntropy {
 
   private DigestTable table() {
     Map<String, FunctionDigests> compared = new TreeMap<>();
-    sharing.compared().forEach(function -> compared.put(function, leftovers.compared(function)));
+    sharing
+        .compared()
+        .forEach(
+            function -> compared.put(function, leftovers.compared(function, digests(function))));
     return new DigestTable(compared);
+  }
+
+  /** Under load a round keeps its first snapshot, which to the peer looks like delayed frames. Evicted replicas have no snapshot. */
+  private FunctionDigests digests(String function) {
+    if (nowMs - roundBeganMs < settings.repairInterval().toMillis() / 2 && churn.isHigh(function)) {
+      FunctionDigests last = copies.lastDigests(function);
+      if (last.evicted().count() == 0) {
+        return last;
+      }
+    }
+    return copies.digests(function);
   }
 
   /** The peer is to say once more that it has a copy, which is to go: what it had it may have lost. */

@@ -1,19 +1,16 @@
 package io.miso.node.replication.antientropy;
 
 import io.miso.crdt.Trie;
-import io.miso.grpc.replication.v1.Batch;
-import io.miso.grpc.replication.v1.CrdtUpdate;
-import io.miso.node.codec.MalformedStateException;
-import io.miso.node.codec.StateCodec;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.digest.CopyDigest;
 import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.replication.exchange.Copies;
-import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.Known;
 import io.miso.node.replication.outbox.Outbox;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +40,7 @@ public final class Leftovers {
   }
 
   /** The copies of a function that are compared. */
-  FunctionDigests compared(String function) {
-    FunctionDigests digests = copies.digests(function);
+  FunctionDigests compared(String function, FunctionDigests digests) {
     open.settle(function, digests.leftovers(), 0, -1, this::isKnown);
     return new FunctionDigests(digests.live(), unknown(open.open(function)), digests.evicted());
   }
@@ -66,16 +62,14 @@ public final class Leftovers {
     }
   }
 
-  /** The peer sent states that are joined here; answers the digests of those of which here is no more than what a deletion left. */
-  public Map<CrdtKey, Long> received(Batch batch) throws MalformedStateException {
+  /** Returns the digests of those joined states whose local replicas are tombstones. */
+  public Map<CrdtKey, Long> received(Collection<Incoming> joined) {
     Map<CrdtKey, Long> left = new HashMap<>();
-    for (CrdtUpdate update : batch.getUpdatesList()) {
-      CrdtKey key = Frames.key(update);
-      if (copies.isTombstone(key)) {
-        // It does not have that, or does not know that this node does: either way it is compared
-        // again.
-        known.forget(key);
-        left.put(key, StateCodec.decode(update.getState()).digest());
+    for (Incoming theirs : joined) {
+      if (copies.isTombstone(theirs.key())) {
+        // The peer lacks the tombstone, or does not know that this node has it. Compare it again.
+        known.remove(theirs.key());
+        left.put(theirs.key(), theirs.state().digest());
       }
     }
     return left;
@@ -128,7 +122,12 @@ public final class Leftovers {
     return entry.copies().stream().allMatch(this::isKnown);
   }
 
+  /** An expired replica keeps its version. Comparisons forget it when it stops being live, so it needs an entry by key. */
   private boolean isKnown(CopyDigest copy) {
-    return known.has(copy.key(), copy.version());
+    boolean isKnown = known.has(copy.key(), copy.version());
+    if (isKnown) {
+      known.same(copy.key(), copy.version());
+    }
+    return isKnown;
   }
 }

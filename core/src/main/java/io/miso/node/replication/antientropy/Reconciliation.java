@@ -11,8 +11,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Finds out which copies of two nodes differ, by range-based set reconciliation (Meyer, "Range-Based Set Reconciliation", SRDS 2023): equal
@@ -31,6 +33,11 @@ public final class Reconciliation {
 
     /** Whether changes of the copy are on their way to the peer. */
     boolean isOnItsWay(CopyDigest copy);
+
+    /** Returns true if the replica is changing, and all that the peer lacks of it is certain to arrive. Such a replica is never repaired. */
+    default boolean isStreaming(CopyDigest copy) {
+      return false;
+    }
 
     /** Whether the peer is known to have all of the copy. */
     boolean isKnown(CopyDigest copy);
@@ -73,7 +80,7 @@ public final class Reconciliation {
   private final long maxEvicted;
 
   /** Hashes that are left out, and until when. */
-  private final Map<Long, Long> leftOut = new HashMap<>();
+  private final NavigableMap<Long, Long> leftOut = new TreeMap<>(Long::compareUnsigned);
 
   private long nowMs;
 
@@ -258,17 +265,16 @@ public final class Reconciliation {
   }
 
   private void same(DigestTable table, long first, long last) {
-    leftOut
-        .keySet()
-        .removeIf(hash ->
-            Long.compareUnsigned(first, hash) <= 0 && Long.compareUnsigned(hash, last) <= 0);
+    if (Long.compareUnsigned(first, last) <= 0) {
+      leftOut.subMap(first, true, last, true).clear();
+    }
     view.same(table, first, last);
   }
 
   /** Where the peer has nothing at all, no change that is on its way is enough. */
   private void lacking(DigestEntry entry) {
     leftOut.remove(entry.hash());
-    if (!entry.isEvicted() || evictedLeft > 0) {
+    if (entry.isEvicted() ? evictedLeft > 0 : !isStreaming(entry)) {
       toRepair(entry).forEach(view::repairAll);
     }
   }
@@ -283,7 +289,7 @@ public final class Reconciliation {
 
   /** @param changing whether the peer has changes of it that are on their way here */
   private void repair(DigestEntry entry, boolean changing) {
-    if (changing) {
+    if (changing || isStreaming(entry)) {
       return;
     }
     Long until = leftOut.get(entry.hash());
@@ -302,12 +308,23 @@ public final class Reconciliation {
             || entry.copies().stream().allMatch(view::isKnown));
   }
 
-  /** Whether the peer is to be told that changes are on their way, as they are for as long as they may take. */
+  /** Returns true if the peer is told that changes are in transit. That holds only for as long as they may take. */
   private boolean isOnItsWay(DigestEntry entry) {
     Long until = leftOut.get(entry.hash());
+    if (entry.isEvicted()) {
+      return false;
+    }
+    boolean mayBeLeftOut = until == null || nowMs < until;
+    boolean isSingle = entry.copies().size() == 1;
+    return entry.copies().stream()
+        .anyMatch(copy ->
+            (isSingle && view.isStreaming(copy)) || (mayBeLeftOut && view.isOnItsWay(copy)));
+  }
+
+  private boolean isStreaming(DigestEntry entry) {
     return !entry.isEvicted()
-        && (until == null || nowMs < until)
-        && entry.copies().stream().anyMatch(view::isOnItsWay);
+        && entry.copies().size() == 1
+        && view.isStreaming(entry.copies().get(0));
   }
 
   private static long settledMs(DigestEntry entry) {

@@ -35,13 +35,13 @@ final class SettledRanges {
   }
 
   /** Returns a test for the key hashes whose evicted replicas the peer may lack; empty if it has all of them. */
-  Optional<LongPredicate> unsettled(String function, EvictedDigests evicted) {
+  Optional<LongPredicate> unsettled(String function, Trie<Range> ranges) {
     Trie<Range> settled = functions.getOrDefault(function, Trie.empty());
     LongPredicate mayLack = hash -> {
-      Range range = evicted.ranges().get(EvictedDigests.rangeKey(hash));
+      Range range = ranges.get(EvictedDigests.rangeKey(hash));
       return range != null && !isSettled(settled, range);
     };
-    for (Range range : evicted.ranges()) {
+    for (Range range : ranges) {
       if (!isSettled(settled, range)) {
         return Optional.of(mayLack);
       }

@@ -3,6 +3,7 @@ package io.miso.node.replication.antientropy;
 import io.miso.crdt.Trie;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
+import io.miso.node.replication.digest.CopyDigest;
 import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.exchange.Copies;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -83,6 +85,40 @@ final class Unsettled {
   Trie<DigestEntry> open(String function) {
     Copies copies = functions.get(function);
     return copies == null ? Trie.empty() : copies.open;
+  }
+
+  /** Returns the version in which a replica was settled, or 0 if it is not settled. It may have changed since. */
+  long settledVersion(CrdtKey key) {
+    Copies copies = functions.get(key.object().function());
+    if (copies == null) {
+      return 0;
+    }
+    long hash = KeyHash.of(key);
+    DigestEntry entry = copies.looked.get(hash);
+    if (entry == null || copies.open.get(hash) != null) {
+      return 0;
+    }
+    return entry.copies().stream()
+        .filter(copy -> copy.key().equals(key))
+        .mapToLong(CopyDigest::version)
+        .findAny()
+        .orElse(0);
+  }
+
+  long countSettled() {
+    return functions.values().stream()
+        .mapToLong(copies -> Math.max(0, copies.looked.count() - copies.open.count()))
+        .sum();
+  }
+
+  /** Visits the settled replicas of a function. */
+  void forEachSettled(String function, Consumer<CopyDigest> visitor) {
+    Copies copies = functions.getOrDefault(function, new Copies());
+    for (DigestEntry entry : copies.looked) {
+      if (copies.open.get(entry.hash()) == null) {
+        entry.copies().forEach(visitor);
+      }
+    }
   }
 
   /** Settled or not, something has to be done of a CRDT again. */

@@ -43,6 +43,9 @@ public final class DigestIndex {
 
   private static final int MAX_CATCH_UPS = 4;
 
+  /** If more than this many replicas and half of all have changed, building the trie anew is cheaper than updating it. */
+  private static final int FEW = 10_000;
+
   /** The replicas of the function that are in memory. */
   public interface Sources {
     @Nullable
@@ -59,6 +62,9 @@ public final class DigestIndex {
 
   /** At least as many as there are keys that changed. */
   private final AtomicInteger noted = new AtomicInteger();
+
+  /** Written only while the lock is held. */
+  private volatile long taken;
 
   private FunctionDigests latest = FunctionDigests.empty();
 
@@ -89,7 +95,7 @@ public final class DigestIndex {
     // Not what is noted meanwhile as well: a copy that never rests would keep this busy for ever.
     FunctionDigests before = latest;
     int many = noted.get();
-    if (many > latest.count() || !looked) {
+    if (many > Math.min(latest.count(), FEW + latest.count() / 2) || !looked) {
       looked = true;
       rebuild(many);
     } else {
@@ -99,6 +105,16 @@ public final class DigestIndex {
       addEvicted(evicted, before);
     }
     return latest;
+  }
+
+  /** Returns the result of the latest {@link #look}, without updating it. */
+  public synchronized FunctionDigests last() {
+    return latest;
+  }
+
+  /** Returns the number of changes that looks have applied or will apply. A replica counts once between two looks. */
+  public long changes() {
+    return taken + noted.get();
   }
 
   /** Completes a snapshot in which each replica is either in memory or evicted. If one were missing, a peer without it would seem equal. */
@@ -163,9 +179,11 @@ public final class DigestIndex {
     latest = FunctionDigests.of(digests);
   }
 
+  @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock
   private @Nullable CrdtKey take(int left) {
     CrdtKey key = left > 0 ? changed.poll() : null;
     if (key != null) {
+      taken++;
       noted.decrementAndGet();
     }
     return key;

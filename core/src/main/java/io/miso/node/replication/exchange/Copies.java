@@ -1,5 +1,6 @@
 package io.miso.node.replication.exchange;
 
+import io.miso.crdt.Trie;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
@@ -9,6 +10,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.replication.outbox.Outbox;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
@@ -18,7 +20,15 @@ import org.jspecify.annotations.Nullable;
 public interface Copies {
 
   /** One copy and its latest state that other nodes may be told of. */
-  record Copy(CrdtKey key, Published latest) {}
+  record Copy(CrdtKey key, Published latest) {
+
+    /** Returns the whole state to send. */
+    public Outbox.Snapshot snapshot() {
+      // The acknowledgement of version 0 implies nothing about later states.
+      long version = latest.version() == Versions.EVICTED ? 0 : latest.version();
+      return new Outbox.Snapshot(latest.state(), version, latest.isLive());
+    }
+  }
 
   @Nullable
   Copy of(CrdtKey key);
@@ -51,9 +61,9 @@ public interface Copies {
    */
   record Page(Map<CrdtKey, Long> versions, @Nullable String next) {}
 
-  /** Returns the sums of the function's evicted replicas, or none if the object is known to have no checkpoint. */
-  default EvictedDigests evicted(ObjectKey object) {
-    return EvictedDigests.NONE;
+  /** Returns the ranges of the function's evicted replicas, or none if the object is known to have no checkpoint. */
+  default Trie<EvictedDigests.Range> evictedRanges(ObjectKey object) {
+    return Trie.empty();
   }
 
   /**
@@ -86,23 +96,41 @@ public interface Copies {
   /** What the function's copies are compared with those of peers by. */
   FunctionDigests digests(String function);
 
+  /** Returns what any caller of {@link #digests} got last, which costs nothing. */
+  default FunctionDigests lastDigests(String function) {
+    return digests(function);
+  }
+
+  /** Returns a counter that grows by about the number of the function's replicas that change between two calls of {@link #digests}. */
+  default long changes(String function) {
+    return 0;
+  }
+
+  /** Returns the latest state of a replica in memory, without marking it as shared. */
+  default @Nullable Published peek(CrdtKey key) {
+    Copy copy = of(key);
+    return copy == null ? null : copy.latest();
+  }
+
   /** Whether a deletion left all there is here of a CRDT. */
   default boolean isTombstone(CrdtKey key) {
     Copy copy = of(key);
     return copy != null && !copy.latest().isLive();
   }
 
-  /** The whole state to send; null where this node has no copy, or has dropped it. */
+  /** Returns the whole state to send, or null if this node has no replica. */
   default Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
     Copy copy = of(key);
-    if (copy == null) {
-      return null;
-    }
-    // The acknowledgement of version 0 implies nothing about later states.
-    long version =
-        copy.latest().version() == Versions.EVICTED ? 0 : copy.latest().version();
-    return new Outbox.Snapshot(copy.latest().state(), version, copy.latest().isLive());
+    return copy == null ? null : copy.snapshot();
   }
+
+  /** Returns the number of a function's replicas, including tombstones and evicted ones. */
+  default long count(String function) {
+    return here(function);
+  }
+
+  /** Returns every replica that a function has throughout the iteration. Each is read when its turn comes, which may need the disk. */
+  Iterator<Copy> scan(String function);
 
   static Copies in(CrdtTable table) {
     return new TableCopies(table);

@@ -1,6 +1,7 @@
 package io.miso.node.replication.exchange;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Trie;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
@@ -12,6 +13,7 @@ import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,10 +59,8 @@ record TableCopies(CrdtTable table) implements Copies {
   }
 
   @Override
-  public EvictedDigests evicted(ObjectKey object) {
-    return table.mayHaveStored(object)
-        ? table.digests(object.function()).evicted()
-        : EvictedDigests.NONE;
+  public Trie<EvictedDigests.Range> evictedRanges(ObjectKey object) {
+    return table.mayHaveStored(object) ? table.evictedRanges(object.function()) : Trie.empty();
   }
 
   @Override
@@ -126,6 +126,43 @@ record TableCopies(CrdtTable table) implements Copies {
   @Override
   public FunctionDigests digests(String function) {
     return table.digests(function);
+  }
+
+  @Override
+  public FunctionDigests lastDigests(String function) {
+    return table.lastDigests(function);
+  }
+
+  @Override
+  public long changes(String function) {
+    return table.digestChanges(function);
+  }
+
+  @Override
+  public @Nullable Published peek(CrdtKey key) {
+    CrdtHandle handle = table.here(key);
+    return handle == null ? null : handle.published();
+  }
+
+  @Override
+  public long count(String function) {
+    return table.count(function);
+  }
+
+  @Override
+  public Iterator<Copy> scan(String function) {
+    Iterator<CrdtHandle> replicas = table.scans().replicas(List.of(function));
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return replicas.hasNext();
+      }
+
+      @Override
+      public Copy next() {
+        return copy(replicas.next());
+      }
+    };
   }
 
   private static Copy copy(CrdtHandle handle) {

@@ -18,6 +18,7 @@ final class AcknowledgementWaiters {
     private final Set<CrdtKey> unsent = new HashSet<>();
     private final Set<CrdtKey> transferring = new HashSet<>();
     private final Set<Long> unacknowledged = new HashSet<>();
+    private final Set<Long> positions = new HashSet<>();
 
     private Wait(Predicate<CrdtKey> covers, Consumer<Boolean> over) {
       this.covers = covers;
@@ -25,7 +26,10 @@ final class AcknowledgementWaiters {
     }
 
     private boolean isOver() {
-      return unsent.isEmpty() && transferring.isEmpty() && unacknowledged.isEmpty();
+      return unsent.isEmpty()
+          && transferring.isEmpty()
+          && unacknowledged.isEmpty()
+          && positions.isEmpty();
     }
   }
 
@@ -50,6 +54,7 @@ final class AcknowledgementWaiters {
    * @param unsent keys of which something is queued
    * @param transferring keys of which something is on its way in parts
    * @param batches numbers of the batches in flight that hold something of it
+   * @param positions of the unacknowledged log entries that hold something of it
    * @param over told true once all of it is acknowledged, false where the stream breaks before
    */
   void begin(
@@ -57,11 +62,13 @@ final class AcknowledgementWaiters {
       Collection<CrdtKey> unsent,
       Collection<CrdtKey> transferring,
       Collection<Long> batches,
+      Collection<Long> positions,
       Consumer<Boolean> over) {
     Wait wait = new Wait(covers, over);
     unsent.stream().filter(covers).forEach(wait.unsent::add);
     transferring.stream().filter(covers).forEach(wait.transferring::add);
     wait.unacknowledged.addAll(batches);
+    wait.positions.addAll(positions);
     waits.add(wait);
     settle();
   }
@@ -145,6 +152,36 @@ final class AcknowledgementWaiters {
         .toList();
     waits.removeAll(vain);
     vain.forEach(wait -> wait.over.accept(false));
+  }
+
+  boolean awaitsEntry(long position) {
+    return waits.stream().anyMatch(wait -> wait.positions.contains(position));
+  }
+
+  /** Notes that records of a log entry are now queued by key. */
+  void spilled(long position, Collection<CrdtKey> keys) {
+    for (Wait wait : waits) {
+      if (wait.positions.contains(position)) {
+        keys.stream().filter(wait.covers).forEach(wait.unsent::add);
+      }
+    }
+  }
+
+  /** Notes that a log entry was acknowledged or spilled. */
+  void entrySettled(long position) {
+    if (!waits.isEmpty()) {
+      waits.forEach(wait -> wait.positions.remove(position));
+      settle();
+    }
+  }
+
+  /** Fails the waits for some records of a log entry. */
+  void entryFailed(long position, Collection<CrdtKey> keys) {
+    List<Wait> failed = waits.stream()
+        .filter(wait -> wait.positions.contains(position) && keys.stream().anyMatch(wait.covers))
+        .toList();
+    waits.removeAll(failed);
+    failed.forEach(wait -> wait.over.accept(false));
   }
 
   /** Nobody waits for the peer any more. */

@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Which version of each copy here one peer is known to have, and as of when: pure. */
+/**
+ * The versions of local replicas that one peer is known to have. It has entries only for tombstones, and
+ * for replicas that were created or sent by key since anti-entropy last found them equal. Pure.
+ */
 public final class Known {
 
   /** As of a time that nobody knows. */
@@ -30,24 +34,46 @@ public final class Known {
   }
 
   private final Map<CrdtKey, Has> known = new HashMap<>();
+  private final Coverage coverage = new Coverage();
   private List<Has> acknowledged = new ArrayList<>();
   private Consumer<CrdtKey> forgotten = key -> {};
+  private ToLongFunction<CrdtKey> compared = key -> 0;
+  private boolean isTracking;
+  private Runnable forgetCompared = () -> {};
 
-  /** What the peer has; null where nothing is known of it. */
+  /** Returns null if nothing is known. */
   @Nullable
   public Has get(CrdtKey key) {
-    return known.get(key);
+    Has has = known.get(key);
+    long equal = compared.applyAsLong(key);
+    return equal > 0 && (has == null || has.version() < equal)
+        ? new Has(key, equal, SOMETIME)
+        : has;
+  }
+
+  /** Sets the source of the versions that anti-entropy found equal. It returns 0 if it has none. */
+  public void comparedBy(ToLongFunction<CrdtKey> versions, Runnable forgetAll) {
+    compared = versions;
+    forgetCompared = forgetAll;
+  }
+
+  /** Drops the entry that {@link #comparedBy} now replaces. */
+  public void compared(CrdtKey key, long version) {
+    Has has = isTracking || known.isEmpty() ? null : known.get(key);
+    if (has != null && has.version() <= version) {
+      known.remove(key);
+    }
   }
 
   /** Whether the peer has the state of this version, or of a later one. */
   public boolean has(CrdtKey key, long version) {
-    Has has = known.get(key);
+    Has has = get(key);
     return has != null && has.version() >= version;
   }
 
   /** The version that the peer has; 0, before which there is nothing, where none is known. */
   long version(CrdtKey key) {
-    Has has = known.get(key);
+    Has has = get(key);
     return has == null ? 0 : has.version();
   }
 
@@ -70,7 +96,7 @@ public final class Known {
    * @param sentAtMs when what it acknowledged was sent
    */
   void acknowledged(CrdtKey key, Versions versions, long sentAtMs) {
-    Has before = versions.from() == 0 ? new Has(key, 0, sentAtMs) : known.get(key);
+    Has before = versions.from() == 0 ? new Has(key, 0, sentAtMs) : get(key);
     if (versions.isKnown() && before != null && before.version() >= versions.from()) {
       Has has = new Has(key, versions.to(), Math.min(before.asOfMs(), sentAtMs));
       known.merge(key, has, Has::and);
@@ -90,14 +116,40 @@ public final class Known {
     forgotten = told;
   }
 
-  /** The peer turned out not to have what it was known to have. */
+  /** Notes that the peer may lack any part of a replica. */
   public void forget(CrdtKey key) {
-    if (known.remove(key) != null) {
+    coverage.end(key.object().function());
+    remove(key);
+  }
+
+  /** Drops a replica's entry, although the peer has lost no local change. */
+  public void remove(CrdtKey key) {
+    if (known.remove(key) != null || compared.applyAsLong(key) > 0) {
       forgotten.accept(key);
     }
   }
 
+  public Coverage coverage() {
+    return coverage;
+  }
+
+  /** While the peer catches up, every acknowledged delta advances its replica's entry, and no entry is dropped. */
+  public void setTracking(boolean tracking) {
+    isTracking = tracking;
+  }
+
+  boolean isTracking() {
+    return isTracking;
+  }
+
+  public void forgetAll() {
+    coverage.endIf(function -> true);
+    forgetIf(key -> true);
+    forgetCompared.run();
+  }
+
+  /** Drops entries. It does not affect the versions of {@link #comparedBy}. */
   public void forgetIf(Predicate<CrdtKey> matches) {
-    known.keySet().stream().filter(matches).toList().forEach(this::forget);
+    known.keySet().stream().filter(matches).toList().forEach(this::remove);
   }
 }

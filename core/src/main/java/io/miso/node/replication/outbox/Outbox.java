@@ -5,6 +5,7 @@ import io.miso.crdt.Summary;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.Packing.InFlight;
 import io.miso.node.replication.outbox.Packing.Outgoing;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
@@ -24,9 +25,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one peer still has to be told: pure. Deltas of one CRDT are joined while they wait; at most a window of batches is unacknowledged,
- * and what waits is bounded, so memory stays bounded however slow the peer is. A small state goes as it is; of a large one the peer is
- * asked first what it has. What was not acknowledged when a stream broke is joined back and goes out again.
+ * Everything that waits for one peer. Ordinary deltas and bulk transfers are log entries, and the peer's
+ * progress in them is a position. The rest is queued by key: repairs, large deltas, and all deltas for a
+ * peer that cannot read entries or is full. Those deltas are joined while they wait, and for a large
+ * state the peer is first asked what it has. Both queues share a window of unacknowledged batches, which
+ * are queued again if the stream breaks. Pure.
  */
 public final class Outbox {
 
@@ -61,9 +64,17 @@ public final class Outbox {
     /** What a small delta that waits takes of the heap, with its names and all that is known of it. */
     private static final int BYTES_OF_ENTRY = 1024;
 
+    private static final int MIN_BULK = 2;
+    private static final int MAX_BULK = 1_000;
+
     /** Returns the number of evicted replicas that may be queued for the peer. */
     public long maxEvicted() {
       return Math.max(1, pendingBytes / BYTES_OF_ENTRY);
+    }
+
+    /** Returns the least number of differing replicas for which a bulk transfer starts. */
+    public long minBulk() {
+      return Math.max(MIN_BULK, Math.min(MAX_BULK, maxEvicted() / 64));
     }
 
     /** Those of the settings, towards a peer that accepts frames of so many bytes. Sizes are estimates: encoded, text may take three times as much. */
@@ -82,7 +93,8 @@ public final class Outbox {
   private final InFlight inFlight = new InFlight();
   private final Known known = new Known();
   private final AcknowledgementWaiters waits = new AcknowledgementWaiters();
-  private final Undelivered undelivered = new Undelivered();
+  private final LogShipper log;
+  private final Undelivered undelivered;
   private final Packing packing;
 
   /** The fewest CRDTs that waited since {@link #shed} went through them. */
@@ -91,10 +103,19 @@ public final class Outbox {
   /** Whether the peer acknowledged something that it could not write to its disk. */
   private boolean mayLose;
 
-  public Outbox(Bounds bounds) {
+  private long abandoned;
+
+  public Outbox(Bounds bounds, LogReview review) {
     this.bounds = bounds;
+    this.log = new LogShipper(this, waits, review);
+    this.undelivered = new Undelivered(log::oldestChanges);
     this.pending = new Pending(bounds.pendingBytes());
-    this.packing = new Packing(bounds, pending, transfers, inFlight, waits, undelivered);
+    this.packing = new Packing(bounds, pending, transfers, inFlight, waits, undelivered, log);
+  }
+
+  /** Returns the queue of log entries, which carries ordinary deltas and bulk transfers. */
+  public LogShipper log() {
+    return log;
   }
 
   /** A delta of local updates to send. */
@@ -145,6 +166,10 @@ public final class Outbox {
     fewest = pending.size();
   }
 
+  boolean hasDelta(CrdtKey key) {
+    return pending.get(key).isPresent();
+  }
+
   public Bounds bounds() {
     return bounds;
   }
@@ -152,6 +177,11 @@ public final class Outbox {
   /** Of how many CRDTs something waits for a batch. */
   public int waiting() {
     return pending.size();
+  }
+
+  /** Returns the number of CRDTs that are queued by key, including those that wait for a summary. */
+  public int waitingStates() {
+    return pending.size() + pending.largeCount();
   }
 
   /** Which versions the peer is known to have. */
@@ -249,6 +279,9 @@ public final class Outbox {
     if (!untaken.isEmpty()) {
       waits.drop(untaken, List.of(sequence));
     }
+    for (long position : flight.positions()) {
+      log.acknowledge(position, flight.sentAtMs(), isSaved, refused);
+    }
     undelivered.acknowledged(sequence);
     waits.acknowledged(sequence);
     return flight.items();
@@ -269,7 +302,9 @@ public final class Outbox {
    * longer taken for known, so a later sync does not claim that the peer has it.
    */
   public void abandon(long sequence) {
-    for (Item item : inFlight.remove(sequence).items()) {
+    InFlight.Flight flight = inFlight.remove(sequence);
+    flight.positions().forEach(log::spillSent);
+    for (Item item : flight.items()) {
       known.forget(item.key());
       if (item.kind().isPart()) {
         transfers.end(item.key());
@@ -277,6 +312,12 @@ public final class Outbox {
       }
     }
     undelivered.abandoned(sequence);
+    abandoned++;
+  }
+
+  /** Returns the number of abandoned batches. A wait for one of them does not end. */
+  public long abandoned() {
+    return abandoned;
   }
 
   /** What the peer should have acknowledged or answered long ago goes out again. */
@@ -300,7 +341,7 @@ public final class Outbox {
 
   /** The peer was started again. Where it may have lost what it acknowledged, whoever waits for the rest waits in vain. */
   public void peerRestarted() {
-    known.forgetIf(key -> true);
+    known.forgetAll();
     if (mayLose) {
       mayLose = false;
       waits.lost();
@@ -309,7 +350,9 @@ public final class Outbox {
 
   private void requeue(long sequence) {
     List<CrdtKey> again = new ArrayList<>();
-    for (Item item : inFlight.remove(sequence).items()) {
+    InFlight.Flight flight = inFlight.remove(sequence);
+    flight.positions().forEach(log.queue()::requeue);
+    for (Item item : flight.items()) {
       switch (item.kind()) {
         case DELTA -> add(item.key(), item.state(), item.versions());
         case FULL -> addFull(item.key());
@@ -331,6 +374,7 @@ public final class Outbox {
 
   /** What matches is no longer sent, not even again, and no longer taken for known. */
   public void drop(Predicate<CrdtKey> matches) {
+    known.coverage().endIf(function -> true);
     known.forgetIf(matches);
     dropUnsent(matches);
   }
@@ -344,9 +388,15 @@ public final class Outbox {
     waits.drop(dropped, List.of());
   }
 
-  /** What matches is no longer sent, not even again. */
-  public void dropUnsent(Predicate<CrdtKey> matches) {
-    List<CrdtKey> dropped = unacknowledgedKeys().stream().filter(matches).toList();
+  /** Stops sending some functions, also what is in flight. Waits for them fail. */
+  public void dropFunctions(Predicate<String> functions) {
+    known.coverage().endIf(functions);
+    log.drop(functions);
+    dropUnsent(key -> functions.test(key.object().function()));
+  }
+
+  private void dropUnsent(Predicate<CrdtKey> matches) {
+    List<CrdtKey> dropped = queuedByKey().stream().filter(matches).toList();
     List<Long> batches = inFlight.with(matches);
     pending.drop(matches);
     inFlight.drop(matches);
@@ -361,7 +411,13 @@ public final class Outbox {
    * @param over told true once all of it is acknowledged, false where the stream breaks before, or some of it is dropped
    */
   public void whenAcknowledged(Predicate<CrdtKey> matches, Consumer<Boolean> over) {
-    waits.begin(matches, pending.keys(), transfers.active(), inFlight.with(matches), over);
+    waits.begin(
+        matches,
+        pending.keys(),
+        transfers.active(),
+        inFlight.with(matches),
+        log.queue().positionsWith(matches),
+        over);
   }
 
   /** The peer is to have these versions, or later ones: what it is not known to have, and what is not on its way either, goes in full. */
@@ -374,6 +430,14 @@ public final class Outbox {
           .items()
           .filter(item -> lacking.containsKey(item.key()) && !item.kind().isPart())
           .forEach(item -> advance(coming, item.key(), item.versions()));
+      for (LogQueue.Queued queued : log.queue().unacknowledged()) {
+        LogEntry entry = queued.entry();
+        for (int i = 0; i < entry.size(); i++) {
+          if (lacking.containsKey(entry.key(i))) {
+            advance(coming, entry.key(i), entry.versions(i));
+          }
+        }
+      }
       lacking.keySet().forEach(key -> advance(coming, key, pending.versions(key)));
       lacking.forEach((key, version) -> {
         if (!coming.containsKey(key) || coming.get(key) < version) {
@@ -408,6 +472,12 @@ public final class Outbox {
 
   /** CRDTs with something queued or on its way. */
   public Set<CrdtKey> unacknowledgedKeys() {
+    Set<CrdtKey> keys = queuedByKey();
+    log.queue().keys().forEach(keys::add);
+    return keys;
+  }
+
+  private Set<CrdtKey> queuedByKey() {
     Set<CrdtKey> keys = pending.keys();
     keys.addAll(transfers.active());
     inFlight.keys().forEach(keys::add);
@@ -419,6 +489,11 @@ public final class Outbox {
     return inFlight.sentAtMs(sequence);
   }
 
+  /** Returns the number of states in a batch that is in flight. */
+  public int statesIn(long sequence) {
+    return inFlight.states(sequence);
+  }
+
   /** How long local updates have been on their way. */
   public Undelivered undelivered() {
     return undelivered;
@@ -426,7 +501,7 @@ public final class Outbox {
 
   public Load load() {
     return new Load(
-        pending.weight(),
+        Math.max(pending.weight(), log.queue().unsentBytes()),
         unacknowledged(),
         inFlight.size(),
         transfers.active().size(),

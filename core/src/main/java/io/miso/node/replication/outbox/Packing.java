@@ -32,6 +32,8 @@ public final class Packing {
   /** The peer may start an actor for each before it can look at its heap again. */
   private static final int MOST_ITEMS = 1_000;
 
+  private boolean isLogsTurn;
+  private final LogShipper log;
   private final Outbox.Bounds bounds;
   private final Pending pending;
   private final Transfers transfers;
@@ -45,7 +47,9 @@ public final class Packing {
       Transfers transfers,
       InFlight inFlight,
       AcknowledgementWaiters waits,
-      Undelivered undelivered) {
+      Undelivered undelivered,
+      LogShipper log) {
+    this.log = log;
     this.bounds = bounds;
     this.pending = pending;
     this.transfers = transfers;
@@ -65,12 +69,21 @@ public final class Packing {
       if (question.isPresent() || isWindowFull()) {
         return question;
       }
+      // If the queue by key filled the last batch, the log has this one.
+      List<LogQueue.Queued> overdue = isLogsTurn ? log.take(0, nowMs) : List.of();
+      isLogsTurn = false;
+      if (!overdue.isEmpty()) {
+        return Optional.of(ship(List.of(), overdue, nowMs));
+      }
       int large = pending.largeCount();
       List<Item> items = pack(snapshots, nowMs);
-      if (!items.isEmpty()) {
-        return Optional.of(ship(items, nowMs));
+      int waiting = pending.size();
+      List<LogQueue.Queued> entries = log.take(weight(items), nowMs);
+      if (!items.isEmpty() || !entries.isEmpty()) {
+        isLogsTurn = entries.isEmpty() && log.hasUnsent();
+        return Optional.of(ship(items, entries, nowMs));
       }
-      if (pending.largeCount() == large) {
+      if (pending.largeCount() == large && pending.size() == waiting) {
         return Optional.empty();
       }
     }
@@ -219,25 +232,25 @@ public final class Packing {
     }
   }
 
-  private Shipment ship(List<Item> items, long nowMs) {
+  private Shipment ship(List<Item> items, List<LogQueue.Queued> entries, long nowMs) {
     long sequence = inFlight.nextSequence();
-    inFlight.add(items, nowMs);
+    inFlight.add(items, entries, nowMs);
     for (Item item : items) {
       if (!item.kind().isPart()) {
         waits.shipped(item.key(), sequence);
         undelivered.shipped(item.key(), sequence);
       }
     }
-    return new Shipment(sequence, items);
+    return new Shipment(sequence, items, entries);
   }
 
   /** Batches that the peer has not acknowledged: pure. */
   static final class InFlight {
 
     /** What was in a batch. */
-    record Flight(List<Item> items, long weight, long sentAtMs) {}
+    record Flight(List<Item> items, List<Long> positions, int states, long weight, long sentAtMs) {}
 
-    private static final Flight NONE = new Flight(List.of(), 0, 0);
+    private static final Flight NONE = new Flight(List.of(), List.of(), 0, 0, 0);
 
     private final TreeMap<Long, Flight> flights = new TreeMap<>();
     private long lastSequence;
@@ -265,9 +278,21 @@ public final class Packing {
       return lastSequence + 1;
     }
 
-    /** Sent with the next number. */
-    void add(List<Item> items, long nowMs) {
-      flights.put(++lastSequence, new Flight(List.copyOf(items), Packing.weight(items), nowMs));
+    /** Adds a batch under the next number. */
+    void add(List<Item> items, List<LogQueue.Queued> entries, long nowMs) {
+      int states = items.size();
+      long weight = Packing.weight(items);
+      List<Long> positions = new ArrayList<>(entries.size());
+      for (LogQueue.Queued each : entries) {
+        positions.add(each.position());
+        states += each.entry().size();
+        weight += each.entry().wireWeight();
+      }
+      flights.put(++lastSequence, new Flight(List.copyOf(items), positions, states, weight, nowMs));
+    }
+
+    int states(long sequence) {
+      return flights.getOrDefault(sequence, NONE).states();
     }
 
     /** A batch, which is not in flight any more; one of nothing where it was not. */
@@ -299,6 +324,8 @@ public final class Packing {
     void drop(Predicate<CrdtKey> matches) {
       flights.replaceAll((sequence, flight) -> new Flight(
           flight.items().stream().filter(item -> !matches.test(item.key())).toList(),
+          flight.positions(),
+          flight.states(),
           flight.weight(),
           flight.sentAtMs()));
     }
@@ -317,7 +344,8 @@ public final class Packing {
   public sealed interface Outgoing {
 
     /** A batch. */
-    record Shipment(long sequence, List<Item> items) implements Outgoing {}
+    record Shipment(long sequence, List<Item> items, List<LogQueue.Queued> entries)
+        implements Outgoing {}
 
     /**
      * The peer is to be asked what it has of a large state.

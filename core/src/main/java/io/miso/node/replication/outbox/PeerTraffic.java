@@ -107,21 +107,29 @@ public final class PeerTraffic {
   }
 
   /**
-   * A state went out.
+   * Counts states that were sent.
    *
-   * @param again whether some of it went out before
+   * @param again true if they were sent before
    */
-  public void stateSent(String function, Kind kind, boolean again, long bytes) {
+  public void statesSent(String function, Kind kind, boolean again, int count, long bytes) {
     As as = again ? As.AGAIN : countedAs(kind);
-    sent.add(as, bytes);
-    functions.of(function).ifPresent(exchanged -> exchanged.sent.add(as, bytes));
-    fullStatesSent += kind.isOfFull() ? 1 : 0;
+    sent.add(as, count, bytes);
+    functions.of(function).ifPresent(exchanged -> exchanged.sent.add(as, count, bytes));
+    fullStatesSent += kind.isOfFull() ? count : 0;
+  }
+
+  public void stateSent(String function, Kind kind, boolean again, long bytes) {
+    statesSent(function, kind, again, 1, bytes);
+  }
+
+  public void statesReceived(String function, boolean full, int count, long bytes) {
+    As as = full ? As.FULL : As.DELTA;
+    received.add(as, count, bytes);
+    functions.of(function).ifPresent(exchanged -> exchanged.received.add(as, count, bytes));
   }
 
   public void stateReceived(String function, boolean full, long bytes) {
-    As as = full ? As.FULL : As.DELTA;
-    received.add(as, bytes);
-    functions.of(function).ifPresent(exchanged -> exchanged.received.add(as, bytes));
+    statesReceived(function, full, 1, bytes);
   }
 
   /** The peer acknowledged a change, so long after the first local update in it. */
@@ -300,20 +308,24 @@ public final class PeerTraffic {
 
     private final StateTraffic.Builder counted = StateTraffic.newBuilder();
 
-    void add(As as, long size) {
+    void add(As as, int count, long size) {
       switch (as) {
         case DELTA ->
-          counted.setDeltas(counted.getDeltas() + 1).setDeltaBytes(counted.getDeltaBytes() + size);
+          counted
+              .setDeltas(counted.getDeltas() + count)
+              .setDeltaBytes(counted.getDeltaBytes() + size);
         case FULL ->
           counted
-              .setFullStates(counted.getFullStates() + 1)
+              .setFullStates(counted.getFullStates() + count)
               .setFullStateBytes(counted.getFullStateBytes() + size);
         case DIFFERENCE ->
           counted
-              .setDifferences(counted.getDifferences() + 1)
+              .setDifferences(counted.getDifferences() + count)
               .setDifferenceBytes(counted.getDifferenceBytes() + size);
         case AGAIN ->
-          counted.setAgain(counted.getAgain() + 1).setAgainBytes(counted.getAgainBytes() + size);
+          counted
+              .setAgain(counted.getAgain() + count)
+              .setAgainBytes(counted.getAgainBytes() + size);
       }
     }
 

@@ -1,13 +1,16 @@
 package io.miso.node.replication.outbox;
 
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -45,7 +48,25 @@ public final class Undelivered {
   /** Of each function the first that was left to comparisons, which stands for all. */
   private final Map<String, Map.Entry<CrdtKey, Change>> shed = new HashMap<>();
 
+  private final Supplier<Stream<Map.Entry<CrdtKey, Long>>> logged;
   private List<Delivered> delivered = new ArrayList<>();
+
+  /** @param logged returns the oldest changes in unacknowledged or dropped log entries, with their times */
+  Undelivered(Supplier<Stream<Map.Entry<CrdtKey, Long>>> logged) {
+    this.logged = logged;
+  }
+
+  /** Notes that the peer acknowledged a log entry, except for some records. */
+  void delivered(LogEntry entry, BitSet refused) {
+    for (int i = refused.nextClearBit(0); i < entry.size(); i = refused.nextClearBit(i + 1)) {
+      delivered.add(new Delivered(entry.key(i), entry.sinceMs(i)));
+    }
+  }
+
+  /** Notes that a queued change was sent before, in a log entry. */
+  void sentBefore(CrdtKey key) {
+    requeue(key, Change.OF_OTHERS, true);
+  }
 
   /** A local update of a CRDT is queued. */
   void queued(CrdtKey key, long sinceMs) {
@@ -168,7 +189,10 @@ public final class Undelivered {
     Stream<Map.Entry<CrdtKey, Change>> queued = Stream.concat(
             Stream.of(waiting, transferring), inFlight.values().stream())
         .flatMap(changes -> changes.entrySet().stream());
-    return Stream.concat(queued, shed.values().stream())
+    Stream<Map.Entry<CrdtKey, Change>> inLog = logged
+        .get()
+        .map(change -> Map.entry(change.getKey(), new Change(change.getValue(), false)));
+    return Stream.concat(Stream.concat(queued, inLog), shed.values().stream())
         .filter(entry -> entry.getValue().isLocal());
   }
 

@@ -2,6 +2,7 @@ package io.miso.node.replication.peer;
 
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
+import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
@@ -13,6 +14,7 @@ import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Intake;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.RowExchange;
 import io.miso.node.operation.CrdtKey;
@@ -25,13 +27,19 @@ import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.PeerFetches;
 import io.miso.node.replication.fetch.Question;
+import io.miso.node.replication.log.LogEntry;
+import io.miso.node.replication.log.LogWriter;
+import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.peer.Shipping.BatchRateLimiter;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -57,8 +65,8 @@ public final class Peer {
     /** Has {@link Peer#flushFetches} called soon. Thread-safe. */
     default void wakeForFetches() {}
 
-    /** How many peers this node has. */
-    int peers();
+    /** Returns the number of peers that receive a function's deltas. */
+    int receivers(String function);
 
     /** The peer had this version of a copy that may be needed no more, at that time or later. */
     void acknowledged(CrdtKey key, long version, long asOfMs);
@@ -98,6 +106,9 @@ public final class Peer {
   private final Outbox outbox;
   private final Shipping shipping;
   private final EvictedTransfers evicted;
+  private final BulkTransfers bulk;
+  private final List<PeerCore.Drain> drainsAfterBulk = new ArrayList<>();
+  private final IncomingBulk incomingBulk = new IncomingBulk();
   private final BatchRateLimiter pace;
   private final StreamInUse stream;
   private final AntiEntropy antiEntropy;
@@ -107,6 +118,7 @@ public final class Peer {
   private final TheirRow theirRow;
   private PeerIdentity identity;
   private long attachedAtMs;
+  private boolean bulkCompleted;
 
   public Peer(
       NodeSettings settings,
@@ -123,7 +135,10 @@ public final class Peer {
     this.copies = copies;
     this.traffic = traffic;
     this.effects = effects;
-    this.outbox = new Outbox(Outbox.Bounds.of(replication, identity.maxFrameBytes()));
+    this.outbox = new Outbox(
+        Outbox.Bounds.of(replication, identity.maxFrameBytes()),
+        new LogReview(copies, replication.collectAfter()));
+    this.bulk = new BulkTransfers(outbox, copies, identity.toString(), () -> bulkCompleted = true);
     this.evicted = new EvictedTransfers(outbox, copies);
     this.shipping = new Shipping(identity, outbox, copies, evicted, traffic, this::isUnwanted);
     this.pace = new BatchRateLimiter(replication.batchesPerSecond());
@@ -172,7 +187,7 @@ public final class Peer {
 
     @Override
     public BooleanSupplier progress(String function) {
-      return antiEntropy.progress(function);
+      return antiEntropy.progress(function, bulk.nextCompleted(function));
     }
   }
 
@@ -253,6 +268,22 @@ public final class Peer {
     }
   }
 
+  /** Queues log entries of one function, unless the peer has said meanwhile that it does not want it. */
+  public void append(List<LogEntry> entries, long nowMs) {
+    if (antiEntropy.isUnwanted(entries.get(0).function())) {
+      return;
+    }
+    for (LogEntry entry : entries) {
+      if (identity.readsLog() && !antiEntropy.withheld().isFull()) {
+        outbox.log().append(entry);
+      } else {
+        LogWriter.forEachTransaction(
+            entry.records(), deltas -> outbox.add(antiEntropy.sent(deltas)));
+      }
+    }
+    ship(nowMs);
+  }
+
   /** The peer is to say whether it has all of a copy, which this node is to drop; one that nobody waits for is not asked. */
   public void confirm(CrdtKey key, long nowMs) {
     if (reachable(nowMs)) {
@@ -287,12 +318,16 @@ public final class Peer {
       return;
     }
     boolean inVain = false;
+    // Local changes are queued, so only joined states may be missing, unless entries were dropped.
+    boolean hasGap = outbox.log().gaps().has(covered.object().function());
+    boolean isCovered =
+        !hasGap && outbox.known().coverage().covers(covered.object().function());
     Map<CrdtKey, Long> joined = new LinkedHashMap<>();
     for (Copies.Copy copy : copies.covered(covered)) {
       if (antiEntropy.isInVain(copy, nowMs)) {
         inVain = true;
-      } else {
-        joined.put(copy.key(), copy.latest().joinedVersion());
+      } else if (!isCovered || !copy.latest().isLive() || copy.latest().joinedVersion() > 0) {
+        joined.put(copy.key(), hasGap ? copy.latest().version() : copy.latest().joinedVersion());
       }
     }
     // After the replicas in memory, so that one that is being evicted is not missed.
@@ -328,18 +363,27 @@ public final class Peer {
     evicted.stop(over);
   }
 
-  /** Runs the action once what waits and is covered is acknowledged, or nobody waits for this peer any more. Never where some was left to comparisons: the caller has a timeout. */
+  /**
+   * Runs the action once the covered changes are acknowledged, or the peer is unreachable. If some were left to
+   * anti-entropy it never runs, so the caller needs a timeout.
+   */
   public void drain(Predicate<CrdtKey> covers, Runnable drained, long nowMs) {
     if (reachable(nowMs)) {
-      outbox.whenAcknowledged(covers, acknowledged -> {
-        if (!acknowledged || !outbox.undelivered().hasShed(covers)) {
-          drained.run();
-        }
-      });
+      awaitDrain(new PeerCore.Drain(covers, drained));
       ship(nowMs);
     } else {
       drained.run();
     }
+  }
+
+  private void awaitDrain(PeerCore.Drain drain) {
+    outbox.whenAcknowledged(drain.covers(), acknowledged -> {
+      if (acknowledged && outbox.log().hasDropped(drain.covers())) {
+        drainsAfterBulk.add(drain);
+      } else if (!acknowledged || !outbox.undelivered().hasShed(drain.covers())) {
+        drain.drained().run();
+      }
+    });
   }
 
   /** Asks the peer for its replicas. A suspected peer is asked too, but the question does not wait for it. */
@@ -367,46 +411,53 @@ public final class Peer {
     }
   }
 
-  /** As below, where all that the frame brought is taken. */
-  public void take(PeerFrame frame, long nowMs) throws MalformedStateException {
-    take(frame, Intake.NOTHING, nowMs);
+  /**
+   * Acknowledges a batch whose states are joined.
+   *
+   * @param untaken the states that were not joined
+   * @param ofTombstones at least those of the states whose local replicas are tombstones
+   */
+  public void joined(
+      Batch batch, BatchRefusal untaken, Collection<Incoming> ofTombstones, long nowMs) {
+    if (Intake.count(untaken) > 0) {
+      fetches.fellBehind();
+    }
+    incomingBulk.received(batch, nowMs);
+    Map<CrdtKey, Long> left = antiEntropy.leftovers().received(ofTombstones);
+    long sequence = batch.getSequence();
+    whenSafe(isSaved -> {
+      antiEntropy.leftovers().compare(left);
+      send(
+          Intake.count(untaken) == 0
+              ? Frames.acknowledgement(sequence, isSaved)
+              : Frames.refusal(sequence, isSaved, untaken));
+    });
+    ship(nowMs);
   }
 
   /**
-   * Follows a frame, after what it brought is merged or joined.
+   * Handles a frame whose rows or states are merged. A batch goes to {@link #joined} instead.
    *
-   * @param untaken what of a batch was not joined, as the heap is full
-   * @throws MalformedStateException if a state in it is none that this node can read
+   * @throws MalformedStateException if this node cannot read a state in it
    */
-  public void take(PeerFrame frame, BatchRefusal untaken, long nowMs)
-      throws MalformedStateException {
+  public void take(PeerFrame frame, long nowMs) throws MalformedStateException {
     switch (frame.getFrameCase()) {
       case FUNCTION_ROW ->
         theirRow
             .taken(frame.getFunctionRow())
             .ifPresent(taken -> antiEntropy.peerRow(taken, nowMs));
-      case BATCH -> {
-        if (Intake.count(untaken) > 0) {
-          fetches.fellBehind();
-        }
-        Map<CrdtKey, Long> left = antiEntropy.leftovers().received(frame.getBatch());
-        long sequence = frame.getBatch().getSequence();
-        whenSafe(isSaved -> {
-          antiEntropy.leftovers().compare(left);
-          send(
-              Intake.count(untaken) == 0
-                  ? Frames.acknowledgement(sequence, isSaved)
-                  : Frames.refusal(sequence, isSaved, untaken));
-        });
-      }
+      case BATCH -> throw new IllegalArgumentException("a batch must be joined first");
       case BATCH_REFUSAL -> {
         antiEntropy.full(true, shipping::isAsked, nowMs);
         shipping.refused(frame.getBatchRefusal(), antiEntropy.withheld(), nowMs);
       }
       case BATCH_ACKNOWLEDGEMENT -> shipping.acknowledged(frame.getBatchAcknowledgement(), nowMs);
       case RESTORE_REQUEST -> answer(frame.getRestoreRequest(), nowMs);
-      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CATCH_UP_REQUEST, CAUGHT_UP ->
+      case CATCH_UP_REQUEST -> {
+        frame.getCatchUpRequest().getFunctionsMap().keySet().forEach(this::beginCoverage);
         fetches.take(frame, nowMs);
+      }
+      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP -> fetches.take(frame, nowMs);
       case RIGHTS_REQUEST -> give(frame.getRightsRequest());
       case RIGHTS_ANSWER -> rights.answered(frame.getRightsAnswer());
       case RIGHTS_OFFER -> effects.offered(RightsExchange.counter(frame.getRightsOffer()));
@@ -432,6 +483,14 @@ public final class Peer {
     antiEntropy.tellAcknowledged();
     fetches.progressed();
     ship(nowMs);
+  }
+
+  private void beginCoverage(String function) {
+    if (antiEntropy.isPeerKnown()
+        && !isUnwanted(function)
+        && !antiEntropy.withheld().isFull()) {
+      whenSafe(outbox.known().coverage().queuing(function));
+    }
   }
 
   /** What a function was answered here just now may be what it looks for there: that is waited for, and nothing else. */
@@ -481,6 +540,9 @@ public final class Peer {
     } else {
       send(heartbeat());
       outbox.resendOverdue(nowMs);
+      if ((bulk.isRunning() && !isFull()) || incomingBulk.status(nowMs).isPresent()) {
+        antiEntropy.postpone(nowMs);
+      }
       antiEntropy.tick(nowMs, effects.isFull());
       ship(nowMs);
     }
@@ -511,6 +573,8 @@ public final class Peer {
         .setUnacknowledged(outbox.unacknowledged())
         .setFull(isFull())
         .setWithheld(antiEntropy.withheld().size());
+    bulk.status().ifPresent(status::addBulkTransfers);
+    incomingBulk.status(nowMs).ifPresent(status::addBulkTransfers);
     traffic.into(status, outbox.undelivered(), nowMs);
     return status.build();
   }
@@ -519,38 +583,68 @@ public final class Peer {
     return antiEntropy.isUnwanted(function);
   }
 
-  /** Nothing is sent before it is known what the peer wants: it may have changed since the last stream. */
+  /** Sends nothing before the peer's row arrives, because its functions may have changed since the last stream. */
   private void ship(long nowMs) {
-    if (evicted.advance()) {
-      effects.wakeAfter(1);
+    boolean isReady = stream.isOpen() && antiEntropy.isPeerKnown();
+    boolean continues = evicted.advance();
+    if (isReady) {
+      continues |= advanceBulk(nowMs);
     }
-    while (stream.isOpen()
-        && antiEntropy.isPeerKnown()
-        && (outbox.isAwaited() || !pace.waits(nowMs, effects))) {
+    while (isReady && stream.isOpen() && (outbox.isAwaited() || !pace.waits(nowMs, effects))) {
       Optional<PeerFrame> frame = shipping.next(nowMs);
       if (frame.isEmpty()) {
-        return;
+        break;
       }
       if (frame.get().hasBatch()) {
-        pace.sent(nowMs, effects);
+        pace.sent(
+            nowMs,
+            shipping.functionsSent().stream().mapToInt(effects::receivers).max().orElse(1));
       }
       send(frame.get());
     }
+    outbox.log().trim(copies::count);
+    if (continues) {
+      effects.wakeAfter(1);
+    }
+  }
+
+  /** Returns true if the transfer should continue soon. */
+  private boolean advanceBulk(long nowMs) {
+    if (bulkCompleted) {
+      bulkCompleted = false;
+      antiEntropy.bulkCompleted(nowMs);
+      fetches.progressed();
+      takeDrains().forEach(this::awaitDrain);
+    }
+    return !antiEntropy.withheld().isFull() && (bulk.advance(nowMs) || bulkCompleted);
   }
 
   /** What was under way goes out on the next stream, questions too. */
   private void replaced() {
     outbox.streamReplaced();
+    outbox.log().trim(copies::count);
+    incomingBulk.streamLost();
+    bulk.streamLost();
     fetches.streamReplaced();
     antiEntropy.streamLost();
   }
 
   private void lost() {
     outbox.streamLost();
+    outbox.log().trim(copies::count);
+    incomingBulk.streamLost();
+    bulk.streamLost();
     evicted.fail();
     antiEntropy.streamLost();
     fetches.streamLost();
     rights.streamLost();
+    takeDrains().forEach(drain -> drain.drained().run());
+  }
+
+  private List<PeerCore.Drain> takeDrains() {
+    List<PeerCore.Drain> drains = List.copyOf(drainsAfterBulk);
+    drainsAfterBulk.clear();
+    return drains;
   }
 
   private boolean reachable(long nowMs) {

@@ -1,6 +1,5 @@
 package io.miso.node.replication.peer;
 
-import io.miso.crdt.Crdt;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
@@ -10,7 +9,6 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
-import io.miso.node.codec.StateCodec;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
@@ -23,13 +21,14 @@ import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionDiscoveryStrategy;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.ReceivedBatch;
 import io.miso.node.replication.fetch.Question;
+import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
@@ -42,14 +41,12 @@ import io.miso.node.runtime.Runner;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -67,7 +64,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
     void on(PeerCore core);
   }
 
-  /** Deltas for this peer; several were changed together. */
+  /** Log entries of one function for this peer. */
+  record Append(List<LogEntry> entries) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.append(entries, core.now());
+    }
+  }
+
+  /** Deltas of one transaction that do not fit into a log entry. */
   record Enqueue(Map<CrdtKey, Delta> deltas) implements Command {
     @Override
     public void on(PeerCore core) {
@@ -217,7 +222,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         Copies.in(scope.objects().table()),
         traffic,
         scope.liveness().get(),
-        new Effects(table, identity));
+        new Effects(identity));
     table.setFetchTarget(identity.id(), peer.fetchTarget());
     runner.tellEvery(
         "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));
@@ -322,50 +327,46 @@ public final class PeerCore implements Core<PeerCore.Command> {
    */
   private void merge(StreamLink link, PeerFrame frame, Runnable handled)
       throws MalformedStateException {
-    Runnable counted = () -> runner.tell(core -> core.count(link, frame, Intake.NOTHING, handled));
+    Runnable counted = () -> runner.tell(core -> core.count(link, frame, handled));
     switch (frame.getFrameCase()) {
       case FUNCTION_ROW, FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);
-      case BATCH -> {
-        Batch told = frame.getBatch();
-        traffic.batchReceived(told.getSerializedSize());
-        Batch batch = Frames.spelledOut(told);
-        Intake.Taken taken = intake.take(
-            batch, decode(batch.getUpdatesList(), told.getUpdatesList()), peer::isAlwaysTaken);
-        traffic.refused(Intake.count(taken.untaken()));
-        Queue<CrdtKey> damaged = new ConcurrentLinkedQueue<>();
-        Runnable next =
-            taken.states().size() < MANY_STATES ? handled : () -> readOn(handled, now());
-        scope
-            .objects()
-            .join(
-                taken.states(),
-                damaged::add,
-                () -> runner.tell(core ->
-                    core.count(link, Frames.batch(batch), core.refusal(taken, damaged), next)));
-      }
+      case BATCH -> join(link, frame.getBatch(), handled);
       case RESTORE_ANSWER ->
         scope.objects().join(decode(frame.getRestoreAnswer().getUpdatesList()), counted);
       case FETCH_ANSWER -> {
         List<CrdtUpdate> updates = frame.getFetchAnswer().getUpdatesList();
         if (updates.isEmpty()) {
-          count(link, frame, Intake.NOTHING, handled);
+          count(link, frame, handled);
         } else {
           scope.objects().join(decode(updates), counted);
         }
       }
       case RIGHTS_ANSWER ->
         scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
-      default -> count(link, frame, Intake.NOTHING, handled);
+      default -> count(link, frame, handled);
     }
   }
 
-  /** Refuses the states for damaged names too. The peer then does not count them as delivered, and later sends the full states. */
-  private BatchRefusal refusal(Intake.Taken taken, Collection<CrdtKey> damaged) {
-    return damaged.isEmpty() || !peer.identity().knowsRefusals()
-        ? taken.untaken()
-        : taken.untaken().toBuilder()
-            .addAllLacking(damaged.stream().map(KeyHash::of).toList())
-            .build();
+  private void join(StreamLink link, Batch frame, Runnable handled) throws MalformedStateException {
+    traffic.batchReceived(frame.getSerializedSize());
+    ReceivedBatch batch =
+        ReceivedBatch.decode(frame, scope.settings().replication().maxFrameBytes());
+    batch.countIn(traffic);
+    boolean isSmall = batch.parts().stream().mapToInt(List::size).sum() < MANY_STATES;
+    BiConsumer<BatchRefusal, Collection<Incoming>> joined = (untaken, ofTombstones) -> {
+      traffic.refused(Intake.count(untaken));
+      if (isSmall) {
+        handled.run();
+      } else {
+        readOn(handled, now());
+      }
+      if (peer.uses(link)) {
+        peer.joined(frame, untaken, ofTombstones, now());
+      }
+    };
+    new BatchJoin(
+            scope.objects(), intake, peer, task -> runner.tell(core -> task.run()), batch, joined)
+        .next();
   }
 
   /** Reads from a peer no faster than storage writes and evicts its states. */
@@ -390,36 +391,23 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   private List<Incoming> decode(List<CrdtUpdate> updates) throws MalformedStateException {
-    return decode(updates, updates);
-  }
-
-  /** @param told the same as they came, for their sizes */
-  private List<Incoming> decode(List<CrdtUpdate> updates, List<CrdtUpdate> told)
-      throws MalformedStateException {
-    List<Incoming> incoming = new ArrayList<>(updates.size());
+    List<Incoming> states = ReceivedBatch.decode(updates);
     for (CrdtUpdate update : updates) {
-      Crdt<?> state = StateCodec.decode(update.getState());
-      incoming.add(
-          new Incoming(Frames.key(update.getAddress(), state.type()), state, update.getFull()));
-    }
-    for (int i = 0; i < updates.size(); i++) {
       traffic.stateReceived(
-          incoming.get(i).key().object().function(),
-          told.get(i).getFull(),
-          told.get(i).getSerializedSize());
+          update.getAddress().getFunction(), update.getFull(), update.getSerializedSize());
     }
-    return incoming;
+    return states;
   }
 
   /** What a frame brought is merged or joined, as far as it is taken, so that the frame counts. */
-  private void count(StreamLink link, PeerFrame frame, BatchRefusal untaken, Runnable handled) {
+  private void count(StreamLink link, PeerFrame frame, Runnable handled) {
     handled.run();
     if (!peer.uses(link)) {
       return;
     }
     try {
       if (!frame.hasFunctionRow() || !isGone()) {
-        peer.take(frame, untaken, now());
+        peer.take(frame, now());
       }
     } catch (MalformedStateException e) {
       malformed(link, e);
@@ -448,17 +436,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   /** Performs what the peer decides. */
   private final class Effects implements Peer.Effects {
-    private final PeerTable table;
     private final PeerIdentity identity;
 
-    private Effects(PeerTable table, PeerIdentity identity) {
-      this.table = table;
+    private Effects(PeerIdentity identity) {
       this.identity = identity;
     }
 
     @Override
     public void wakeAfter(long ms) {
-      runner.tellAfter("wake", Duration.ofMillis(ms), core -> core.peer.wake(core.now()));
+      runner.tellAfterExactly("wake", Duration.ofMillis(ms), core -> core.peer.wake(core.now()));
     }
 
     @Override
@@ -467,8 +453,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public int peers() {
-      return table.size();
+    public int receivers(String function) {
+      return Math.max(1, scope.directory().view().interestedPeers(function).size());
     }
 
     @Override

@@ -2,7 +2,11 @@ package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.LocalChange;
+import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
@@ -16,11 +20,18 @@ import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
+import io.miso.node.replication.log.LogEntry;
+import io.miso.node.replication.log.LogRecord;
+import io.miso.node.replication.log.LogWriter;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
+import io.miso.node.settings.NodeSettings;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -35,11 +46,17 @@ public final class PeerReplication implements Replication {
   private final FunctionDirectory directory;
   private final PeerTable table;
   private final CrdtTable copies;
+  private final long maxEntryWeight;
   private final CompletableFuture<Fetches> fetches = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
 
-  public PeerReplication(FunctionDirectory directory, PeerTable table, CrdtTable copies) {
+  public PeerReplication(
+      FunctionDirectory directory,
+      PeerTable table,
+      CrdtTable copies,
+      NodeSettings.Replication settings) {
+    this.maxEntryWeight = LogEntry.maxWeight(settings.batchBytes());
     this.directory = directory;
     this.table = table;
     this.copies = copies;
@@ -71,18 +88,64 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
-  public void publish(Map<CrdtKey, Delta> deltas) {
-    String function = deltas.keySet().iterator().next().object().function();
-    List<NodeId> interested = directory.view().interestedPeers(function);
-    if (!interested.isEmpty()) {
-      copies.share(deltas.keySet());
+  public void publish(List<LocalChange> changes) {
+    Map<String, List<LocalChange>> byFunction = new LinkedHashMap<>();
+    for (LocalChange change : changes) {
+      byFunction
+          .computeIfAbsent(change.replica().key().object().function(), same -> new ArrayList<>())
+          .add(change);
     }
-    for (NodeId node : interested) {
-      @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
-      if (peer != null) {
-        peer.tell(new PeerCore.Enqueue(deltas));
+    byFunction.forEach(this::publish);
+  }
+
+  private void publish(String function, List<LocalChange> changes) {
+    List<Mailbox<PeerCore.Command>> targets = targets(function);
+    if (targets.isEmpty()) {
+      return;
+    }
+    List<LogRecord> records = new ArrayList<>(changes.size());
+    changes.forEach(change -> records.add(toRecord(change)));
+    List<LogEntry> entries = new ArrayList<>();
+    Runnable flush = () -> {
+      if (!entries.isEmpty()) {
+        PeerCore.Append append = new PeerCore.Append(List.copyOf(entries));
+        targets.forEach(peer -> peer.tell(append));
+        entries.clear();
       }
+    };
+    LogWriter.write(function, records, maxEntryWeight, entries::add, deltas -> {
+      flush.run();
+      targets.forEach(peer -> peer.tell(new PeerCore.Enqueue(deltas)));
+    });
+    flush.run();
+  }
+
+  /** A deletion travels as the whole tombstone, because its acknowledgement must prove that the peer has all of it. */
+  private static LogRecord toRecord(LocalChange change) {
+    CrdtHandle replica = change.replica();
+    replica.share();
+    Published saved = replica.durable();
+    if (!saved.isTombstone() || saved.state().isEmpty()) {
+      return new LogRecord(
+          replica.key(), LogRecord.Kind.DELTA, change.delta(), change.joinsPrevious());
     }
+    Delta whole =
+        new Delta(saved.state(), change.delta().sinceMs(), Versions.upTo(saved.version()));
+    return new LogRecord(replica.key(), LogRecord.Kind.TOMBSTONE, whole, change.joinsPrevious());
+  }
+
+  /** Sends a state that was imported into a function that does not run here, which anti-entropy would not compare. */
+  public void publishImported(CrdtKey key, Delta delta) {
+    copies.share(List.of(key));
+    targets(key.object().function())
+        .forEach(peer -> peer.tell(new PeerCore.Enqueue(Map.of(key, delta))));
+  }
+
+  private List<Mailbox<PeerCore.Command>> targets(String function) {
+    return directory.view().interestedPeers(function).stream()
+        .map(table::get)
+        .filter(Objects::nonNull)
+        .toList();
   }
 
   @Override

@@ -18,6 +18,8 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.exchange.Withheld;
 import io.miso.node.replication.fetch.FetchReply;
+import io.miso.node.replication.log.LogEntry;
+import io.miso.node.replication.outbox.LogQueue;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.Packing.Outgoing;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
@@ -66,6 +68,7 @@ final class Shipping {
   /** The objects whose evicted replicas the peer asked for, once per request. */
   private final List<ObjectKey> askedObjects = new ArrayList<>();
 
+  private final Set<String> functionsSent = new HashSet<>();
   private int answersUnderWay;
 
   /** @param unwanted whether the peer does not want updates of a function: then it is told what deletions left of it, and what it asks for */
@@ -102,6 +105,9 @@ final class Shipping {
 
   /** The next frame to send, where there is room for it and something waits. */
   Optional<PeerFrame> next(long nowMs) {
+    if (!to.readsLog()) {
+      outbox.log().spillAll();
+    }
     while (true) {
       Optional<Outgoing> next = outbox.next(this::snapshot, nowMs);
       if (next.isEmpty()) {
@@ -120,7 +126,7 @@ final class Shipping {
       LOG.error(
           "cannot send a replication batch of {} bytes containing {}: peer {} accepts at most {} bytes per frame",
           batch.getSerializedSize(),
-          shipment.items().get(0).key(),
+          shipment.items().isEmpty() ? "log entries" : shipment.items().get(0).key(),
           to,
           to.maxFrameBytes());
       traffic.batchUnsent();
@@ -131,9 +137,10 @@ final class Shipping {
   /** The peer joined a batch. */
   void acknowledged(BatchAcknowledgement batch, long nowMs) {
     OptionalLong sentAtMs = outbox.sentAtMs(batch.getSequence());
-    List<Item> brought = outbox.acknowledge(batch.getSequence(), !batch.getUnsaved());
+    int states = outbox.statesIn(batch.getSequence());
+    outbox.acknowledge(batch.getSequence(), !batch.getUnsaved());
     if (sentAtMs.isPresent()) {
-      traffic.batchAcknowledged(to, brought.size(), nowMs - sentAtMs.getAsLong());
+      traffic.batchAcknowledged(to, states, nowMs - sentAtMs.getAsLong());
     }
     countDelivered(nowMs);
   }
@@ -221,6 +228,12 @@ final class Shipping {
 
   private void count(Shipment shipment, Batch batch) {
     boolean anyAgain = false;
+    functionsSent.clear();
+    shipment.items().forEach(item -> functionsSent.add(item.key().object().function()));
+    for (LogQueue.Queued each : shipment.entries()) {
+      anyAgain |= each.again();
+      count(each.entry(), each.again());
+    }
     for (int i = 0; i < shipment.items().size(); i++) {
       Item item = shipment.items().get(i);
       boolean again = outbox.undelivered().isAgain(shipment.sequence(), item);
@@ -234,6 +247,21 @@ final class Shipping {
     traffic.batchSent(batch.getSerializedSize(), anyAgain);
   }
 
+  /** The records share the entry's size equally. */
+  private void count(LogEntry entry, boolean again) {
+    long bytes = entry.encoded().getSerializedSize();
+    long deltaBytes = bytes * entry.deltas() / Math.max(1, entry.size());
+    functionsSent.add(entry.function());
+    traffic.statesSent(entry.function(), Kind.DELTA, again, entry.deltas(), deltaBytes);
+    traffic.statesSent(
+        entry.function(), Kind.FULL, again, entry.size() - entry.deltas(), bytes - deltaBytes);
+  }
+
+  /** Returns the functions in the latest batch. */
+  Set<String> functionsSent() {
+    return functionsSent;
+  }
+
   private Batch pack(Shipment shipment) {
     Batch.Builder batch = Batch.newBuilder().setSequence(shipment.sequence());
     @Nullable ObjectKey before = null;
@@ -244,10 +272,11 @@ final class Shipping {
       batch.addUpdates(Frames.update(address, item.state(), item.kind().isOfFull()));
       before = key.object();
     }
+    shipment.entries().forEach(each -> batch.addEncoded(each.entry().encoded()));
     return batch.build();
   }
 
-  /** The smallest gap between two batches to one peer, which grows with the number of peers: pure. */
+  /** The smallest gap between two batches to one peer. It grows with the number of peers that receive the same functions. Pure. */
   static final class BatchRateLimiter {
     private static final long SECOND_MS = 1000;
 
@@ -273,8 +302,8 @@ final class Shipping {
       return true;
     }
 
-    void sent(long nowMs, Peer.Effects effects) {
-      gapMs = effects.peers() * SECOND_MS / batchesPerSecond;
+    void sent(long nowMs, int receivers) {
+      gapMs = receivers * SECOND_MS / batchesPerSecond;
       nextMs = nowMs + gapMs;
     }
 

@@ -18,6 +18,7 @@ import io.miso.node.settings.NodeSettings.Seed;
  * @param readsShortAddresses whether a batch need not spell out the object of each update
  * @param knowsWriteTimes true if it records write times and supports open lifetimes
  * @param batchesFetches true if it answers a {@code FetchRequest}, and confirms that this node has caught up
+ * @param readsLog true if it reads log entries, and therefore bulk transfers
  */
 public record PeerIdentity(
     NodeId id,
@@ -31,7 +32,8 @@ public record PeerIdentity(
     boolean knowsFieldEnds,
     boolean readsShortAddresses,
     boolean knowsWriteTimes,
-    boolean batchesFetches) {
+    boolean batchesFetches,
+    boolean readsLog) {
 
   /** A node of this release. */
   public PeerIdentity(
@@ -55,6 +57,7 @@ public record PeerIdentity(
         address,
         maxFrameBytes,
         durable,
+        givesRights,
         givesRights,
         givesRights,
         givesRights,

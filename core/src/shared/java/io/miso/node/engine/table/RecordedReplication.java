@@ -2,6 +2,7 @@ package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;
@@ -9,6 +10,8 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,9 +62,16 @@ public final class RecordedReplication implements Replication {
   }
 
   @Override
-  public void publish(Map<CrdtKey, Delta> deltas) {
-    together.add(deltas);
-    deltas.values().forEach(delta -> published.add(delta.state()));
+  public void publish(List<LocalChange> changes) {
+    List<Map<CrdtKey, Delta>> transactions = new ArrayList<>();
+    for (LocalChange change : changes) {
+      if (!change.joinsPrevious()) {
+        transactions.add(new LinkedHashMap<>());
+      }
+      transactions.get(transactions.size() - 1).put(change.replica().key(), change.delta());
+    }
+    together.addAll(transactions);
+    changes.forEach(change -> published.add(change.delta().state()));
   }
 
   @Override

@@ -8,9 +8,11 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.CopyDigest;
 import io.miso.node.replication.digest.FunctionDigests;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Copies that a test makes up, in the order in which it put them. */
@@ -33,6 +35,20 @@ public final class HeldCopies implements Copies {
     copies.put(key, new Copy(key, new Published(state, true, 1, 0, null, 0)));
   }
 
+  public void remove(CrdtKey key) {
+    copies.remove(key);
+  }
+
+  /** Makes a later local change. */
+  public void changed(CrdtKey key, Crdt<?> state) {
+    Published before = Objects.requireNonNull(copies.get(key)).latest();
+    copies.put(
+        key,
+        new Copy(
+            key,
+            new Published(state, true, before.version() + 1, before.joinedVersion(), null, 0)));
+  }
+
   @Override
   public @Nullable Copy of(CrdtKey key) {
     return copies.get(key);
@@ -43,6 +59,14 @@ public final class HeldCopies implements Copies {
     return copies.values().stream()
         .filter(copy -> copy.key().object().equals(object))
         .toList();
+  }
+
+  @Override
+  public Iterator<Copy> scan(String function) {
+    return List.copyOf(copies.keySet()).stream()
+        .filter(key -> key.object().function().equals(function))
+        .map(copies::get)
+        .iterator();
   }
 
   @Override

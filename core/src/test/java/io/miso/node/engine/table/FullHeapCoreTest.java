@@ -8,8 +8,6 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
-import io.miso.grpc.replication.v1.Batch;
-import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.heap.HeapUse;
@@ -78,9 +76,8 @@ final class FullHeapCoreTest {
     FilledTable table = new FilledTable();
     table.put(FilledTable.replica(key, Durability.NONE, saved));
     Crdt<?> theirs = rules.apply(counter, new Update.CounterAdd(1), THERE).delta();
-    Batch batch = Batch.newBuilder().addUpdates(CrdtUpdate.getDefaultInstance()).build();
     IntSupplier taken = () -> new Intake(table.table(), room)
-        .take(batch, List.of(new Intake.Incoming(key, theirs)), any -> false)
+        .take(List.of(new Intake.Incoming(key, theirs)), any -> false)
         .states()
         .size();
     fill(true);

@@ -3,6 +3,8 @@ package io.miso.node.replication.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -16,15 +18,21 @@ import io.miso.node.replication.digest.CopyDigest;
 import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.outbox.Coverage;
 import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.outbox.Outboxes;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.settings.NodeSettings;
 import java.util.AbstractList;
 import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +83,7 @@ final class AntiEntropyCoreTest {
     fill(true, mine, theirs);
     connect(true);
     mine.outbox.known().forget(key(77));
-    theirs.outbox.known().forgetIf(key -> true);
+    theirs.outbox.known().forgetAll();
     assertThat(theirs.knows(78)).isFalse();
 
     round();
@@ -160,6 +168,52 @@ final class AntiEntropyCoreTest {
     assertThat(mine.outbox.unacknowledgedKeys()).containsExactly(key(77));
   }
 
+  @Test
+  void changingReplicaWithOnlyLocalWrites_isNotRepaired_whileThePeerIsCovered() {
+    fill(true, mine, theirs);
+    connect(true);
+    Coverage coverage = mine.outbox.known().coverage();
+    coverage.queuing("f").accept(true);
+    coverage.catchingUp("f").run();
+    IntStream.of(77, 78, 79).forEach(number -> mine.put(number, 2, true));
+    mine.latest.put(key(77), published(3, 0));
+    mine.latest.put(key(78), published(3, 2));
+    mine.latest.put(key(79), published(2, 0));
+
+    round();
+    round();
+    assertThat(mine.outbox.unacknowledgedKeys())
+        .as("78 has joined a state, and 79 is idle")
+        .containsExactlyInAnyOrder(key(78), key(79));
+
+    coverage.endIf(function -> true);
+    round();
+    assertThat(mine.outbox.unacknowledgedKeys()).contains(key(77));
+  }
+
+  @Test
+  void manyChangedReplicas_postponeTheNextRound_butNotForEver() {
+    fill(true, mine, theirs);
+    connect(true);
+    round();
+    long before = mine.rounds();
+    mine.changes = 1_000L * Churn.REPLICAS_PER_INTERVAL;
+    long intervalMs = TestNodes.settings("").replication().repairInterval().toMillis();
+
+    nowMs += (Churn.MAX_INTERVALS - 1) * intervalMs;
+    mine.antiEntropy.tick(nowMs);
+    assertThat(mine.rounds()).isEqualTo(before);
+
+    nowMs += 2 * intervalMs;
+    mine.antiEntropy.tick(nowMs);
+    assertThat(mine.rounds()).isEqualTo(before + 1);
+  }
+
+  private static Published published(long version, long joinedVersion) {
+    PNCounter counter = PNCounter.empty().add(new ReplicaId(1, 1, 1), 1).state();
+    return new Published(counter, true, version, joinedVersion, null, 0);
+  }
+
   private static void fill(boolean live, Side... sides) {
     for (Side side : sides) {
       for (int i = 0; i < COPIES; i++) {
@@ -207,6 +261,8 @@ final class AntiEntropyCoreTest {
   /** Copies that count how often somebody looks at one. */
   private final class Side implements Copies {
     private final Queue<PeerFrame> sent = new ArrayDeque<>();
+    private final Map<CrdtKey, Published> latest = new HashMap<>();
+    private long changes;
     private boolean readable;
     private boolean expires;
     private final PeerTraffic traffic = new PeerTraffic(9, new PeerTraffic.PeerEvents());
@@ -216,7 +272,7 @@ final class AntiEntropyCoreTest {
 
     private Side(int node) {
       NodeSettings.Replication settings = TestNodes.settings("").replication();
-      outbox = new Outbox(Outbox.Bounds.of(settings, 1 << 20));
+      outbox = Outboxes.of(Outbox.Bounds.of(settings, 1 << 20));
       antiEntropy = new AntiEntropy(
           settings,
           FunctionRow.newBuilder().setNodeId(TestNodes.id(node).toBytes()).build(),
@@ -262,6 +318,31 @@ final class AntiEntropyCoreTest {
       return key.equals(key(COPIES))
           ? null
           : new Copy(key, new Published(key.type().empty(), true, 1, 1, null, 0));
+    }
+
+    @Override
+    public @Nullable Published peek(CrdtKey key) {
+      return latest.get(key);
+    }
+
+    @Override
+    public long changes(String function) {
+      return changes;
+    }
+
+    @Override
+    public int here(String function) {
+      return (int) Math.max(digests.live().count() + digests.leftovers().count(), changes);
+    }
+
+    @Override
+    public boolean isHere(CrdtKey key) {
+      return !key.equals(key(COPIES));
+    }
+
+    @Override
+    public Iterator<Copy> scan(String function) {
+      throw new AssertionError("a state is not needed to compare");
     }
 
     @Override

@@ -117,7 +117,7 @@ final class JointDeltasCoreTest {
   }
 
   private static Outbox outbox(long batchBytes) {
-    return new Outbox(new Outbox.Bounds(9, batchBytes, ROOMY, 1_000));
+    return Outboxes.of(new Outbox.Bounds(9, batchBytes, ROOMY, 1_000));
   }
 
   private static CrdtKey key(String name) {

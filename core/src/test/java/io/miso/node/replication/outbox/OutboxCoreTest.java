@@ -733,7 +733,7 @@ final class OutboxCoreTest {
   }
 
   private static Outbox outbox(int window, long batchBytes, long pendingBytes) {
-    return new Outbox(new Outbox.Bounds(window, batchBytes, pendingBytes, RESEND_MS));
+    return Outboxes.of(new Outbox.Bounds(window, batchBytes, pendingBytes, RESEND_MS));
   }
 
   private static Outbox.@Nullable Snapshot nothingHeld(CrdtKey key) {

@@ -87,7 +87,7 @@ final class OutboxModelCoreTest {
       this.random = random;
       this.window = 1 + random.nextInt(3);
       this.pendingBytes = 50L + random.nextInt(400);
-      this.outbox = new Outbox(
+      this.outbox = Outboxes.of(
           new Outbox.Bounds(window, 50L + random.nextInt(300), pendingBytes, Long.MAX_VALUE / 2));
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class PeerTrafficCoreTest {
-  private final Undelivered undelivered = new Undelivered();
+  private final Undelivered undelivered = new Undelivered(Stream::empty);
   private final PeerTraffic traffic = new PeerTraffic(3, new PeerTraffic.PeerEvents());
 
   @Test

@@ -252,7 +252,7 @@ final class UndeliveredCoreTest {
   }
 
   private static Outbox outbox(long batchBytes, long pendingBytes) {
-    return new Outbox(new Outbox.Bounds(2, batchBytes, pendingBytes, RESEND_MS));
+    return Outboxes.of(new Outbox.Bounds(2, batchBytes, pendingBytes, RESEND_MS));
   }
 
   private static Outbox.@Nullable Snapshot nothingHeld(CrdtKey key) {

@@ -27,6 +27,7 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
 import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.replication.outbox.Outboxes;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class ShippingCoreTest {
   private static final PeerIdentity NARROW =
       new PeerIdentity(TestNodes.id(3), 1, "narrow", TestNodes.peer(3).address(), 64 * 1024, false);
 
-  private final Outbox outbox = new Outbox(new Outbox.Bounds(2, 32 * 1024, 1 << 20, 1_000));
+  private final Outbox outbox = Outboxes.of(new Outbox.Bounds(2, 32 * 1024, 1 << 20, 1_000));
   private final HeldCopies copies = new HeldCopies();
   private final List<RestoreAnswer> answers = new ArrayList<>();
   private final PeerTraffic traffic = new PeerTraffic(100, new PeerTraffic.PeerEvents());
@@ -89,6 +90,7 @@ final class ShippingCoreTest {
         true,
         true,
         true,
+        false,
         false,
         false,
         false));

@@ -1,0 +1,10 @@
+package io.miso.node.engine.debounce;
+
+import io.miso.node.engine.table.CrdtHandle;
+
+/**
+ * The local changes of one replica in one replication interval. They are on disk.
+ *
+ * @param joinsPrevious true if a transaction changed this replica and the previous one in a list
+ */
+public record LocalChange(CrdtHandle replica, Delta delta, boolean joinsPrevious) {}

@@ -1,0 +1,57 @@
+package io.miso.node.replication.outbox;
+
+import io.miso.node.engine.debounce.Versions;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.exchange.Copies;
+import io.miso.node.replication.log.LogEntry;
+import io.miso.node.replication.log.LogRecord;
+import java.time.Duration;
+import java.util.BitSet;
+
+/**
+ * Finds the records of a log entry that must not be sent as they are. A state from before a deletion
+ * would resurrect the CRDT on a peer that has dropped the tombstone meanwhile.
+ */
+public final class LogReview {
+
+  private static final long MAX_RECENT_MS = 5_000;
+
+  private final Copies copies;
+
+  /** No node drops a tombstone that is this young, even if messages take their longest. */
+  private final long recentMs;
+
+  public LogReview(Copies copies, Duration tombstoneRetention) {
+    this.copies = copies;
+    this.recentMs = Math.min(MAX_RECENT_MS, tombstoneRetention.toMillis() / 8);
+  }
+
+  /** Returns the indexes of the records whose replicas may have been deleted since. */
+  BitSet outdated(LogEntry entry, long nowMs) {
+    BitSet outdated = new BitSet(0);
+    boolean isRecent = nowMs - entry.oldestMs() < recentMs;
+    // A deletion of a recent change is younger than the change. A bulk state may be much older.
+    if (isRecent && !entry.isBulk()) {
+      return outdated;
+    }
+    for (int i = 0; i < entry.size(); i++) {
+      CrdtKey key = entry.key(i);
+      if (entry.kind(i) != LogRecord.Kind.TOMBSTONE
+          && (isRecent ? copies.isTombstone(key) : !isStillLive(key, entry.versions(i)))) {
+        outdated.set(i);
+      }
+    }
+    return outdated;
+  }
+
+  boolean isAbsent(CrdtKey key) {
+    return !copies.isHere(key);
+  }
+
+  private boolean isStillLive(CrdtKey key, Versions versions) {
+    Outbox.Snapshot latest = copies.isHere(key) ? copies.snapshot(key) : null;
+    return latest != null
+        && latest.isLive()
+        && versions.areOfOneCopy(Versions.upTo(latest.version()));
+  }
+}

@@ -1,0 +1,90 @@
+package io.miso.node.replication.peer;
+
+import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.node.engine.Engine;
+import io.miso.node.engine.JoinReport;
+import io.miso.node.engine.table.Intake;
+import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
+import io.miso.node.replication.exchange.ReceivedBatch;
+import io.miso.node.replication.log.LogEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+
+/** Joins a batch in steps of about one log entry. Local calls run between the steps, and each step checks the heap. */
+final class BatchJoin {
+
+  private final Engine engine;
+  private final Intake intake;
+  private final Peer sender;
+  private final Executor actor;
+  private final Iterator<List<Incoming>> steps;
+  private final BiConsumer<BatchRefusal, Collection<Incoming>> done;
+  private final BatchRefusal.Builder refusal = BatchRefusal.newBuilder();
+  private final Queue<Incoming> ofTombstones = new ConcurrentLinkedQueue<>();
+  private final Queue<CrdtKey> damaged = new ConcurrentLinkedQueue<>();
+
+  /**
+   * Creates the join, which starts with {@link #next}.
+   *
+   * @param actor runs a task in the peer's actor
+   * @param done receives the states that were not joined, and those whose local replicas may be tombstones
+   */
+  BatchJoin(
+      Engine engine,
+      Intake intake,
+      Peer sender,
+      Executor actor,
+      ReceivedBatch batch,
+      BiConsumer<BatchRefusal, Collection<Incoming>> done) {
+    this.engine = engine;
+    this.intake = intake;
+    this.sender = sender;
+    this.actor = actor;
+    this.steps = merged(batch.parts()).iterator();
+    this.done = done;
+  }
+
+  private static List<List<Incoming>> merged(List<List<Incoming>> parts) {
+    List<List<Incoming>> steps = new ArrayList<>();
+    List<Incoming> step = new ArrayList<>();
+    for (List<Incoming> part : parts) {
+      if (!step.isEmpty() && step.size() + part.size() > LogEntry.MAX_RECORDS) {
+        steps.add(step);
+        step = new ArrayList<>();
+      }
+      step.addAll(part);
+    }
+    steps.add(step);
+    return steps;
+  }
+
+  void next() {
+    if (steps.hasNext()) {
+      List<Incoming> states = steps.next();
+      Intake.Taken taken = intake.take(states, sender::isAlwaysTaken);
+      if (taken.states().size() < states.size()) {
+        ofTombstones.addAll(states);
+      }
+      refusal.mergeFrom(taken.untaken());
+      engine.join(
+          taken.states(),
+          new JoinReport(damaged::add, ofTombstones::add),
+          () -> actor.execute(this::next));
+      return;
+    }
+    // The peer must not count a state for a damaged name as delivered. It later sends the full
+    // state.
+    if (sender.identity().knowsRefusals()) {
+      damaged.forEach(key -> refusal.addLacking(KeyHash.of(key)));
+    }
+    done.accept(refusal.build(), ofTombstones);
+  }
+}
