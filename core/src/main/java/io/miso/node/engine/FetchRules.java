@@ -3,6 +3,7 @@ package io.miso.node.engine;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.types.DataTypes;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.Update;
 
@@ -46,28 +47,10 @@ final class FetchRules {
 
   private static boolean isBlind(CrdtType type, Operation operation) {
     for (Update update : operation.updates()) {
-      if (!isBlind(type, update)) {
+      if (!DataTypes.isBlind(type, update)) {
         return false;
       }
     }
     return operation.onlyWrites();
-  }
-
-  /** Returns true if the update takes effect even on the writes that it has not seen. */
-  private static boolean isBlind(CrdtType type, Update update) {
-    if (update instanceof Update.Lasting withTtl) {
-      return isBlind(type, withTtl.update());
-    }
-    if (update instanceof Update.MapUpdate inMap) {
-      return isBlind(inMap.field().type(), inMap.update());
-    }
-    return switch (type) {
-      case GCOUNTER, PNCOUNTER -> update instanceof Update.OfCounter;
-      case GSET, OR_SET -> update instanceof Update.SetAdd;
-      case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER -> update instanceof Update.RegisterAssign;
-      case EW_FLAG -> update instanceof Update.FlagAssign flag && flag.value();
-      case DW_FLAG -> update instanceof Update.FlagAssign flag && !flag.value();
-      case MV_REGISTER, RW_SET, OR_MAP, BOUNDED_COUNTER -> false;
-    };
   }
 }

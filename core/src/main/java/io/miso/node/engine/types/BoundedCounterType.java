@@ -44,6 +44,11 @@ final class BoundedCounterType extends CounterType<BoundedCounter> {
   }
 
   @Override
+  public boolean isBlind(Update update) {
+    return false;
+  }
+
+  @Override
   public boolean canExpire() {
     return false;
   }

@@ -73,6 +73,14 @@ abstract class CounterType<S extends Crdt<?>> implements DataType<S> {
   }
 
   @Override
+  public boolean isBlind(Update update) {
+    return update instanceof Update.OfCounter counter
+        && switch (counter.kind()) {
+          case ADD, SUBTRACT -> true;
+        };
+  }
+
+  @Override
   public boolean hasFixedSize() {
     return true;
   }

@@ -35,6 +35,12 @@ public interface DataType<S extends Crdt<?>> {
   @Nullable
   UpdateHandler<S> handler(Update update);
 
+  /**
+   * Returns true if the update takes effect even on the writes that it has not seen. In restore mode {@code reads}, such an update asks no peer.
+   * False is always safe.
+   */
+  boolean isBlind(Update update);
+
   /** Returns the whole value. */
   OperationResult read(S state);
 

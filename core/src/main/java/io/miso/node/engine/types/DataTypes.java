@@ -3,6 +3,7 @@ package io.miso.node.engine.types;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CrdtState;
+import io.miso.node.operation.Update;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -57,6 +58,13 @@ public final class DataTypes {
 
   public static DataType<Crdt<?>> of(Crdt<?> state) {
     return of(state.type());
+  }
+
+  /** Like {@link DataType#isBlind}, for an update that may have a TTL. */
+  public static boolean isBlind(CrdtType type, Update update) {
+    return update instanceof Update.Lasting withTtl
+        ? isBlind(type, withTtl.update())
+        : of(type).isBlind(update);
   }
 
   /**

@@ -90,6 +90,11 @@ abstract class FlagType<S extends Crdt<?>> implements DataType<S> {
     }
 
     @Override
+    public boolean isBlind(Update update) {
+      return update instanceof Update.FlagAssign flag && flag.value();
+    }
+
+    @Override
     boolean value(EWFlag state) {
       return state.value();
     }
@@ -115,6 +120,11 @@ abstract class FlagType<S extends Crdt<?>> implements DataType<S> {
           UpdateHandler.of(Effect.WRITE, (state, update, replica, scope) -> state.enable(replica)),
           UpdateHandler.of(
               Effect.WRITE_REMOVAL, (state, update, replica, scope) -> state.disable(replica)));
+    }
+
+    @Override
+    public boolean isBlind(Update update) {
+      return update instanceof Update.FlagAssign flag && !flag.value();
     }
 
     @Override

@@ -56,6 +56,12 @@ final class MapType implements DataType<ORMap> {
   }
 
   @Override
+  public boolean isBlind(Update update) {
+    return update instanceof Update.MapUpdate inField
+        && DataTypes.isBlind(inField.field().type(), inField.update());
+  }
+
+  @Override
   public boolean hasFixedSize() {
     return false;
   }

@@ -81,6 +81,11 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
 
   static final class MultiValue extends RegisterType<MVRegister> {
     @Override
+    public boolean isBlind(Update update) {
+      return false;
+    }
+
+    @Override
     Mutation<MVRegister> assign(
         MVRegister state, Value value, ReplicaId replica, WriteScope scope) {
       return state.assign(replica, value);
@@ -110,6 +115,11 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
   /** The registers that show at most one value. */
   abstract static class SingleValue<S extends Crdt<?>> extends RegisterType<S> {
     abstract Optional<Value> value(S state);
+
+    @Override
+    public boolean isBlind(Update update) {
+      return update instanceof Update.RegisterAssign;
+    }
 
     @Override
     public OperationResult read(S state) {

@@ -124,6 +124,11 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
         });
 
     @Override
+    public boolean isBlind(Update update) {
+      return update instanceof Update.SetAdd;
+    }
+
+    @Override
     public @Nullable UpdateHandler<GSet> handler(Update update) {
       if (!(update instanceof Update.OfSet set)) {
         return null;
@@ -183,6 +188,11 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
         });
     private final UpdateHandler<ORSet> remove = UpdateHandler.<ORSet, Update.SetRemove>of(
         Effect.REMOVE, (state, update, replica, scope) -> state.remove(update.element()));
+
+    @Override
+    public boolean isBlind(Update update) {
+      return update instanceof Update.SetAdd;
+    }
 
     @Override
     public @Nullable UpdateHandler<ORSet> handler(Update update) {
@@ -246,6 +256,11 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
         Effect.WRITE_REMOVAL,
         (state, update, replica, scope) ->
             state.remove(replica, checked(state, update.element(), scope)));
+
+    @Override
+    public boolean isBlind(Update update) {
+      return false;
+    }
 
     @Override
     public @Nullable UpdateHandler<RWSet> handler(Update update) {
