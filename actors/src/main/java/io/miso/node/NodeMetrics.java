@@ -66,6 +66,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
 
   private final MisoNode node;
   private final Map<String, OfPeer> peers = new HashMap<>();
+  private final DamageMeters damaged = new DamageMeters();
   private final List<Meter> fixed = new ArrayList<>();
   private final Operations operations = new Operations();
   private final Peers exchange = new Peers();
@@ -119,6 +120,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         peers.values().forEach(peer -> peer.meters.forEach(from::remove));
         operations.meters().forEach(from::remove);
         exchange.meters.forEach(from::remove);
+        damaged.show(List.of(), from);
         fixed.clear();
         peers.clear();
       }
@@ -248,6 +250,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     }
     latest = seen;
     operations.look();
+    damaged.show(seen.status().getStorage().getDamagedList(), into);
     Map<String, PeerStatus> present = new HashMap<>();
     for (PeerStatus peer : seen.status().getPeersList()) {
       if (present.size() < MOST_PEERS) {

@@ -50,7 +50,8 @@ final class ArchitectureTest {
   static final ArchRule metricsAndTracesAreForWhoHasThem = noClasses()
       .that(DescribedPredicate.not(DescribedPredicate.describe(
           "measure or trace a node",
-          type -> Set.of("NodeMetrics", "NodeTracing").contains(outermost(type).getSimpleName()))))
+          type -> Set.of("NodeMetrics", "DamageMeters", "NodeTracing")
+              .contains(outermost(type).getSimpleName()))))
       .should()
       .dependOnClassesThat()
       .resideInAnyPackage("io.micrometer..", "io.opentelemetry..");

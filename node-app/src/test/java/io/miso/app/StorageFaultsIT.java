@@ -102,6 +102,29 @@ final class StorageFaultsIT {
     }
   }
 
+  @Test
+  void temporaryDirectoryWithNoexec_doesNotCostTheNativeStore() throws Exception {
+    Path temporary = Files.createDirectory(directory.resolve("tmp"));
+    Path data = directory.resolve("data");
+    run("mount", "-t", "tmpfs", "-o", "noexec", "tmpfs", temporary.toString());
+    Map<String, String> variables = Map.of(
+        "MISO_STORAGE_MODE",
+        "sync",
+        "MISO_DATA_DIR",
+        data.toString(),
+        "JAVA_TOOL_OPTIONS",
+        "-Djava.io.tmpdir=" + temporary);
+    try (DaemonCluster cluster = DaemonCluster.start(1, directory, variables);
+        Miso miso = cluster.daemon(0).open(FUNCTION)) {
+      assertThat(counter(miso, 0).add(1)).isOne();
+      assertThat(data.resolve("miso.db").resolve("CURRENT"))
+          .as("a file of RocksDB")
+          .exists();
+    } finally {
+      run("umount", "--lazy", temporary.toString());
+    }
+  }
+
   private DaemonCluster start(Path data) {
     return DaemonCluster.start(
         1, directory, Map.of("MISO_STORAGE_MODE", "sync", "MISO_DATA_DIR", data.toString()));
