@@ -68,7 +68,7 @@ public interface Disk extends AutoCloseable {
   }
 
   /**
-   * Takes one short step to free disk space, if that is worthwhile. A crash during the step loses no data.
+   * Takes one short step to free disk space, if that is worthwhile. The node does not call this method; it exists for released programs.
    *
    * @return true if another step may free more space
    */
