@@ -239,6 +239,48 @@ final class LogReplicationCoreTest {
   }
 
   @Test
+  void overflow_leavesTheDroppedChangesInTheStatus() {
+    for (int i = 0; i < 1_000; i += 20) {
+      write(i, i + 20);
+    }
+
+    assertThat(peer.load().unacknowledged()).isLessThan(500);
+    assertThat(peer.status(nowMs).getUnacknowledged()).isEqualTo(1_000);
+  }
+
+  @Test
+  void overflow_doesNotSendTheDeltaOfACrdtWhoseTombstoneWasDropped() throws Exception {
+    write(0, 2);
+    copies.remove(key(0));
+    nowMs = 60_000;
+    for (int i = 0; i < 200; i++) {
+      write(1, 2);
+    }
+
+    connect(TestNodes.peer(2));
+
+    assertThat(names(acknowledgeAll())).containsOnly("n1");
+  }
+
+  @Test
+  void creationThatIsAcknowledgedAfterALaterChangeWasRefused_doesNotSatisfyASync()
+      throws Exception {
+    connect(TestNodes.peer(2));
+    write(0, 1);
+    write(0, 1);
+    nowMs += 2;
+    peer.wake(nowMs);
+    BatchRefusal refusal =
+        BatchRefusal.newBuilder().addLacking(KeyHash.of(key(0))).build();
+    peer.take(Frames.refusal(batches().get(1).getSequence(), true, refusal), nowMs);
+    peer.take(Frames.acknowledgement(batches().get(0).getSequence(), true), nowMs);
+
+    peer.sync(Covered.only(key(0)), synced::add, nowMs);
+
+    assertThat(synced).doesNotContain(true);
+  }
+
+  @Test
   void pacing_countsTheReceiversOfTheFunction() throws Exception {
     receivers = 7;
     connect(TestNodes.peer(2));

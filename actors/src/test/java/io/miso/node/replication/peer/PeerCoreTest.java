@@ -352,7 +352,7 @@ final class PeerCoreTest {
             .addUpdates(Frames.update(COUNTER, counted(5), true))
             .build(),
         Intake.NOTHING,
-        List.of(),
+        List.of(new Incoming(COUNTER, counted(5))),
         2_000);
     peer.heard(PeerFrame.getDefaultInstance(), 15_000);
     peer.tick(15_000);

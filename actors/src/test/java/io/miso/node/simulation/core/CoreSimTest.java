@@ -49,18 +49,20 @@ final class CoreSimTest {
   private static final int CASES_FOR_A_MISTAKE = 300;
 
   /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
-  private static final Map<Class<?>, Integer> KNOWN_SEEDS = Map.ofEntries(
-      Map.entry(BrokenCores.RawClocks.class, 40),
-      Map.entry(BrokenCores.GoneByAge.class, 118),
-      Map.entry(BrokenCores.EndlessCopies.class, 15),
-      Map.entry(BrokenCores.ForgetfulDisk.class, 122),
-      Map.entry(BrokenCores.TrustedBackup.class, 24),
-      Map.entry(BrokenCores.LostResend.class, 58),
-      Map.entry(BrokenCores.HastyReturn.class, 246),
-      Map.entry(BrokenCores.OtherSettings.class, 73),
-      Map.entry(BrokenCores.HastyCore.class, 12),
-      Map.entry(BrokenCores.SkippedEntries.class, 11),
-      Map.entry(BrokenCores.SkippedRanges.class, 24));
+  private static final Map<String, Integer> KNOWN_SEEDS = Map.ofEntries(
+      Map.entry("RawClocks", 40),
+      Map.entry("GoneByAge", 275),
+      Map.entry("EndlessCopies", 15),
+      Map.entry("ForgetfulDisk", 140),
+      Map.entry("TrustedBackup", 24),
+      Map.entry("LostResend", 58),
+      Map.entry("HastyReturn", 252),
+      Map.entry("into a batch", 10),
+      Map.entry("is run or kept by", 20),
+      Map.entry("ReusedReplicaId", 9),
+      Map.entry("HastyCore", 23),
+      Map.entry("SkippedEntries", 11),
+      Map.entry("SkippedRanges", 24));
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;
@@ -522,7 +524,10 @@ final class CoreSimTest {
    */
   private static void assertCaught(
       CoreVariant mistake, @Nullable NodeSettings always, String broken) {
-    int known = KNOWN_SEEDS.getOrDefault(mistake.getClass(), 0);
+    String name = mistake instanceof BrokenCores.OtherSettings
+        ? broken
+        : mistake.getClass().getSimpleName();
+    int known = KNOWN_SEEDS.getOrDefault(name, 0);
     Set<String> others = new TreeSet<>();
     for (int tried = 0; tried < CASES_FOR_A_MISTAKE; tried++) {
       int seed = (known + tried) % CASES_FOR_A_MISTAKE;
@@ -532,8 +537,7 @@ final class CoreSimTest {
         if (String.valueOf(caught.getMessage()).contains(broken)) {
           if (tried > SLOW_SEARCH) {
             System.out.printf(
-                "%s is caught by seed %d: put that into KNOWN_SEEDS%n",
-                mistake.getClass().getSimpleName(), seed);
+                "\"%s\" is caught by seed %d: put that into KNOWN_SEEDS%n", name, seed);
           }
           return;
         }

@@ -1,7 +1,7 @@
 package io.miso.node.simulation.core;
 
-import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;

@@ -8,6 +8,7 @@ import io.miso.node.TestNodes;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
+import io.miso.node.replication.outbox.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,12 +36,14 @@ final class LargeStateSimTest {
       false);
   private final Place one = world.places().get(0);
   private final Place other = world.places().get(1);
-  private int mostWaiting;
+  private long mostWaiting;
+  private long mostBytes;
   private boolean hadTooManyActors;
 
   @Test
   void afterACut_allSumsAreRight_andFewHaveWaitedAtATime() {
     start(one, other);
+    world.direction(one, other).bytesPerSecond = 10_000;
     addWhileCut(one, other);
 
     assertThat(drains()).as("while the peer is behind").isFalse();
@@ -49,7 +52,7 @@ final class LargeStateSimTest {
     assertThat(drains()).isTrue();
     assertThat(sums(one)).containsOnly(2L);
     assertThat(sums(other)).containsOnly(2L);
-    assertThat(mostWaiting).isBetween(1, MOST_WAITING);
+    assertQueuesWereBounded();
   }
 
   @Test
@@ -62,7 +65,7 @@ final class LargeStateSimTest {
     run(90);
 
     assertThat(sums(other)).containsOnly(1L);
-    assertThat(mostWaiting).isBetween(1, MOST_WAITING);
+    assertQueuesWereBounded();
   }
 
   @Test
@@ -117,13 +120,19 @@ final class LargeStateSimTest {
     life(one).sync(OBJECT, (peer, has) -> results.add(has && !sums(other).contains(0L)));
     run(60);
     assertThat(results).containsExactly(true);
-    assertThat(mostWaiting).isBetween(1, MOST_WAITING);
+    assertQueuesWereBounded();
 
     long bytes = world.report().bytes;
     life(one).sync(OBJECT, (peer, has) -> results.add(has));
     run(1);
     assertThat(results).containsExactly(true, true);
     assertThat(world.report().bytes - bytes).isLessThan(COUNTERS);
+  }
+
+  private void assertQueuesWereBounded() {
+    assertThat(mostWaiting).as("CRDTs queued by key").isLessThanOrEqualTo(MOST_WAITING);
+    assertThat(mostBytes).as("queued bytes").isLessThanOrEqualTo(256 * 1024);
+    assertThat(mostWaiting + mostBytes).isPositive();
   }
 
   private boolean drains() {
@@ -164,7 +173,8 @@ final class LargeStateSimTest {
   private void run(int seconds) {
     for (int i = 0; i < 10 * seconds; i++) {
       world.time().runUntil(world.time().nowMs() + 100);
-      mostWaiting = Math.max(mostWaiting, life(one).peers().unacknowledged());
+      mostWaiting = Math.max(mostWaiting, life(one).peers().sumOfLoads(Outbox.Load::byKey));
+      mostBytes = Math.max(mostBytes, life(one).peers().sumOfLoads(Outbox.Load::pendingBytes));
       hadTooManyActors |= other.heap().isTight() && hasActiveCounter(other);
     }
   }

@@ -1,6 +1,6 @@
-package io.miso.node.engine.debounce;
+package io.miso.node.engine.table;
 
-import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.debounce.Delta;
 
 /**
  * The local changes of one replica in one replication interval. They are on disk.

@@ -1,6 +1,5 @@
 package io.miso.node.engine.table;
 
-import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;

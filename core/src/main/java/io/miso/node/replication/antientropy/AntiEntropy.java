@@ -138,6 +138,10 @@ public final class AntiEntropy {
 
     @Override
     public boolean isStreaming(CopyDigest copy) {
+      // With a long replication interval, a repair arrives sooner than the delta.
+      if (copy.quietAtMs() > nowMs + settings.repairInterval().toMillis()) {
+        return false;
+      }
       Published latest = outbox.known().coverage().covers(copy.key().object().function())
           ? copies.peek(copy.key())
           : null;

@@ -34,7 +34,7 @@ public final class Reconciliation {
     /** Whether changes of the copy are on their way to the peer. */
     boolean isOnItsWay(CopyDigest copy);
 
-    /** Returns true if the replica is changing, and all that the peer lacks of it is certain to arrive. Such a replica is never repaired. */
+    /** Returns true if the replica is changing, and all that the peer lacks of it is certain to arrive. This node does not repair it. */
     default boolean isStreaming(CopyDigest copy) {
       return false;
     }
@@ -287,15 +287,17 @@ public final class Reconciliation {
     return entry.copies();
   }
 
-  /** @param changing whether the peer has changes of it that are on their way here */
+  /**
+   * Repairs a replica, unless changes are in transit. The grace period starts in any case. Otherwise two nodes would report a busy replica
+   * to each other for ever, and never relay what a third node wrote.
+   *
+   * @param changing true if the peer has changes of it that are on their way here
+   */
   private void repair(DigestEntry entry, boolean changing) {
-    if (changing || isStreaming(entry)) {
-      return;
-    }
     Long until = leftOut.get(entry.hash());
     if (until == null && isExcused(entry)) {
       leftOut.put(entry.hash(), Math.max(nowMs + 1, settledMs(entry)));
-    } else if (until == null || nowMs >= until) {
+    } else if ((until == null || nowMs >= until) && !changing && !isStreaming(entry)) {
       leftOut.remove(entry.hash());
       toRepair(entry).forEach(view::repair);
     }
@@ -311,14 +313,9 @@ public final class Reconciliation {
   /** Returns true if the peer is told that changes are in transit. That holds only for as long as they may take. */
   private boolean isOnItsWay(DigestEntry entry) {
     Long until = leftOut.get(entry.hash());
-    if (entry.isEvicted()) {
-      return false;
-    }
-    boolean mayBeLeftOut = until == null || nowMs < until;
-    boolean isSingle = entry.copies().size() == 1;
-    return entry.copies().stream()
-        .anyMatch(copy ->
-            (isSingle && view.isStreaming(copy)) || (mayBeLeftOut && view.isOnItsWay(copy)));
+    return !entry.isEvicted()
+        && (until == null || nowMs < until)
+        && entry.copies().stream().anyMatch(view::isOnItsWay);
   }
 
   private boolean isStreaming(DigestEntry entry) {

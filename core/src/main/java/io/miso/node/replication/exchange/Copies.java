@@ -9,6 +9,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
+import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
 import java.util.Iterator;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The copies that this node holds, as they are when asked for. */
-public interface Copies {
+public interface Copies extends LogReview.Replicas {
 
   /** One copy and its latest state that other nodes may be told of. */
   record Copy(CrdtKey key, Published latest) {
@@ -77,6 +78,7 @@ public interface Copies {
   }
 
   /** Whether there is a copy in memory: of others nothing is remembered for one peer. */
+  @Override
   default boolean isHere(CrdtKey key) {
     Copy copy = of(key);
     return copy != null && copy.latest().version() > 0;
@@ -113,12 +115,14 @@ public interface Copies {
   }
 
   /** Whether a deletion left all there is here of a CRDT. */
+  @Override
   default boolean isTombstone(CrdtKey key) {
     Copy copy = of(key);
     return copy != null && !copy.latest().isLive();
   }
 
   /** Returns the whole state to send, or null if this node has no replica. */
+  @Override
   default Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
     Copy copy = of(key);
     return copy == null ? null : copy.snapshot();

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
-import org.h2.mvstore.Page;
 import org.jspecify.annotations.Nullable;
 
 /**

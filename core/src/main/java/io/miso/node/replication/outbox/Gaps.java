@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +21,8 @@ public final class Gaps {
   /** The first dropped change of each function, which stands for all. */
   private final Map<String, Map.Entry<CrdtKey, Long>> oldest = new LinkedHashMap<>();
 
+  private final Map<String, Long> droppedRecords = new LinkedHashMap<>();
+
   private long generations;
 
   /** Requests a bulk transfer. One that is running is repeated. */
@@ -29,6 +32,7 @@ public final class Gaps {
 
   void dropped(LogEntry entry) {
     open(entry.function());
+    droppedRecords.merge(entry.function(), (long) entry.size(), Long::sum);
     oldest.putIfAbsent(entry.function(), Map.entry(entry.key(0), entry.oldestMs()));
   }
 
@@ -45,10 +49,25 @@ public final class Gaps {
     return gaps.getOrDefault(function, 0L);
   }
 
-  /** Closes the gap, unless entries were dropped after the transfer had started. */
+  /**
+   * Returns an upper bound on the number of CRDTs whose changes were dropped.
+   *
+   * @param sizes returns the number of a function's replicas
+   */
+  public long droppedCrdts(ToLongFunction<String> sizes) {
+    return droppedRecords.entrySet().stream()
+        .mapToLong(each -> Math.min(each.getValue(), sizes.applyAsLong(each.getKey())))
+        .sum();
+  }
+
+  /** Closes the gap. If entries were dropped after the transfer had started, it stays open, and the other functions go first. */
   public void close(String function, long generation) {
     if (generation(function) == generation) {
       discard(function::equals);
+    } else if (has(function)) {
+      long latest = generation(function);
+      gaps.remove(function);
+      gaps.put(function, latest);
     }
   }
 
@@ -56,6 +75,7 @@ public final class Gaps {
   public void discard(Predicate<String> functions) {
     gaps.keySet().removeIf(functions);
     oldest.keySet().removeIf(functions);
+    droppedRecords.keySet().removeIf(functions);
   }
 
   /** Returns one dropped change per function, and its time. */

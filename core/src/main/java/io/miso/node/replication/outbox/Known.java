@@ -38,6 +38,7 @@ public final class Known {
   private List<Has> acknowledged = new ArrayList<>();
   private Consumer<CrdtKey> forgotten = key -> {};
   private ToLongFunction<CrdtKey> compared = key -> 0;
+  private long losses;
   private boolean isTracking;
   private Runnable forgetCompared = () -> {};
 
@@ -118,6 +119,7 @@ public final class Known {
 
   /** Notes that the peer may lack any part of a replica. */
   public void forget(CrdtKey key) {
+    losses++;
     coverage.end(key.object().function());
     remove(key);
   }
@@ -127,6 +129,11 @@ public final class Known {
     if (known.remove(key) != null || compared.applyAsLong(key) > 0) {
       forgotten.accept(key);
     }
+  }
+
+  /** Returns how often the peer may have lost or refused something. */
+  long losses() {
+    return losses;
   }
 
   public Coverage coverage() {
@@ -143,6 +150,7 @@ public final class Known {
   }
 
   public void forgetAll() {
+    losses++;
     coverage.endIf(function -> true);
     forgetIf(key -> true);
     forgetCompared.run();

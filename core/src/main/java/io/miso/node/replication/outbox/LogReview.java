@@ -2,11 +2,11 @@ package io.miso.node.replication.outbox;
 
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
 import java.time.Duration;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the records of a log entry that must not be sent as they are. A state from before a deletion
@@ -14,15 +14,24 @@ import java.util.BitSet;
  */
 public final class LogReview {
 
+  /** The current state of this node's replicas. */
+  public interface Replicas {
+    boolean isHere(CrdtKey key);
+
+    boolean isTombstone(CrdtKey key);
+
+    Outbox.@Nullable Snapshot snapshot(CrdtKey key);
+  }
+
   private static final long MAX_RECENT_MS = 5_000;
 
-  private final Copies copies;
+  private final Replicas replicas;
 
   /** No node drops a tombstone that is this young, even if messages take their longest. */
   private final long recentMs;
 
-  public LogReview(Copies copies, Duration tombstoneRetention) {
-    this.copies = copies;
+  public LogReview(Replicas replicas, Duration tombstoneRetention) {
+    this.replicas = replicas;
     this.recentMs = Math.min(MAX_RECENT_MS, tombstoneRetention.toMillis() / 8);
   }
 
@@ -37,7 +46,7 @@ public final class LogReview {
     for (int i = 0; i < entry.size(); i++) {
       CrdtKey key = entry.key(i);
       if (entry.kind(i) != LogRecord.Kind.TOMBSTONE
-          && (isRecent ? copies.isTombstone(key) : !isStillLive(key, entry.versions(i)))) {
+          && (isRecent ? replicas.isTombstone(key) : !isStillLive(key, entry.versions(i)))) {
         outdated.set(i);
       }
     }
@@ -45,11 +54,11 @@ public final class LogReview {
   }
 
   boolean isAbsent(CrdtKey key) {
-    return !copies.isHere(key);
+    return !replicas.isHere(key);
   }
 
   private boolean isStillLive(CrdtKey key, Versions versions) {
-    Outbox.Snapshot latest = copies.isHere(key) ? copies.snapshot(key) : null;
+    Outbox.Snapshot latest = replicas.isHere(key) ? replicas.snapshot(key) : null;
     return latest != null
         && latest.isLive()
         && versions.areOfOneCopy(Versions.upTo(latest.version()));

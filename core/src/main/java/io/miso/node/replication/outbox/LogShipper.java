@@ -35,6 +35,12 @@ public final class LogShipper {
   private final LogQueue queue = new LogQueue();
   private final Gaps gaps = new Gaps();
 
+  private long lastPosition = Long.MIN_VALUE;
+  private long seenLosses;
+
+  /** The entries up to this position are older than the peer's latest loss, which may have been a later change that overtook them. */
+  private long lastBeforeLoss = Long.MIN_VALUE;
+
   LogShipper(Outbox outbox, AcknowledgementWaiters waits, LogReview review) {
     this.review = review;
     this.outbox = outbox;
@@ -57,7 +63,16 @@ public final class LogShipper {
         outbox.addFull(entry.key(i));
       }
     }
-    return queue.append(entry);
+    noteLosses();
+    lastPosition = queue.append(entry);
+    return lastPosition;
+  }
+
+  private void noteLosses() {
+    if (seenLosses != outbox.known().losses()) {
+      seenLosses = outbox.known().losses();
+      lastBeforeLoss = lastPosition;
+    }
   }
 
   /**
@@ -156,8 +171,6 @@ public final class LogShipper {
       (outdated.get(i) ? spilled : remaining).add(all.get(i));
     }
     spill(queued, spilled);
-    // The queue by key would send the delta of a replica that is gone.
-    spilled.stream().map(LogRecord::key).filter(review::isAbsent).forEach(outbox::addFull);
     Queued rest = new Queued(queued.position(), queued.entry().with(remaining), queued.again());
     queue.enqueue(rest);
     return rest;
@@ -184,6 +197,8 @@ public final class LogShipper {
       LogWriter.forEachTransaction(records, outbox::add);
     }
     List<CrdtKey> keys = records.stream().map(LogRecord::key).toList();
+    // The queue by key would send the delta of a replica that is gone.
+    keys.stream().filter(review::isAbsent).forEach(outbox::addFull);
     if (from.again()) {
       keys.forEach(outbox.undelivered()::sentBefore);
     }
@@ -202,6 +217,8 @@ public final class LogShipper {
       return;
     }
     LogEntry entry = queued.entry();
+    noteLosses();
+    boolean provesVersions = isSaved && position > lastBeforeLoss;
     BitSet untaken = new BitSet(0);
     List<CrdtKey> untakenKeys = new ArrayList<>(0);
     for (int i = 0; i < entry.size(); i++) {
@@ -209,7 +226,7 @@ public final class LogShipper {
         untaken.set(i);
         untakenKeys.add(entry.key(i));
         outbox.known().forget(entry.key(i));
-      } else if (isSaved
+      } else if (provesVersions
           && entry.kind(i) != LogRecord.Kind.STATE
           && (entry.versions(i).from() == 0 || outbox.known().isTracking())) {
         outbox.known().acknowledged(entry.key(i), entry.versions(i), sentAtMs);

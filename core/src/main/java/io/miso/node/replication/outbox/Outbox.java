@@ -503,6 +503,7 @@ public final class Outbox {
     return new Load(
         Math.max(pending.weight(), log.queue().unsentBytes()),
         unacknowledged(),
+        queuedByKey().size(),
         inFlight.size(),
         transfers.active().size(),
         waits.size(),
@@ -514,11 +515,18 @@ public final class Outbox {
    *
    * @param pendingBytes of deltas that wait
    * @param unacknowledged CRDTs with something queued or on its way
+   * @param byKey those of them that are not only in log entries, and so have state of their own
    * @param batches that the peer has not acknowledged
    * @param transfers on their way in parts, or asked about
    * @param waits of those who want to know when the peer has something
    * @param known CRDTs of which the peer is known to have some version
    */
   public record Load(
-      long pendingBytes, int unacknowledged, int batches, int transfers, int waits, int known) {}
+      long pendingBytes,
+      int unacknowledged,
+      int byKey,
+      int batches,
+      int transfers,
+      int waits,
+      int known) {}
 }

@@ -3,6 +3,7 @@ package io.miso.node.replication.outbox;
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
 import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
 import io.miso.node.replication.outbox.Packing.Outgoing.Question;
@@ -361,9 +362,6 @@ public final class Packing {
      */
     record Item(CrdtKey key, Crdt<?> state, Kind kind, Versions versions) {
 
-      /** Tags and lengths around an item and the replica in its state. */
-      private static final int OVERHEAD = 40;
-
       /** See {@link #weight(CrdtKey, Crdt)}. */
       public long weight() {
         return weight(key, state);
@@ -371,11 +369,7 @@ public final class Packing {
 
       /** About what an item takes in a batch: small states weigh less than the names that lead to them. */
       public static long weight(CrdtKey key, Crdt<?> state) {
-        return state.weight()
-            + key.object().function().length()
-            + key.object().objectId().length()
-            + key.name().length()
-            + OVERHEAD;
+        return LogRecord.weight(key, state);
       }
     }
 

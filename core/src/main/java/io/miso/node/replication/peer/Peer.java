@@ -570,7 +570,9 @@ public final class Peer {
         .setSilentMs(stream.silentMs(nowMs))
         .setStopped(stream.isStopped())
         .setEncrypted(stream.isEncrypted())
-        .setUnacknowledged(outbox.unacknowledged())
+        .setUnacknowledged((int) Math.min(
+            Integer.MAX_VALUE,
+            outbox.unacknowledged() + outbox.log().gaps().droppedCrdts(copies::count)))
         .setFull(isFull())
         .setWithheld(antiEntropy.withheld().size());
     bulk.status().ifPresent(status::addBulkTransfers);

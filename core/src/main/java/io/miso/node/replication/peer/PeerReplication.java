@@ -2,12 +2,12 @@ package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.node.engine.debounce.Delta;
-import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
+import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;

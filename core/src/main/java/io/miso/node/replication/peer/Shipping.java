@@ -18,6 +18,7 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.exchange.Withheld;
 import io.miso.node.replication.fetch.FetchReply;
+import io.miso.node.replication.log.LogCodec;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.LogQueue;
 import io.miso.node.replication.outbox.Outbox;
@@ -119,13 +120,17 @@ final class Shipping {
       }
       Shipment shipment = (Shipment) next.get();
       Batch batch = pack(shipment);
-      if (batch.getSerializedSize() <= mostBytes) {
+      // The peer applies its limit to inflated entries, too.
+      long bytes = Math.max(
+          batch.getSerializedSize(),
+          batch.getEncodedList().stream().mapToLong(LogCodec::plainBytes).sum());
+      if (bytes <= mostBytes) {
         count(shipment, batch);
         return Optional.of(Frames.batch(batch));
       }
       LOG.error(
           "cannot send a replication batch of {} bytes containing {}: peer {} accepts at most {} bytes per frame",
-          batch.getSerializedSize(),
+          bytes,
           shipment.items().isEmpty() ? "log entries" : shipment.items().get(0).key(),
           to,
           to.maxFrameBytes());

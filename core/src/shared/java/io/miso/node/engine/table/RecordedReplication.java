@@ -2,7 +2,6 @@ package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.Delta;
-import io.miso.node.engine.debounce.LocalChange;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;

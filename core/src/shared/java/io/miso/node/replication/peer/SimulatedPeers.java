@@ -6,6 +6,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.fetch.FetchTarget;
+import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The peers of one node without actors, and what is looked at from outside. */
@@ -105,14 +107,14 @@ public final class SimulatedPeers {
     return first(peer -> PeerBounds.leftOver(peer.peer(), copies));
   }
 
-  /** How many CRDTs have something that a peer has not acknowledged, summed over the peers. */
-  public int unacknowledged() {
-    int[] sum = {0};
+  /** Returns a figure of the outboxes, summed over the peers. */
+  public long sumOfLoads(ToLongFunction<Outbox.Load> figure) {
+    long[] sum = {0};
     table
         .all()
         .values()
-        .forEach(each -> each.tell(peer ->
-            sum[0] += peer.peer().status(scope.clock().steadyMillis()).getUnacknowledged()));
+        .forEach(
+            each -> each.tell(peer -> sum[0] += figure.applyAsLong(peer.peer().load())));
     return sum[0];
   }
 

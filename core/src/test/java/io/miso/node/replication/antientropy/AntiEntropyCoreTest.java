@@ -188,6 +188,7 @@ final class AntiEntropyCoreTest {
 
     coverage.endIf(function -> true);
     round();
+    round();
     assertThat(mine.outbox.unacknowledgedKeys()).contains(key(77));
   }
 

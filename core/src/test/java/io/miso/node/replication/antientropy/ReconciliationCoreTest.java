@@ -171,6 +171,24 @@ final class ReconciliationCoreTest {
   }
 
   @Test
+  void replicaThatIsAlwaysBusyOnBothSides_isStillRepaired() {
+    mine.put(1, 1);
+    theirs.put(1, 2);
+    mine.view.onTheirWay.add(key(1));
+    theirs.view.onTheirWay.add(key(1));
+    round(mine, theirs);
+    assertThat(mine.view.repaired).isEmpty();
+    assertThat(theirs.view.repaired).isEmpty();
+
+    mine.nowMs = 10_000;
+    theirs.nowMs = 10_000;
+    round(mine, theirs);
+
+    assertThat(mine.view.repaired).containsExactly(key(1));
+    assertThat(theirs.view.repaired).containsExactly(key(1));
+  }
+
+  @Test
   void changesOfALongInterval_areLeftOut_asLongAsTheyMayTake() {
     mine.put(1, 1, 7_200_000);
     theirs.put(1, 2);
