@@ -112,7 +112,7 @@ final class StorageFaultsIT {
         "sync",
         "MISO_DATA_DIR",
         data.toString(),
-        "JAVA_TOOL_OPTIONS",
+        "_JAVA_OPTIONS",
         "-Djava.io.tmpdir=" + temporary);
     try (DaemonCluster cluster = DaemonCluster.start(1, directory, variables);
         Miso miso = cluster.daemon(0).open(FUNCTION)) {
