@@ -121,10 +121,7 @@ final class Sweeper {
         paused = true;
         return;
       } else if (current != null && names.hasNext()) {
-        current
-            .replicas
-            .ofName(names.next().key().name())
-            .forEach(replica -> visit((Replica) replica));
+        visitName(current, (Replica) names.next());
         current.release();
       } else if (objects.hasNext()) {
         object = objects.next();
@@ -162,6 +159,15 @@ final class Sweeper {
       holders = scope.replication().holders(functionName);
       slice();
     });
+  }
+
+  /** The iterator may return a replica that has left memory. A passivated one has not, which saves most lookups. */
+  private void visitName(ObjectCore owner, Replica any) {
+    if (any.state() == LifeCycle.PASSIVATED && any.namesakes().isEmpty()) {
+      visitPassivated(any);
+    } else {
+      owner.replicas.ofName(any.key().name()).forEach(replica -> visit((Replica) replica));
+    }
   }
 
   private void visit(Replica replica) {

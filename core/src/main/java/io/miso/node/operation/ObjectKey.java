@@ -13,9 +13,19 @@ import java.util.HexFormat;
  */
 public record ObjectKey(String function, String objectId) {
 
+  private static final int DEFAULT_ID_CHARS = 64;
+
+  /** The result of the latest {@link #defaultOf}. Replication asks for it once per CRDT, and hashing costs more than most operations. */
+  private static volatile ObjectKey lastDefault = hashed("");
+
   /** The default object of a function: its id is the lower-case hex SHA-256 of the function's name. */
   public static ObjectKey defaultOf(String function) {
-    return new ObjectKey(function, defaultObjectId(function));
+    ObjectKey known = lastDefault;
+    if (!known.function.equals(function)) {
+      known = hashed(function);
+      lastDefault = known;
+    }
+    return known;
   }
 
   /** The named object, or the default one where the id is empty. */
@@ -24,7 +34,7 @@ public record ObjectKey(String function, String objectId) {
   }
 
   public boolean isDefault() {
-    return objectId.equals(defaultObjectId(function));
+    return objectId.length() == DEFAULT_ID_CHARS && equals(defaultOf(function));
   }
 
   /** For logs and messages: {@code function 'f', object 'o'}, without the id where it is the default one. */
@@ -36,8 +46,8 @@ public record ObjectKey(String function, String objectId) {
         + (isDefault() ? "its default object" : "object '" + objectId + "'");
   }
 
-  private static String defaultObjectId(String function) {
-    return HexFormat.of().formatHex(sha256(function));
+  private static ObjectKey hashed(String function) {
+    return new ObjectKey(function, HexFormat.of().formatHex(sha256(function)));
   }
 
   static byte[] sha256(String text) {

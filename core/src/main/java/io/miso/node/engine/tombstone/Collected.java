@@ -70,7 +70,7 @@ public final class Collected {
   /** Whether what a peer sent of a CRDT of which there is no copy says no more than what was dropped. */
   public synchronized boolean isNoNews(CrdtKey key, Crdt<?> theirs) {
     long nowMs = clock.steadyMillis();
-    Left left = dropped.get(key);
+    Left left = dropped.isEmpty() ? null : dropped.get(key);
     if (left != null && nowMs < left.untilMs()) {
       return Crdt.join(left.state(), theirs).equals(left.state());
     }
