@@ -109,7 +109,9 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     if (failing) {
       return;
     }
-    if (waitMs > 0) {
+    // The gap limits writes to the disk. Without changes, a commit only releases those who wait for
+    // it.
+    if (waitMs > 0 && storage.hasChanges()) {
       commitAfter(waitMs);
     } else if (!waitsForMore()) {
       commit();

@@ -184,6 +184,12 @@ final class LifeStorage implements Durability {
     return ended;
   }
 
+  boolean hasQueued() {
+    synchronized (queueLock) {
+      return !queued.changed.isEmpty() || !queued.dropped.isEmpty() || !queued.discarded.isEmpty();
+    }
+  }
+
   boolean hasDirtyReplicas() {
     return !dirty.isEmpty();
   }

@@ -436,6 +436,11 @@ public final class Storage implements AutoCloseable {
     return waiters.expectsMore();
   }
 
+  /** Returns true if a replica has changed since the last commit began. */
+  boolean hasChanges() {
+    return lives.stream().anyMatch(LifeStorage::hasQueued);
+  }
+
   void atOnce(Runnable decision) {
     synchronized (transactions) {
       decision.run();
