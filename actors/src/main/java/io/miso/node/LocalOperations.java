@@ -25,6 +25,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
@@ -156,14 +157,26 @@ public final class LocalOperations implements NodeOperations {
   @Override
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
     CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
-    Reply<List<StepResult>> reply = Reply.to(future);
-    @Nullable ObservedOperations observer = switches.observed;
-    operations.add(steps.steps().size() - 1L);
-    submit(
-        key,
-        new Operation.Perform(
-            steps, observer == null ? reply : observer.steps(key, steps.steps(), reply)));
+    submit(key, new Operation.Perform(steps, replyTo(key, steps.steps(), future)));
     return future;
+  }
+
+  @Override
+  public CompletionStage<List<StepResult>> perform(
+      CrdtKey key, List<Step> steps, @Nullable SessionRequest request) {
+    CompletableFuture<List<StepResult>> future = new CompletableFuture<>();
+    submit(key, new Operation.PerformOnce(steps, request, replyTo(key, steps, future)));
+    return future;
+  }
+
+  /** Counts the steps after the first, which {@link #submit} counts, and returns their reply. */
+  private Reply<List<StepResult>> replyTo(
+      CrdtKey key, List<Step> steps, CompletableFuture<List<StepResult>> future) {
+    if (steps.size() > 1) {
+      operations.add(steps.size() - 1L);
+    }
+    @Nullable ObservedOperations observer = switches.observed;
+    return observer == null ? Reply.to(future) : observer.steps(key, steps, Reply.to(future));
   }
 
   @Override

@@ -34,20 +34,25 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.socket.DirectServer;
+import io.miso.node.socket.SocketLoop;
 import io.miso.node.storage.Storage;
 import io.miso.node.storage.StoredNode;
 import io.miso.node.transport.ConnectionGuard;
 import io.miso.node.transport.Descriptors;
+import io.miso.node.transport.DirectPeers;
 import io.miso.node.transport.GrpcPeerTransport;
 import io.miso.node.transport.Listening;
 import io.miso.node.transport.OpenConnections;
 import io.miso.node.transport.PeerDoor;
 import io.miso.node.transport.PeerRequests;
 import io.miso.surroundings.Address;
+import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,11 +63,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts a node: binds its port first, since peers are told of it, then its actors, then opens the services. */
 final class NodeLauncher {
+  private static final Logger LOG = LoggerFactory.getLogger(MisoNode.class);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
@@ -126,21 +136,34 @@ final class NodeLauncher {
     @Nullable NodeTls tls = security.tls();
     GrpcPeerTransport transport = new GrpcPeerTransport(system.streams(), settings, tls);
     ServerBinding binding = bind();
-    Listening listening = new Listening(binding, Optional.empty(), List.of(functionConnections));
+    DirectServer direct = new DirectServer(
+        settings,
+        binding.localAddress().getPort(),
+        functionConnections.maxConnections(),
+        NodeClock.system(),
+        () -> !descriptors.areShort());
+    Listening listening =
+        new Listening(binding, Optional.empty(), List.of(functionConnections), direct);
     try {
+      bind(direct);
+      if (settings.direct().port().isPresent()) {
+        transport.use(new DirectPeers(direct, settings.replication(), NodeClock.system(), limits));
+      }
       if (tls != null) {
         ConnectionGuard peers = ConnectionGuard.tls(
             tls, settings.connections(), Runtime.getRuntime().maxMemory(), limits);
         listening = new Listening(
             binding,
             Optional.of(bindForPeers(tls, peers, transport)),
-            List.of(functionConnections, peers));
+            List.of(functionConnections, peers),
+            direct);
       }
       security.keepUpToDate(system, transport);
       security.warn();
       return start(transport, listening, security);
     } catch (RuntimeException e) {
       var unused = listening.unbind();
+      direct.close();
       throw e;
     }
   }
@@ -151,6 +174,7 @@ final class NodeLauncher {
     NodeAssembly node = assemble(transport, port, listening.peerPort());
     begin(node);
     Lives lives = await(started, "the actors of the node did not start", forFunctions());
+    settings.direct().socket().ifPresent(socket -> bind(listening.direct(), socket));
     String host = host();
     String address = new Address(host, port).toString();
     Guard guard = security.guard();
@@ -172,7 +196,9 @@ final class NodeLauncher {
         functionConnections,
         node.clock(),
         system.streams(),
-        node.limits());
+        node.limits(),
+        listening.direct(),
+        nextLoop());
     system.every(
         HeapWatch.INTERVAL,
         new HeapWatch(
@@ -183,6 +209,8 @@ final class NodeLauncher {
     node.firstRound().ready().thenRun(served::ready);
     system.every(LOOK_INTERVAL, descriptors::look);
     lives.over().thenRun(descriptors::close);
+    system.every(LOOK_INTERVAL, listening.direct()::tick);
+    lives.over().thenRun(listening.direct()::close);
     services.complete(served);
     HandOver handOver = new HandOver(
         system,
@@ -190,6 +218,14 @@ final class NodeLauncher {
         listening.address(),
         OpenConnections.ofGrpc(settings.connections().most(), descriptors, limits));
     return new MisoNode(system, lives, operations, served, listening, host, guard, handOver);
+  }
+
+  /** Spreads connections over the event loops. */
+  private Supplier<SocketLoop> nextLoop() {
+    EventLoops loops = EventLoops.of(system.system());
+    AtomicInteger next = new AtomicInteger();
+    return () ->
+        loops.sockets(Math.floorMod(next.getAndIncrement(), settings.engine().eventLoops()));
   }
 
   private String host() {
@@ -261,6 +297,34 @@ final class NodeLauncher {
         server(settings.grpcHost(), settings.grpcPort(), functionConnections).bind(this::handle),
         "cannot listen",
         forFunctions());
+  }
+
+  /** A port in use is not fatal, because the image sets a fixed one, and several containers may share a network. */
+  private void bind(DirectServer direct) {
+    if (settings.direct().port().isEmpty()) {
+      return;
+    }
+    int port = settings.direct().port().getAsInt();
+    try {
+      direct.bind(settings.grpcHost(), port);
+    } catch (IOException e) {
+      Place place = new Place(settings.grpcHost(), port, "MISO_DIRECT_PORT", "MISO_GRPC_HOST");
+      LOG.warn(
+          "clients and peers will use gRPC, which is slower: cannot listen for direct connections{}",
+          place.describe(e));
+    }
+  }
+
+  /** Must follow the opening of the data directory, because the node that hands it over has the same socket until then. */
+  private static void bind(DirectServer direct, Path socket) {
+    try {
+      direct.bind(socket);
+    } catch (IOException e) {
+      throw new NodeStartException(
+          "cannot listen on the Unix socket " + socket + " (" + e.getMessage()
+              + "); set MISO_SOCKET to a free path in an existing directory",
+          e);
+    }
   }
 
   private ServerBinding bindForPeers(

@@ -77,6 +77,7 @@ public final class TestNodes {
         base.connections(),
         base.console(),
         base.security(),
-        new NodeSettings.Engine(base.engine().eventLoops(), operations));
+        new NodeSettings.Engine(base.engine().eventLoops(), operations),
+        base.direct());
   }
 }

@@ -1,5 +1,7 @@
 package io.miso.node.actor;
 
+import static java.util.Objects.requireNonNull;
+
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
@@ -10,16 +12,15 @@ import akka.dispatch.MessageDispatcher;
 import akka.dispatch.MessageDispatcherConfigurator;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.runtime.EventLoop;
+import io.miso.node.socket.SocketLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
@@ -53,6 +54,11 @@ public final class EventLoops implements Extension {
     return ID.apply(system);
   }
 
+  /** Returns the executor of a loop on which a node has started its actors. */
+  public SocketLoop sockets(int index) {
+    return requireNonNull(get(index).sockets, "the loop has no actors");
+  }
+
   Loop get(int index) {
     return loops.computeIfAbsent(index, same -> {
       Loop loop = new Loop("miso.event-loop-" + index);
@@ -61,13 +67,16 @@ public final class EventLoops implements Extension {
     });
   }
 
-  /** One loop. Its thread holds the lock while it runs a mailbox; a borrower holds it instead. */
-  static final class Loop implements EventLoop {
+  /** One loop. Its thread holds the lock while it runs a mailbox or serves a socket; a borrower holds it instead. */
+  static final class Loop implements EventLoop, SocketLoop.Gate {
     private final String id;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The mailboxes that are scheduled or running. */
     private final AtomicInteger tasks = new AtomicInteger();
+
+    /** Null until the dispatcher has an actor. */
+    private volatile @Nullable SocketLoop sockets;
 
     private Loop(String id) {
       this.id = id;
@@ -97,25 +106,26 @@ public final class EventLoops implements Extension {
     }
 
     private ExecutorService newExecutor(ThreadFactory threads) {
-      return new ThreadPoolExecutor(
-          1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads) {
-        @Override
-        public void execute(Runnable mailbox) {
-          tasks.incrementAndGet();
-          try {
-            super.execute(() -> runLocked(mailbox));
-          } catch (RejectedExecutionException stopped) {
-            tasks.decrementAndGet();
-            throw stopped;
-          }
-        }
-      };
+      SocketLoop started = SocketLoop.start(threads, this);
+      sockets = started;
+      return started;
     }
 
-    private void runLocked(Runnable mailbox) {
+    @Override
+    public void announce() {
+      tasks.incrementAndGet();
+    }
+
+    @Override
+    public void withdraw() {
+      tasks.decrementAndGet();
+    }
+
+    @Override
+    public void run(Runnable work) {
       lock.lock();
       try {
-        mailbox.run();
+        work.run();
       } finally {
         lock.unlock();
         tasks.decrementAndGet();

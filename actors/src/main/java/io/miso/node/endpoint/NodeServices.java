@@ -25,6 +25,8 @@ import io.miso.node.security.Guard;
 import io.miso.node.session.Sessions;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.socket.DirectServer;
+import io.miso.node.socket.SocketLoop;
 import io.miso.node.storage.Storage;
 import io.miso.node.transport.ConnectionGuard;
 import java.util.HashMap;
@@ -72,7 +74,9 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
       ConnectionGuard connections,
       NodeClock clock,
       Materializer mat,
-      LimitCounts limits) {
+      LimitCounts limits,
+      DirectServer direct,
+      Supplier<SocketLoop> loops) {
     this.sessions = sessions;
     this.system = mat.system();
     this.calls = new Calls(settings, guard, connections::authenticate, clock, mat, limits);
@@ -87,7 +91,8 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
             limits);
     services.put(
         SessionService.description,
-        new SessionRequests(sessions, calls, settings.limits().requestBytes(), mat, limits));
+        new SessionRequests(
+            sessions, calls, settings.limits().requestBytes(), mat, limits, direct, loops));
     services.put(ReplicationService.description, replication);
     services.put(HealthEndpoint.DESCRIPTION, new HealthEndpoint(health, byName.keySet(), mat));
     services.forEach(

@@ -25,6 +25,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.miso.grpc.session.v1.ClientFrame;
+import io.miso.grpc.session.v1.Hello;
+import io.miso.grpc.session.v1.Redirect;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.SessionService;
 import io.miso.grpc.session.v1.SessionServiceHandlerFactory;
@@ -37,14 +39,18 @@ import io.miso.node.session.frame.SessionFault;
 import io.miso.node.session.frame.SessionFault.Kind;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
+import io.miso.node.socket.DirectServer;
+import io.miso.node.socket.SocketLoop;
 import io.miso.node.transport.FrameLimit;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,20 +61,29 @@ record SessionRequests(
     Calls calls,
     long maxFrameBytes,
     Materializer materializer,
-    LimitCounts limits)
+    LimitCounts limits,
+    DirectServer direct,
+    Supplier<SocketLoop> loops)
     implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   /** Of messages in each other: the deepest value inside of the deepest map needs some 120, and protobuf reads 100 unless it is told otherwise. */
-  private static final int DEEPEST = 256;
+  static final int MAX_DEPTH = 256;
 
   private static final ProtobufSerializer<ClientFrame> FRAMES =
       new GoogleProtobufSerializer<>(new AbstractParser<ClientFrame>() {
         @Override
         public ClientFrame parsePartialFrom(CodedInputStream input, ExtensionRegistryLite registry)
             throws InvalidProtocolBufferException {
-          input.setRecursionLimit(DEEPEST);
+          input.setRecursionLimit(MAX_DEPTH);
           return ClientFrame.parser().parsePartialFrom(input, registry);
         }
       });
+
+  /** Offers direct connections. */
+  interface Redirects {
+
+    /** Returns nothing if the session stays on gRPC. */
+    Optional<Redirect> offer(Hello hello);
+  }
 
   /** Sessions are long, so that each has a handler of its own, which knows what is wrong with its bytes. */
   @Override
@@ -82,7 +97,8 @@ record SessionRequests(
         request.entity().getContentType(),
         request.entity().getDataBytes().map((ByteString bytes) -> checked(bytes, limit, fault))));
     Caller caller = calls.admitted(request);
-    SessionService service = frames -> frames.via(new SessionStage(sessions, caller, fault));
+    SessionService service = frames ->
+        frames.via(new SessionStage(sessions, caller, fault, hello -> redirect(hello, caller)));
     return request.getUri().path().endsWith("/Open")
         ? opened(limited, service)
         : SessionServiceHandlerFactory.partial(
@@ -92,6 +108,13 @@ record SessionRequests(
                 Statuses::handler,
                 materializer.system())
             .apply(limited);
+  }
+
+  private Optional<Redirect> redirect(Hello hello, Caller caller) {
+    return direct.redirect(
+        hello.getDialledPort(),
+        loops,
+        channel -> new DirectSession(channel, sessions, caller, maxFrameBytes, limits));
   }
 
   /** As the generated handler does, but for how deep frames are read. */
@@ -138,6 +161,7 @@ record SessionRequests(
     private final Sessions sessions;
     private final Caller caller;
     private final CompletionStage<SessionFault> bytesFault;
+    private final Redirects redirects;
 
     /**
      * A stage for one stream.
@@ -145,7 +169,12 @@ record SessionRequests(
      * @param caller who opened it
      * @param bytesFault completes where the client's bytes are none of a session
      */
-    SessionStage(Sessions sessions, Caller caller, CompletionStage<SessionFault> bytesFault) {
+    SessionStage(
+        Sessions sessions,
+        Caller caller,
+        CompletionStage<SessionFault> bytesFault,
+        Redirects redirects) {
+      this.redirects = redirects;
       this.sessions = sessions;
       this.caller = caller;
       this.bytesFault = bytesFault;
@@ -169,6 +198,7 @@ record SessionRequests(
       private final AsyncCallback<NotUsed> wake = createAsyncCallback(woken -> takeTurns());
       private final SessionStream stream = new SessionStream(sessions, caller, this::inTurn);
       private boolean ended;
+      private boolean isFirstFrame = true;
 
       Logic() {
         super(shape());
@@ -178,7 +208,7 @@ record SessionRequests(
             ClientFrame frame = grab(in);
             if (ended) {
               pull(in);
-            } else {
+            } else if (!redirected(frame)) {
               turn(() -> stream.take(frame));
             }
           }
@@ -226,6 +256,21 @@ record SessionRequests(
       @Override
       public void onTimer(Object key) {
         completeStage();
+      }
+
+      /** Answers the first frame with a redirect, if the client accepts one. The client then closes the stream. */
+      private boolean redirected(ClientFrame frame) {
+        Optional<Redirect> redirect =
+            isFirstFrame && frame.hasHello() ? redirects.offer(frame.getHello()) : Optional.empty();
+        isFirstFrame = false;
+        if (redirect.isPresent()) {
+          ended = true;
+          emit(out, ServerFrame.newBuilder().setRedirect(redirect.get()).build(), () -> {
+            complete(out);
+            linger();
+          });
+        }
+        return redirect.isPresent();
       }
 
       private void inTurn(Runnable action) {
@@ -279,6 +324,10 @@ record SessionRequests(
         ended = true;
         stream.closed();
         fail(out, fault);
+        linger();
+      }
+
+      private void linger() {
         if (isClosed(in)) {
           completeStage();
           return;

@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerStream;
+import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +29,7 @@ final class FrameQueue implements PeerStream {
    * Batches are bounded by their window. What comes in bursts is questions: a function that begins a thousand names at once has a peer asked about each. What waits is
    * bounded by its bytes as well.
    */
-  private static final int CAPACITY = 10_000;
+  static final int CAPACITY = 10_000;
 
   /** For the last frames to leave before the receiving half is cut as well. */
   private static final Duration LINGER = Duration.ofSeconds(1);
@@ -58,6 +59,15 @@ final class FrameQueue implements PeerStream {
         Source.<PeerFrame>queue(CAPACITY).preMaterialize(materializer);
     this.queue = queued.first();
     this.frames = queued.second().map(this::taken);
+  }
+
+  /** Returns the limit for queued bytes. Batches are bounded by their window, but a peer may ask for any number of states. */
+  static long maxBytes(NodeSettings.Replication settings) {
+    return 2 * settings.pendingBytes();
+  }
+
+  static PeerFaultException notReading(String queued) {
+    return new PeerFaultException("is not reading its stream (" + queued + ")");
   }
 
   Source<PeerFrame, NotUsed> frames() {
@@ -117,8 +127,7 @@ final class FrameQueue implements PeerStream {
 
   @SuppressWarnings("FutureReturnValueIgnored") // shutting down a kill switch does not fail
   private void cut(String what) {
-    PeerFaultException doesNotRead =
-        new PeerFaultException("is not reading its stream (" + what + ")");
+    PeerFaultException doesNotRead = notReading(what);
     fault = doesNotRead;
     finish(() -> queue.fail(new GrpcServiceException(
         Status.RESOURCE_EXHAUSTED.withDescription(doesNotRead.getMessage()))));

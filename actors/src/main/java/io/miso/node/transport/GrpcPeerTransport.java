@@ -18,6 +18,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.ReplicationServiceClient;
+import io.miso.grpc.session.v1.Redirect;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.PeerTransport;
@@ -34,15 +35,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.Duration;
 
-/** Streams between nodes over Akka gRPC: one bidirectional call each. */
+/** Streams between nodes. Each starts as a bidirectional call of Akka gRPC, and may move to a direct connection. */
 public final class GrpcPeerTransport implements PeerTransport {
-  /** Batches are bounded by their window, but a peer may ask for as many states as it likes. */
-  private static final int MOST_PENDING = 2;
 
   private final Materializer materializer;
   private final NodeSettings settings;
@@ -53,6 +53,9 @@ public final class GrpcPeerTransport implements PeerTransport {
   private final Set<FrameQueue> encrypted = ConcurrentHashMap.newKeySet();
   private volatile CompletableFuture<Function<PeerStream, StreamHandler>> acceptor =
       new CompletableFuture<>();
+
+  /** Null if all streams stay on gRPC. */
+  private volatile @Nullable DirectPeers direct;
 
   /** Streams of a node that takes everybody for another one. */
   public GrpcPeerTransport(Materializer materializer, NodeSettings settings) {
@@ -74,6 +77,11 @@ public final class GrpcPeerTransport implements PeerTransport {
         materializer.system().dispatchers().lookup(Dispatchers.DefaultBlockingDispatcherId());
   }
 
+  /** Enables direct connections. Call this before {@link #bound}. */
+  public void use(DirectPeers connections) {
+    direct = connections;
+  }
+
   /** The server listens. */
   public void bound(int port) {
     boundPort.complete(port);
@@ -82,12 +90,17 @@ public final class GrpcPeerTransport implements PeerTransport {
   @Override
   public PeerStream dial(Seed address, Function<Seed, PeerFrame> hello, StreamHandler handler) {
     FrameQueue queue = newQueue(address.toString());
-    CompletableFuture.runAsync(() -> open(address, hello, handler, queue), blocking)
-        .exceptionally(error -> {
-          handler.onClosed(error);
-          return null;
-        });
-    return queue;
+    DialledStream stream = new DialledStream(queue);
+    runBlocking(() -> open(address, hello, handler, queue, stream), handler);
+    return stream;
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // the handler gets the failure
+  private void runBlocking(Runnable step, StreamHandler handler) {
+    CompletableFuture.runAsync(step, blocking).exceptionally(error -> {
+      handler.onClosed(error);
+      return null;
+    });
   }
 
   @Override
@@ -124,13 +137,17 @@ public final class GrpcPeerTransport implements PeerTransport {
       boolean isEncrypted,
       Function<PeerStream, StreamHandler> handlers) {
     FrameQueue queue = newQueue(remote);
-    consume(in, handlers.apply(queue), queue, isEncrypted);
+    DirectPeers offers = isEncrypted ? null : direct;
+    consume(
+        in,
+        offers == null ? handlers.apply(queue) : offers.offering(queue, handlers),
+        queue,
+        isEncrypted);
     return queue.frames();
   }
 
   private FrameQueue newQueue(String remote) {
-    return new FrameQueue(
-        materializer, remote, MOST_PENDING * settings.replication().pendingBytes());
+    return new FrameQueue(materializer, remote, FrameQueue.maxBytes(settings.replication()));
   }
 
   /** Ends all streams whose other side proved who it is, so that it does so again. */
@@ -139,10 +156,49 @@ public final class GrpcPeerTransport implements PeerTransport {
   }
 
   private void open(
-      Seed address, Function<Seed, PeerFrame> hello, StreamHandler handler, FrameQueue queue) {
+      Seed address,
+      Function<Seed, PeerFrame> hellos,
+      StreamHandler handler,
+      FrameQueue queue,
+      DialledStream stream) {
     Seed own = ownAddressTowards(address);
     Door door = door(address, own);
-    queue.send(hello.apply(own));
+    PeerFrame hello = hellos.apply(own);
+    DirectPeers offers = door.isEncrypted() ? null : direct;
+    if (offers == null || !offers.isWorthTrying(door.address())) {
+      queue.send(hello);
+      call(door, handler, queue);
+      return;
+    }
+    PeerFrame.Builder asking = hello.toBuilder();
+    asking.getHelloBuilder().setDialledPort(door.address().port());
+    queue.send(asking.build());
+    Consumer<Redirect> follow = redirect -> {
+      queue.close();
+      runBlocking(() -> follow(offers, redirect, door, hello, handler, stream), handler);
+    };
+    call(door, new RedirectAwareHandler(handler, follow), queue);
+  }
+
+  private void follow(
+      DirectPeers offers,
+      Redirect redirect,
+      Door door,
+      PeerFrame hello,
+      StreamHandler handler,
+      DialledStream stream) {
+    boolean isDirect = offers.follow(door.address(), redirect, opened -> {
+      stream.moveTo(opened, hello);
+      return handler;
+    });
+    if (!isDirect) {
+      FrameQueue again = newQueue(stream.remote());
+      stream.moveTo(again, hello);
+      call(door, handler, again);
+    }
+  }
+
+  private void call(Door door, StreamHandler handler, FrameQueue queue) {
     ReplicationServiceClient client =
         ReplicationServiceClient.create(clientSettings(door), materializer.system());
     try {

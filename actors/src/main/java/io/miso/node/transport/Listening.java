@@ -2,6 +2,7 @@ package io.miso.node.transport;
 
 import akka.Done;
 import akka.http.javadsl.ServerBinding;
+import io.miso.node.socket.DirectServer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,10 @@ import java.util.concurrent.CompletionStage;
  * @param peers where nodes have certificates; otherwise they come to the port for functions
  */
 public record Listening(
-    ServerBinding functions, Optional<ServerBinding> peers, List<ConnectionGuard> guards) {
+    ServerBinding functions,
+    Optional<ServerBinding> peers,
+    List<ConnectionGuard> guards,
+    DirectServer direct) {
 
   /** Completes when the connections are gone after {@link #terminate}, in a second at most. */
   public CompletionStage<Void> drain() {
@@ -36,17 +40,19 @@ public record Listening(
 
   /** Takes no more connections; those that are open stay. */
   public CompletionStage<Done> unbind() {
+    direct.unbind();
     return peers.isEmpty()
         ? functions.unbind()
         : functions.unbind().thenCombine(peers.get().unbind(), (one, other) -> one);
   }
 
-  /** Ends connections when they are idle, and all after a while. */
+  /** Closes connections as they become idle, and all of them after a time. */
   public CompletionStage<?> terminate(Duration patience) {
-    return peers.isEmpty()
+    CompletionStage<?> http = peers.isEmpty()
         ? functions.terminate(patience)
         : functions
             .terminate(patience)
             .thenCombine(peers.get().terminate(patience), (one, other) -> one);
+    return http.thenCombine(direct.terminate(patience), (one, other) -> one);
   }
 }

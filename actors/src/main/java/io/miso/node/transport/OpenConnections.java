@@ -3,14 +3,12 @@ package io.miso.node.transport;
 import akka.io.Inet;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
+import io.miso.node.socket.KeepAlive;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.SocketOption;
-import java.net.StandardSocketOptions;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +55,7 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
   @Override
   public void afterConnect(Socket socket) {
     try {
-      keepAlive(socket);
+      KeepAlive.enable(socket.getChannel());
       take(socket);
     } catch (IOException | RuntimeException e) {
       log.debug("a new connection failed: {}", e.toString());
@@ -113,21 +111,6 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
     if (reached == limit && !wasSaid) {
       wasSaid = true;
       log.warn("{} connections are open: {}", open.size(), what);
-    }
-  }
-
-  /** An idle connection is kept for as long as its client is there, and one whose machine went away is noticed after four minutes. */
-  private static void keepAlive(Socket socket) throws IOException {
-    socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-    set(socket, ExtendedSocketOptions.TCP_KEEPIDLE, 120);
-    set(socket, ExtendedSocketOptions.TCP_KEEPINTERVAL, 30);
-    set(socket, ExtendedSocketOptions.TCP_KEEPCOUNT, 4);
-  }
-
-  private static void set(Socket socket, SocketOption<Integer> option, int value)
-      throws IOException {
-    if (socket.supportedOptions().contains(option)) {
-      socket.setOption(option, value);
     }
   }
 }

@@ -20,7 +20,7 @@ final class PeerFaults {
         return each;
       }
       if (each instanceof InvalidProtocolBufferException malformed) {
-        return new PeerFaultException("sent a malformed frame (" + malformed.getMessage() + ")");
+        return malformed(malformed);
       }
       if (each instanceof StatusRuntimeException status
           && status.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
@@ -30,5 +30,9 @@ final class PeerFaults {
       each = each.getCause();
     }
     return failure;
+  }
+
+  static PeerFaultException malformed(InvalidProtocolBufferException cause) {
+    return new PeerFaultException("sent a malformed frame (" + cause.getMessage() + ")");
   }
 }

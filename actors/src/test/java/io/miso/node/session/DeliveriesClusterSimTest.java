@@ -87,7 +87,8 @@ final class DeliveriesClusterSimTest {
             .build(),
         LongStream.range(0, operations)
             .<StepResult>mapToObj(StepResult.Count::new)
-            .toList());
+            .toList(),
+        COUNTER);
   }
 
   private List<Delivered> told() {

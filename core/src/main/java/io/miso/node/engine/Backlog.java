@@ -372,6 +372,11 @@ final class Backlog {
       }
 
       @Override
+      public void afterBatch(Runnable task) {
+        shard.tell(task);
+      }
+
+      @Override
       public void unanswered() {
         shard.tell(() -> fetchEnded(name, entry, !shard.scope.durability().isIncomplete()));
       }

@@ -274,7 +274,7 @@ public final class Engine {
   /** Applies an operation in a client's restore mode, or in the node's if that is null. */
   public void submit(CrdtKey key, Operation operation, @Nullable RestoreMode mode) {
     int steps =
-        operation instanceof Operation.Perform perform ? perform.steps().steps().size() : 1;
+        operation instanceof Operation.Stepwise stepwise ? stepwise.stepList().size() : 1;
     shard(key.object()).submit(key.object(), new Request.OnCrdt(key, operation, steps, mode));
   }
 

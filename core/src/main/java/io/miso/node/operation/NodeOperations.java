@@ -70,6 +70,17 @@ public interface NodeOperations {
   CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps);
 
   /**
+   * Performs steps on one CRDT in order. Each has its own result, and a refusal does not undo the others.
+   *
+   * @param request if not null, the results are stored with the CRDT, and a repetition returns them instead of applying the steps again
+   */
+  default CompletionStage<List<StepResult>> perform(
+      CrdtKey key, List<Step> steps, @Nullable SessionRequest request) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no sessions with a sequence"));
+  }
+
+  /**
    * Performs steps on CRDTs of one object: all, or none where one is refused. Another batch on the object sees all of it or nothing, single
    * reads may see part. To nodes that run the function it goes in one frame, and a batch there sees all of it or nothing as well; where that
    * frame is lost, or has no room for it, they may see part for a while.

@@ -20,4 +20,12 @@ public record SessionId(long high, long low) {
   public boolean isOf(String function, String owner) {
     return equals(of(high, function, owner));
   }
+
+  /**
+   * Returns the id under which the operations of this session's sequence are recorded, because their numbers
+   * overlap with those of its requests. The twin of the twin is this id.
+   */
+  public SessionId twin() {
+    return new SessionId(high, ~low);
+  }
 }

@@ -26,6 +26,7 @@ import io.miso.node.operation.WatchedNames;
 import io.miso.node.security.Guard.Right;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +114,22 @@ final class GuardedOperations implements NodeOperations {
         .toList();
     return node.perform(
         key, new Steps(steps.session(), steps.first(), steps.confirmed(), possible));
+  }
+
+  @Override
+  public CompletionStage<List<StepResult>> perform(
+      CrdtKey key, List<Step> steps, @Nullable SessionRequest request) {
+    @Nullable
+    Refused refused = refused(Step.areLooks(steps) ? Right.READ : Right.WRITE, key.object());
+    if (refused != null && request != null) {
+      // The write may have been applied before a restart, under a token that allowed it.
+      return node.perform(
+          key, Collections.nCopies(steps.size(), new Step.Impossible(refused)), request);
+    }
+    return refused == null
+        ? node.perform(key, steps, request)
+        : CompletableFuture.completedFuture(
+            Collections.nCopies(steps.size(), StepResult.of(refused)));
   }
 
   @Override

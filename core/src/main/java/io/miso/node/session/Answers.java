@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Answers {
 
-  /** What is told of one CRDT in its order. */
+  /** A result or delivery report. Those with equal {@code order} keys concern one CRDT, and are sent in order. */
   private sealed interface Waiting {
-    int crdt();
+    Object order();
   }
 
   private static final class Answered implements Waiting {
@@ -45,14 +45,17 @@ public final class Answers {
     /** Null until it is read. */
     private @Nullable Telling telling;
 
-    Answered(Group group, List<StepResult> results) {
+    private final Object order;
+
+    Answered(Group group, List<StepResult> results, Object order) {
+      this.order = order;
       this.group = group;
       this.results = results;
     }
 
     @Override
-    public int crdt() {
-      return group.getCrdt();
+    public Object order() {
+      return order;
     }
 
     private boolean isTold() {
@@ -60,12 +63,7 @@ public final class Answers {
     }
   }
 
-  private record Due(Delivered delivered) implements Waiting {
-    @Override
-    public int crdt() {
-      return delivered.getCrdt();
-    }
-  }
+  private record Due(Delivered delivered, Object order) implements Waiting {}
 
   private record Replied(Reply reply, int weight) {}
 
@@ -74,7 +72,7 @@ public final class Answers {
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
   /** By CRDT, what waits behind a result that goes in parts, which is the first of each; the CRDT whose turn it is comes first. */
-  private final Map<Integer, Deque<Waiting>> inParts = new LinkedHashMap<>();
+  private final Map<Object, Deque<Waiting>> inParts = new LinkedHashMap<>();
 
   private final Deque<Replied> replies = new ArrayDeque<>();
   private int delivered;
@@ -100,8 +98,8 @@ public final class Answers {
     return unanswered;
   }
 
-  void add(Group group, List<StepResult> results) {
-    waiting.add(new Answered(group, results));
+  void add(Group group, List<StepResult> results, Object order) {
+    waiting.add(new Answered(group, results, order));
   }
 
   /**
@@ -114,8 +112,8 @@ public final class Answers {
   }
 
   /** It is written after all results that were added before, and before any that are added later, so that what waits stays bounded. */
-  void add(Delivered told) {
-    waiting.add(new Due(told));
+  void add(Delivered report, Object order) {
+    waiting.add(new Due(report, order));
     delivered++;
   }
 
@@ -134,17 +132,20 @@ public final class Answers {
           .setResponse(room.fitting(replied.reply().told().get()))
           .build();
     }
+    if (waiting.isEmpty()) {
+      return null;
+    }
     Results.Builder results = Results.newBuilder();
     int bytes = 0;
     while (bytes < FrameRoom.FULL_BYTES && !waiting.isEmpty()) {
       Waiting next = waiting.element();
-      Deque<Waiting> before = inParts.isEmpty() ? null : inParts.get(next.crdt());
+      Deque<Waiting> before = inParts.isEmpty() ? null : inParts.get(next.order());
       if (before != null) {
         before.add(waiting.remove());
       } else if (next instanceof Answered answered) {
         bytes += addGroup(results, answered, bytes);
         if (answered.isInParts) {
-          inParts.put(next.crdt(), new ArrayDeque<>(List.of(waiting.remove())));
+          inParts.put(next.order(), new ArrayDeque<>(List.of(waiting.remove())));
         } else if (answered.isTold()) {
           waiting.remove();
         }
@@ -166,6 +167,9 @@ public final class Answers {
   /** A part of a large result; null where none is ready. */
   @Nullable
   ServerFrame nextPart() {
+    if (inParts.isEmpty()) {
+      return null;
+    }
     for (Deque<Waiting> each : inParts.values()) {
       Answered first = (Answered) each.element();
       if (first.telling != null) {
@@ -177,10 +181,10 @@ public final class Answers {
 
   private ServerFrame part(Answered of, Telling telling, Deque<Waiting> behind) {
     GroupResults.Builder part = GroupResults.newBuilder()
-        .setCrdt(of.crdt())
+        .setCrdt(of.group.getCrdt())
         .setFirst(of.group.getFirst() + of.told)
         .addResults(telling.next(FrameRoom.FULL_BYTES));
-    inParts.remove(of.crdt());
+    inParts.remove(of.order());
     if (telling.isOver()) {
       of.telling = null;
       of.isInParts = false;
@@ -194,7 +198,7 @@ public final class Answers {
       }
     } else {
       part.setUnfinished(true);
-      inParts.put(of.crdt(), behind);
+      inParts.put(of.order(), behind);
     }
     return ServerFrame.newBuilder()
         .setResults(Results.newBuilder().addGroups(part))
@@ -209,10 +213,13 @@ public final class Answers {
    */
   private int addGroup(Results.Builder results, Answered group, int before) {
     GroupResults.Builder builder = GroupResults.newBuilder()
-        .setCrdt(group.crdt())
+        .setCrdt(group.group.getCrdt())
         .setFirst(group.group.getFirst() + group.told);
     int told = group.told;
-    boolean counts = group.results.stream().skip(told).allMatch(StepResult.Count.class::isInstance);
+    boolean counts = true;
+    for (int i = told; counts && i < group.results.size(); i++) {
+      counts = group.results.get(i) instanceof StepResult.Count;
+    }
     int bytes = FrameRoom.FRAMING_BYTES;
     while (!group.isTold() && (before + bytes < FrameRoom.FULL_BYTES || group.told == told)) {
       StepResult result = group.results.get(group.told);

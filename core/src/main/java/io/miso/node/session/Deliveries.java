@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * ask for the same share a wait: it covers the copy as it is after all of them.
  */
 final class Deliveries {
+  /** The reference or slot of a group, and its key in {@link Answers}. */
+  private record Recipient(int crdt, Object order) {}
+
   private final NodeOperations node;
   private final Answers answers;
   private final int most;
@@ -66,7 +69,7 @@ final class Deliveries {
   }
 
   /** Waits for those of a group, whose results are known, that asked for it and were applied. */
-  void begin(CrdtKey key, Group group, List<StepResult> results) {
+  void begin(CrdtKey key, Group group, List<StepResult> results, Object order) {
     if (ended) {
       return;
     }
@@ -80,7 +83,8 @@ final class Deliveries {
             .add(group.getFirst() + additions + i);
       }
     }
-    numbers.forEach((delivery, asking) -> begin(key, delivery, group.getCrdt(), asking));
+    numbers.forEach(
+        (delivery, asking) -> begin(key, delivery, new Recipient(group.getCrdt(), order), asking));
   }
 
   /** Nobody waits any more. */
@@ -89,7 +93,7 @@ final class Deliveries {
     List.copyOf(underWay.values()).forEach(wait -> wait.cancel(false));
   }
 
-  private void begin(CrdtKey key, Delivery delivery, int crdt, List<Long> asking) {
+  private void begin(CrdtKey key, Delivery delivery, Recipient recipient, List<Long> asking) {
     int room = Math.min(asking.size(), most - awaited);
     List<Long> waiting = asking.subList(0, room);
     if (room > 0) {
@@ -100,26 +104,32 @@ final class Deliveries {
           Duration.ofMillis(Integer.toUnsignedLong(delivery.getTimeoutMs())));
       long wait = begun++;
       underWay.put(wait, delivered.toCompletableFuture());
-      delivered.whenComplete(
-          (result, failure) -> inStream.accept(() -> over(wait, crdt, waiting, result, failure)));
+      delivered.whenComplete((result, failure) ->
+          inStream.accept(() -> over(wait, recipient, waiting, result, failure)));
     }
     if (room < asking.size()) {
-      tell(crdt, asking.subList(room, asking.size()), limit());
+      tell(recipient, asking.subList(room, asking.size()), limit());
     }
   }
 
   private void over(
-      long wait, int crdt, List<Long> waiting, SyncResult result, @Nullable Throwable failure) {
+      long wait,
+      Recipient recipient,
+      List<Long> waiting,
+      SyncResult result,
+      @Nullable Throwable failure) {
     awaited -= waiting.size();
     underWay.remove(wait);
     if (!ended) {
-      tell(crdt, waiting, failure == null ? delivered(result) : refused(failure));
+      tell(recipient, waiting, failure == null ? delivered(result) : refused(failure));
     }
   }
 
-  private void tell(int crdt, List<Long> numbers, Delivered delivered) {
+  private void tell(Recipient recipient, List<Long> numbers, Delivered delivered) {
     for (long number : numbers) {
-      answers.add(delivered.toBuilder().setCrdt(crdt).setNumber(number).build());
+      answers.add(
+          delivered.toBuilder().setCrdt(recipient.crdt()).setNumber(number).build(),
+          recipient.order());
     }
   }
 

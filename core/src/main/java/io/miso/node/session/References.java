@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The CRDTs that one stream refers to, and what is asked of them: answered in order, none overtaken by what came later. */
-final class References {
+/** The operations of one stream whose session numbers them per CRDT, as clients of release 0.2 do. See {@link Sequence} for the others. */
+final class References implements OperationIntake {
 
   /** Results of one CRDT that may be unconfirmed, for each operation that may be unanswered: both ends need some time to confirm. */
   static final int UNCONFIRMED = 2;
@@ -76,9 +76,8 @@ final class References {
     this.refusals = refusals;
   }
 
-  /** Takes what a client asks of CRDTs. */
-  void take(Operations operations) {
-    requireFew(operations.getGroupsList());
+  @Override
+  public void take(Operations operations) {
     operations.getReferencesList().forEach(this::bind);
     operations.getGroupsList().forEach(this::perform);
     for (Confirmation confirmation : operations.getConfirmationsList()) {
@@ -87,17 +86,6 @@ final class References {
       if (bound.key != null) {
         node.confirmed(bound.key, session.id(), confirmation.getConfirmed());
       }
-    }
-  }
-
-  /** Whoever keeps to the limit has no such frame; operations are many times larger here than in it. */
-  private void requireFew(List<Group> groups) {
-    long count = groups.stream().mapToLong(StepCodec::count).sum();
-    if (count > limits.getUnanswered()) {
-      throw new SessionFault(
-          Kind.LIMIT,
-          "groups: the frame has " + count + " operations, but at most " + limits.getUnanswered()
-              + " may be in flight " + refusals.refusedBy(Limit.UNANSWERED));
     }
   }
 
@@ -140,7 +128,8 @@ final class References {
     answers.taken(steps.size());
     CrdtKey key = bound.key;
     if (key == null) {
-      answers.add(group, all(steps, StepResult.of(Objects.requireNonNull(bound.refused))));
+      answers.add(
+          group, all(steps, StepResult.of(Objects.requireNonNull(bound.refused))), group.getCrdt());
       return;
     }
     Steps asked = new Steps(session.id(), group.getFirst(), group.getConfirmed(), steps);
@@ -148,7 +137,7 @@ final class References {
         bound.underWay.isEmpty() && asked.askForTheState() ? node.readNow(key) : Optional.empty();
     if (read.isPresent()) {
       // Nothing of the client is under way that it would have to see.
-      answers.add(group, all(steps, looked(read.get())));
+      answers.add(group, all(steps, looked(read.get())), group.getCrdt());
     } else {
       send(bound, key, new BoundCrdt.Asked(group, asked));
     }
@@ -173,14 +162,14 @@ final class References {
         return;
       }
       bound.underWay.remove();
-      answers.add(first.group, results);
+      answers.add(first.group, results, first.group.getCrdt());
       if (first.group.getOperationsCount() > 0) { // additions ask for nothing more
-        deliveries.begin(key, first.group, results);
+        deliveries.begin(key, first.group, results, first.group.getCrdt());
       }
     }
   }
 
-  private static StepResult looked(Outcome outcome) {
+  static StepResult looked(Outcome outcome) {
     return outcome instanceof Outcome.Done done
         ? new StepResult.State(done.state())
         : StepResult.of((Outcome.Refused) outcome);

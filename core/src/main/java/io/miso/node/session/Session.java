@@ -51,6 +51,8 @@ final class Session {
   private final NodeId node;
   private final Instance instance;
   private final String owner;
+  private final boolean hasSequence;
+  private final Slots slots = new Slots();
   private @Nullable Stream stream;
   private long withoutStreamSinceMs;
   private long toldCommit;
@@ -104,7 +106,8 @@ final class Session {
    *
    * @param owner the caller that began it, by name
    */
-  Session(SessionId id, NodeId node, Instance instance, String owner) {
+  Session(SessionId id, NodeId node, Instance instance, String owner, boolean hasSequence) {
+    this.hasSequence = hasSequence;
     this.id = id;
     this.node = node;
     this.instance = instance;
@@ -122,6 +125,15 @@ final class Session {
 
   Instance instance() {
     return instance;
+  }
+
+  boolean hasSequence() {
+    return hasSequence;
+  }
+
+  /** May be used only within {@link #act}. */
+  Slots slots() {
+    return slots;
   }
 
   String owner() {

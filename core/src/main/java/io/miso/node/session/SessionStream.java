@@ -5,6 +5,7 @@ import io.miso.grpc.session.v1.ClientFrame;
 import io.miso.grpc.session.v1.Hello;
 import io.miso.grpc.session.v1.Limits;
 import io.miso.grpc.session.v1.Moving;
+import io.miso.grpc.session.v1.Operations;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Results;
 import io.miso.grpc.session.v1.ServerFrame;
@@ -15,8 +16,10 @@ import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.FrameRoom;
 import io.miso.node.session.frame.SessionFault;
 import io.miso.node.session.frame.SessionFault.Kind;
+import io.miso.node.session.frame.StepCodec;
 import io.miso.node.session.frame.StepCodec.KeyCodec;
 import io.miso.node.session.frame.Tellings;
+import io.miso.node.settings.Limit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +51,7 @@ public final class SessionStream implements Session.Stream {
   private final Map<Long, Integer> asked = new HashMap<>();
 
   private @Nullable Session session;
-  private @Nullable References references;
+  private @Nullable OperationIntake intake;
   private @Nullable ObjectRequests requests;
   private @Nullable KeyCodec keys;
 
@@ -58,6 +61,7 @@ public final class SessionStream implements Session.Stream {
   private @Nullable ServerFrame welcome;
   private @Nullable SessionFault fault;
   private boolean ending;
+  private boolean isClosed;
   private boolean isTurnOfParts;
   private volatile boolean knowsMoving;
   private boolean moving;
@@ -153,7 +157,7 @@ public final class SessionStream implements Session.Stream {
       return;
     }
     switch (frame.getFrameCase()) {
-      case OPERATIONS -> Objects.requireNonNull(references).take(frame.getOperations());
+      case OPERATIONS -> take(frame.getOperations());
       case REQUEST -> request(frame.getRequest());
       case WATCH -> watches().begin(frame.getWatch());
       case UNWATCH -> watches().end(frame.getUnwatch().getWatch());
@@ -167,6 +171,20 @@ public final class SessionStream implements Session.Stream {
     }
   }
 
+  private void take(Operations operations) {
+    long count = 0;
+    for (int i = 0; i < operations.getGroupsCount(); i++) {
+      count += StepCodec.count(operations.getGroups(i));
+    }
+    if (count > limits.getUnanswered()) {
+      throw new SessionFault(
+          Kind.LIMIT,
+          "groups: the frame has " + count + " operations, but at most " + limits.getUnanswered()
+              + " may be in flight " + sessions.refusals().refusedBy(Limit.UNANSWERED));
+    }
+    Objects.requireNonNull(intake).take(operations);
+  }
+
   /** The client will send no more. What it sent is answered. */
   public void halfClosed() {
     ending = true;
@@ -174,6 +192,10 @@ public final class SessionStream implements Session.Stream {
 
   /** The stream is no more. */
   public void closed() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     deliveries.end();
     if (watches != null) {
       watches.close();
@@ -261,8 +283,10 @@ public final class SessionStream implements Session.Stream {
     };
     room.greeted(hello);
     keys = new KeyCodec(hello.getFunction(), sessions.names());
-    references = new References(
-        this, session, keys, limits, node, inStream, answers, deliveries, sessions.refusals());
+    intake = session.hasSequence()
+        ? new Sequence(this, session, sessions, keys, node, inStream, answers, deliveries)
+        : new References(
+            this, session, keys, limits, node, inStream, answers, deliveries, sessions.refusals());
     requests = new ObjectRequests(sessions, node, session, keys, room);
     welcome = ServerFrame.newBuilder().setWelcome(begun.welcome()).build();
   }

@@ -182,7 +182,11 @@ public final class Sessions {
     Optional<Session> resumed = resumed(hello, stream).filter(session -> session.attach(stream));
     Session session = resumed.orElseGet(() -> {
       String owner = guard.provenName(stream.caller());
-      return begin(SessionId.of(ids.getAsLong(), hello.getFunction(), owner), hello, stream);
+      return begin(
+          SessionId.of(ids.getAsLong(), hello.getFunction(), owner),
+          hello,
+          hello.getSequence(),
+          stream);
     });
     register(session.instance()).whenComplete(Sessions::told);
     return new Begun(
@@ -190,6 +194,7 @@ public final class Sessions {
         Welcome.newBuilder()
             .setToken(token(session).toBytes())
             .setResumed(resumed.isPresent())
+            .setSequence(session.hasSequence())
             .setNode(NodeLabel.newBuilder()
                 .setNodeId(session.node().hex())
                 .setName(name)
@@ -257,7 +262,7 @@ public final class Sessions {
       }
     }
     if (begunMs <= sinceMs && disk.endEarlier()) {
-      operations.retainSessions(sessions::containsKey);
+      operations.retainSessions(id -> sessions.containsKey(id) || sessions.containsKey(id.twin()));
     }
     instances.keySet().stream()
         .filter(instance -> !silent.contains(instance))
@@ -287,14 +292,15 @@ public final class Sessions {
       return Optional.empty();
     }
     Session known = sessions.get(token.session());
-    return Optional.of(known == null ? begin(token.session(), hello, stream) : known);
+    return Optional.of(
+        known == null ? begin(token.session(), hello, token.hasSequence(), stream) : known);
   }
 
   private SessionToken token(Session session) {
-    return new SessionToken(session.node(), incarnation, session.id());
+    return new SessionToken(session.node(), incarnation, session.id(), session.hasSequence());
   }
 
-  private Session begin(SessionId id, Hello hello, Session.Stream stream) {
+  private Session begin(SessionId id, Hello hello, boolean hasSequence, Session.Stream stream) {
     if (sessions.size() >= settings.most()) {
       throw new SessionFault(
           SessionFault.Kind.LIMIT,
@@ -314,7 +320,11 @@ public final class Sessions {
         ? String.format("session-%016x", id.low())
         : hello.getReplica();
     Session session = new Session(
-        id, node.get(), new Instance(hello.getFunction(), replica, hello.getNodeName()), owner);
+        id,
+        node.get(),
+        new Instance(hello.getFunction(), replica, hello.getNodeName()),
+        owner,
+        hasSequence);
     session.attach(stream);
     sessions.put(session.id(), session);
     instances.merge(session.instance(), 1, Integer::sum);
@@ -326,6 +336,9 @@ public final class Sessions {
     Instance instance = session.instance();
     sessionsOf.give(session.owner(), 1);
     operations.sessionOver(instance.function(), session.id());
+    if (session.hasSequence()) {
+      operations.sessionOver(instance.function(), session.id().twin());
+    }
     boolean last =
         instances.computeIfPresent(instance, (same, count) -> count == 1 ? null : count - 1)
             == null;
@@ -346,30 +359,34 @@ public final class Sessions {
     });
   }
 
-  /** Names a session, and the life of the node that knows it: opaque to clients. */
-  record SessionToken(NodeId node, long incarnation, SessionId session) {
+  /**
+   * Names a session and the node that has it. It is opaque to clients. A session with a sequence has a
+   * token that is one byte longer, so that a node without sequences does not resume it.
+   */
+  record SessionToken(NodeId node, long incarnation, SessionId session, boolean hasSequence) {
     private static final int BYTES = 5 * Long.BYTES;
 
     /** Empty where the bytes are no token. */
     static Optional<SessionToken> of(ByteString bytes) {
-      if (bytes.size() != BYTES) {
+      if (bytes.size() != BYTES && bytes.size() != BYTES + 1) {
         return Optional.empty();
       }
       ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
       return Optional.of(new SessionToken(
           new NodeId(buffer.getLong(), buffer.getLong()),
           buffer.getLong(),
-          new SessionId(buffer.getLong(), buffer.getLong())));
+          new SessionId(buffer.getLong(), buffer.getLong()),
+          buffer.hasRemaining()));
     }
 
     ByteString toBytes() {
-      return ByteString.copyFrom(ByteBuffer.allocate(BYTES)
+      return ByteString.copyFrom(ByteBuffer.allocate(hasSequence ? BYTES + 1 : BYTES)
           .putLong(node.high())
           .putLong(node.low())
           .putLong(incarnation)
           .putLong(session.high())
           .putLong(session.low())
-          .flip());
+          .rewind());
     }
   }
 }

@@ -46,6 +46,8 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_DISCOVERY_PORT_NAME", new Key("miso.discovery.service.port-name", Kind.TEXT)),
       Map.entry("MISO_GRPC_HOST", new Key("miso.grpc.host", Kind.TEXT)),
       Map.entry("MISO_GRPC_PORT", new Key("miso.grpc.port", Kind.INTEGER)),
+      Map.entry("MISO_DIRECT_PORT", new Key("miso.direct.port", Kind.TEXT)),
+      Map.entry("MISO_SOCKET", new Key("miso.direct.socket", Kind.TEXT)),
       Map.entry("MISO_MANAGEMENT_PORT", new Key("miso.management-port", Kind.INTEGER)),
       Map.entry("MISO_CONSOLE", new Key("miso.console.access", Kind.TEXT)),
       Map.entry("MISO_CONSOLE_NAMES", new Key("miso.console.names", Kind.LIST)),

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -42,9 +44,10 @@ public record NodeSettings(
     Connections connections,
     Console console,
     Security security,
-    Engine engine) {
+    Engine engine,
+    Direct direct) {
 
-  /** With the default {@link Engine}. */
+  /** With the default {@link Engine} and {@link Direct}. */
   public NodeSettings(
       String nodeName,
       String clusterName,
@@ -89,7 +92,8 @@ public record NodeSettings(
         connections,
         console,
         security,
-        Engine.defaults());
+        Engine.defaults(),
+        Direct.defaults());
   }
 
   /** With the default {@link Security}. */
@@ -464,6 +468,20 @@ public record NodeSettings(
    */
   public record Sessions(
       int most, int unanswered, int references, int watches, Duration resumeTime) {}
+
+  /**
+   * Direct connections, which replace gRPC streams.
+   *
+   * @param port 0 for any free port; empty if the node neither offers nor uses direct connections
+   * @param socket the path of a Unix socket that is offered as well
+   */
+  public record Direct(OptionalInt port, Optional<Path> socket) {
+
+    /** Returns the defaults of {@code reference.conf}. */
+    public static Direct defaults() {
+      return new SettingsReader(ConfigFactory.defaultReference()).direct();
+    }
+  }
 
   /**
    * Limits on connections.

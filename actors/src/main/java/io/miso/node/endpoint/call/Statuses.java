@@ -186,7 +186,8 @@ public final class Statuses {
     };
   }
 
-  private static Status of(SessionFault.Kind kind) {
+  /** Returns the status of a stream that ends with a fault. */
+  public static Status of(SessionFault.Kind kind) {
     return switch (kind) {
       case INVALID -> Status.INVALID_ARGUMENT;
       case LIMIT -> Status.RESOURCE_EXHAUSTED;

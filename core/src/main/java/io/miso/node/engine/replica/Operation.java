@@ -154,54 +154,90 @@ public interface Operation {
     }
   }
 
-  /** Performs the steps of a session, each at most once. */
-  record Perform(Steps steps, Reply<List<StepResult>> reply) implements Operation {
-    public Perform(Steps steps, CompletableFuture<List<StepResult>> reply) {
-      this(steps, Reply.to(reply));
-    }
+  /** Steps on one CRDT, each with its own result. */
+  sealed interface Stepwise extends Operation {
+
+    List<Step> stepList();
+
+    Reply<List<StepResult>> reply();
+
+    List<StepResult> performOn(ReplicaUpdater replica);
 
     @Override
-    public List<Update> updates() {
-      return steps.steps().stream()
+    default List<Update> updates() {
+      return stepList().stream()
           .filter(Step.Change.class::isInstance)
           .map(step -> ((Step.Change) step).update())
           .toList();
     }
 
     @Override
-    public boolean onlyWrites() {
-      return steps.steps().stream().allMatch(Step.Change.class::isInstance);
+    default boolean onlyWrites() {
+      return stepList().stream().allMatch(Step.Change.class::isInstance);
     }
 
     @Override
-    public boolean mayBeThrottled() {
-      return !steps.areLooks();
+    default boolean mayBeThrottled() {
+      return !Step.areLooks(stepList());
     }
 
     @Override
-    public void fail(RuntimeException bug) {
-      reply.fail(bug);
+    default void fail(RuntimeException bug) {
+      reply().fail(bug);
     }
 
     @Override
-    public void refuse(Refused refused) {
-      reply.succeed(Collections.nCopies(steps.steps().size(), StepResult.of(refused)));
+    default void refuse(Refused refused) {
+      reply().succeed(Collections.nCopies(stepList().size(), StepResult.of(refused)));
     }
 
     @Override
-    public Consumer<Boolean> applyTo(ReplicaUpdater replica) {
-      List<StepResult> results = replica.perform(steps);
-      return isSafe -> reply.succeed(isSafe ? results : markUnsaved(results));
+    default Consumer<Boolean> applyTo(ReplicaUpdater replica) {
+      List<StepResult> results = performOn(replica);
+      return isSafe -> reply().succeed(isSafe ? results : markUnsaved(results));
     }
 
     private List<StepResult> markUnsaved(List<StepResult> results) {
       List<StepResult> marked = new ArrayList<>(results);
       for (int i = 0; i < marked.size(); i++) {
-        if (!(steps.steps().get(i) instanceof Step.Look)) {
+        if (!(stepList().get(i) instanceof Step.Look)) {
           marked.set(i, unsaved(marked.get(i)));
         }
       }
       return marked;
+    }
+  }
+
+  /** Performs the steps of a session that numbers them per CRDT, each at most once. */
+  record Perform(Steps steps, Reply<List<StepResult>> reply) implements Stepwise {
+
+    public Perform(Steps steps, CompletableFuture<List<StepResult>> reply) {
+      this(steps, Reply.to(reply));
+    }
+
+    @Override
+    public List<Step> stepList() {
+      return steps.steps();
+    }
+
+    @Override
+    public List<StepResult> performOn(ReplicaUpdater replica) {
+      return replica.perform(steps);
+    }
+  }
+
+  /**
+   * Performs the steps of a session with a sequence.
+   *
+   * @param request recorded with the change, so that a retry after a restart is not applied again
+   */
+  record PerformOnce(
+      List<Step> stepList, @Nullable SessionRequest request, Reply<List<StepResult>> reply)
+      implements Stepwise {
+
+    @Override
+    public List<StepResult> performOn(ReplicaUpdater replica) {
+      return replica.perform(stepList, request);
     }
   }
 

@@ -18,6 +18,7 @@ import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
@@ -203,6 +204,26 @@ public final class ReplicaUpdater {
     records.note(performed, minVersionAfter(changes));
     commit(changes);
     return performed.results();
+  }
+
+  /** Performs steps. If the request was performed before, returns its recorded results instead. */
+  List<StepResult> perform(List<Step> steps, @Nullable SessionRequest request) {
+    if (request == null && steps.size() == 1 && steps.get(0) instanceof Step.Change only) {
+      return List.of(change(only.update()));
+    }
+    List<StepResult> recorded = request == null
+        ? null
+        : target.recordsFor(request.session()).resultsInSequence(request, steps.size());
+    if (recorded != null) {
+      return recorded;
+    }
+    Changes changes = begin(target);
+    List<StepResult> results = changes.perform(steps);
+    if (request != null) {
+      record(request, results, changes);
+    }
+    commit(changes);
+    return results;
   }
 
   /** Begins changes that stay invisible until {@link #commit}. To discard them, do not commit. */

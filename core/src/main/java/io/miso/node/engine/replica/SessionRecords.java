@@ -10,10 +10,12 @@ import io.miso.node.operation.Steps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,7 @@ public final class SessionRecords {
     private final Deque<Noted<StepResult>> results = new ArrayDeque<>(1);
 
     /** By number; most sessions have none. */
-    private Map<Long, Noted<List<StepResult>>> requests = Map.of();
+    private NavigableMap<Long, Noted<List<StepResult>>> requests = Collections.emptyNavigableMap();
 
     boolean isAwaited() {
       return !results.isEmpty() || !requests.isEmpty();
@@ -106,7 +108,7 @@ public final class SessionRecords {
 
     void add(SessionRequest request, List<StepResult> answer, long version) {
       requests = requests.isEmpty() ? new TreeMap<>() : requests;
-      requests.keySet().removeIf(number -> number <= request.confirmed());
+      requests.headMap(request.confirmed(), true).clear();
       List<StepResult> small = answer.stream()
           .map(each -> each instanceof StepResult.State ? READ_AGAIN : each)
           .toList();
@@ -205,6 +207,21 @@ public final class SessionRecords {
     Kept record = records.get(request.session());
     Noted<List<StepResult>> answer = record == null ? null : record.requests.get(request.number());
     return answer == null ? null : answer.result();
+  }
+
+  /**
+   * Returns the results of a resent group of a sequence; null if the group has to be applied. A group
+   * that later ones have overtaken is refused, because it would be applied out of order.
+   */
+  synchronized @Nullable List<StepResult> resultsInSequence(SessionRequest request, int count) {
+    Kept record = records.get(request.session());
+    var found = record == null ? null : record.requests.ceilingEntry(request.number());
+    if (found == null) {
+      return null;
+    }
+    return found.getKey() == request.number() && found.getValue().result().size() == count
+        ? found.getValue().result()
+        : Collections.nCopies(count, UNRECORDED);
   }
 
   /** Whether some of these steps were applied already. */

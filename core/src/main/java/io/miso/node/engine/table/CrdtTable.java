@@ -217,6 +217,12 @@ public final class CrdtTable {
     return !evictedTypes(object.function()).isEmpty() && stored.mayContain(object);
   }
 
+  /** Returns false if a name has no replica in memory or on disk. Does not read the disk. */
+  public boolean mayHave(ObjectKey object, String name) {
+    return !here(object, name).isEmpty()
+        || (!evictedTypes(object.function()).isEmpty() && stored.mayContain(object, name));
+  }
+
   /** Adds the numbers of a function's evicted replicas by type. */
   public void countEvicted(String function, Map<CrdtType, Integer> counts) {
     FunctionReplicas replicas = functions.get(function);

@@ -17,6 +17,11 @@ public interface Replication {
     default void unanswered() {
       run();
     }
+
+    /** Runs a task once the caller has started its other fetches, so that one frame has them all. */
+    default void afterBatch(Runnable task) {
+      task.run();
+    }
   }
 
   /** Sends local changes, of any functions, to the peers that run them. Those of one transaction leave in one batch if they fit. */

@@ -139,4 +139,9 @@ public interface Copies extends LogReview.Replicas {
   static Copies in(CrdtTable table) {
     return new TableCopies(table);
   }
+
+  /** Returns false if this node has no replica under the name. Does not read the disk, so it may return true although there is none. */
+  default boolean mayHave(ObjectKey object, String name) {
+    return true;
+  }
 }

@@ -110,6 +110,11 @@ record TableCopies(CrdtTable table) implements Copies {
   }
 
   @Override
+  public boolean mayHave(ObjectKey object, String name) {
+    return table.mayHave(object, name);
+  }
+
+  @Override
   public boolean areSaved(CrdtAddress asked) {
     ObjectKey object = Frames.object(asked);
     return (asked.getName().isEmpty() ? table.here(object) : table.here(object, asked.getName()))

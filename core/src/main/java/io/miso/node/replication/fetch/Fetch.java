@@ -97,7 +97,7 @@ final class Fetch {
   }
 
   void start() {
-    parts.forEach(part -> part.peer.submit(part));
+    parts.forEach(part -> part.peer.submit(part, end::afterBatch));
   }
 
   boolean isOver() {

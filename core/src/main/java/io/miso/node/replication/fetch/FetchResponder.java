@@ -52,6 +52,23 @@ record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link)
     deferred.forEach(each -> link.answerLater(each, nowMs));
   }
 
+  /** Answers if this node certainly has none of the names, and returns true in that case. Does not read the disk. */
+  boolean respondIfAbsent(FetchRequest request) {
+    if (request.getAddressesCount() > MAX_NAMES) {
+      return false;
+    }
+    for (CrdtAddress address : Frames.spelledOut(request.getAddressesList())) {
+      if (address.getName().isEmpty()
+          || copies.mayHave(Frames.object(address), address.getName())) {
+        return false;
+      }
+    }
+    link.send(PeerFrame.newBuilder()
+        .setFetchAnswer(FetchAnswer.newBuilder().setFirst(request.getFirst()))
+        .build());
+    return true;
+  }
+
   private void add(FetchReply reply, int index, FetchAnswer.Builder answer) {
     for (CrdtUpdate update : reply.answer().getUpdatesList()) {
       answer.addUpdates(update);

@@ -4,7 +4,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One peer as the event loops see it: whether to ask it, and the queue of its questions. {@link PeerFetches} maintains it. Thread-safe. */
@@ -21,6 +23,7 @@ public final class FetchTarget {
   private final Queue<Question> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
   private final Runnable wake;
+  private volatile @Nullable BooleanSupplier shortcut;
 
   /** @param wake has the peer's actor call {@link PeerFetches#flush} */
   FetchTarget(Runnable wake) {
@@ -36,10 +39,30 @@ public final class FetchTarget {
     return caughtUp.contains(function);
   }
 
-  void submit(Question question) {
+  /**
+   * Lets the askers send their questions themselves.
+   *
+   * @param flush calls {@link PeerFetches#flush} and returns true, unless the peer's actor is busy; null to use only the actor
+   */
+  public void setShortcut(@Nullable BooleanSupplier flush) {
+    shortcut = flush;
+  }
+
+  /** @param afterBatch runs a task once the asker has submitted its other questions */
+  void submit(Question question, Executor afterBatch) {
     submitted.add(question);
-    if (!woken.get() && !woken.getAndSet(true)) {
+    if (woken.get() || woken.getAndSet(true)) {
+      return;
+    }
+    BooleanSupplier flush = shortcut;
+    if (flush == null) {
       wake.run();
+    } else {
+      afterBatch.execute(() -> {
+        if (!flush.getAsBoolean()) {
+          wake.run();
+        }
+      });
     }
   }
 

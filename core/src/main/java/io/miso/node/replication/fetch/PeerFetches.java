@@ -201,6 +201,15 @@ public final class PeerFetches {
     }
   }
 
+  /** Like {@link #take}, but returns false, and does nothing, unless the frame is about names that the asked node does not have. */
+  public boolean takeStateless(PeerFrame frame, long nowMs) {
+    if (frame.hasFetchAnswer() && frame.getFetchAnswer().getUpdatesCount() == 0) {
+      answered(frame.getFetchAnswer(), nowMs);
+      return true;
+    }
+    return frame.hasFetchRequest() && responder.respondIfAbsent(frame.getFetchRequest());
+  }
+
   private void answered(FetchAnswer answer, long nowMs) {
     target.silent = false;
     open.answered(answer).ifPresent(atMs -> distance.add(nowMs - atMs, nowMs));

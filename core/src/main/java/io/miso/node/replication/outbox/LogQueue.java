@@ -33,6 +33,10 @@ public final class LogQueue {
     return lastPosition;
   }
 
+  long lastPosition() {
+    return lastPosition;
+  }
+
   /** Returns true if the entry was acknowledged or removed. */
   public boolean isSettled(long position) {
     return !unacknowledged.containsKey(position);

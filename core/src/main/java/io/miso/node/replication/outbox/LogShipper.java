@@ -35,7 +35,6 @@ public final class LogShipper {
   private final LogQueue queue = new LogQueue();
   private final Gaps gaps = new Gaps();
 
-  private long lastPosition = Long.MIN_VALUE;
   private long seenLosses;
 
   /** The entries up to this position are older than the peer's latest loss, which may have been a later change that overtook them. */
@@ -64,14 +63,13 @@ public final class LogShipper {
       }
     }
     noteLosses();
-    lastPosition = queue.append(entry);
-    return lastPosition;
+    return queue.append(entry);
   }
 
   private void noteLosses() {
     if (seenLosses != outbox.known().losses()) {
       seenLosses = outbox.known().losses();
-      lastBeforeLoss = lastPosition;
+      lastBeforeLoss = queue.lastPosition();
     }
   }
 

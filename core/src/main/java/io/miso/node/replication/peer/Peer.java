@@ -195,6 +195,15 @@ public final class Peer {
     return fetches.target();
   }
 
+  /** Handles a fetch frame that has no states and needs none. Returns false, and does nothing, for any other frame. Starts no timer. */
+  boolean takeStateless(PeerFrame frame, long nowMs) {
+    boolean isTaken = fetches.takeStateless(frame, nowMs);
+    if (isTaken) {
+      heard(frame, nowMs);
+    }
+    return isTaken;
+  }
+
   void flushFetches(long nowMs) {
     fetches.flush(nowMs);
   }
@@ -475,7 +484,7 @@ public final class Peer {
             .missed(frame.getHeartbeat(), antiEntropy.isPeerKnown(), identity)
             .ifPresent(missed -> antiEntropy.peerRow(missed, nowMs));
       }
-      case FUNCTION_TABLE, KNOWN_NODES, GOODBYE, HELLO, FRAME_NOT_SET -> {
+      case FUNCTION_TABLE, KNOWN_NODES, GOODBYE, HELLO, REDIRECT, FRAME_NOT_SET -> {
         // Of the overlay, or of a later version: nothing to tell.
         return;
       }

@@ -109,6 +109,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void on(PeerCore core) {
       core.peer.attached(identity, link, core.now());
+      core.shortcut.attached(link);
     }
   }
 
@@ -203,6 +204,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private final PeerTraffic traffic;
   private final Intake intake;
   private final Peer peer;
+  private final FetchShortcut shortcut;
 
   private PeerCore(
       Scope scope,
@@ -223,6 +225,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         traffic,
         scope.liveness().get(),
         new Effects(identity));
+    this.shortcut = new FetchShortcut(peer, scope.clock(), () -> !isGone());
     table.setFetchTarget(identity.id(), peer.fetchTarget());
     runner.tellEvery(
         "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));
@@ -241,7 +244,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   @Override
   public void handle(Command command) {
-    command.on(this);
+    shortcut.exclude(() -> command.on(this));
   }
 
   /** For who looks on. */
@@ -431,7 +434,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   @Override
   public void stopped() {
-    peer.close();
+    shortcut.exclude(peer::close);
   }
 
   /** Performs what the peer decides. */

@@ -16,6 +16,11 @@ public interface PeerStream {
     return false;
   }
 
+  /** Returns true if frames arrive on a thread of the transport, so that passing one to an actor wakes another thread. */
+  default boolean hasOwnThread() {
+    return false;
+  }
+
   /** Whom the stream goes to, for logs. */
   String remote();
 }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public final class StreamLink implements StreamHandler {
   private @Nullable Throwable closedBy;
   private @Nullable PeerStream stream;
   private volatile @Nullable Goodbye farewell;
+  private volatile Predicate<PeerFrame> shortcut = frame -> false;
 
   public StreamLink(boolean dialledHere, Receiver opener) {
     this.dialledHere = dialledHere;
@@ -53,8 +55,16 @@ public final class StreamLink implements StreamHandler {
     }
   }
 
+  /** Sets a handler that gets each frame first, on the transport's thread. It returns false to leave the frame to the receiver. */
+  public void setShortcut(Predicate<PeerFrame> handler) {
+    shortcut = handler;
+  }
+
   @Override
   public CompletionStage<Void> onFrame(PeerFrame frame) {
+    if (shortcut.test(frame)) {
+      return CompletableFuture.completedFuture(null);
+    }
     if (frame.hasGoodbye()) {
       farewell = frame.getGoodbye();
     }
@@ -113,6 +123,11 @@ public final class StreamLink implements StreamHandler {
   /** Whether the other side proved who it is, and nobody else can read what it is sent. */
   public boolean isEncrypted() {
     return stream().isEncrypted();
+  }
+
+  /** See {@link PeerStream#hasOwnThread}. */
+  public boolean hasOwnThread() {
+    return stream().hasOwnThread();
   }
 
   public String remote() {

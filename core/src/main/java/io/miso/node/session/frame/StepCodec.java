@@ -41,6 +41,12 @@ public final class StepCodec {
   }
 
   public static List<Step> steps(Group group) {
+    if (count(group) == 1) {
+      return List.of(
+          group.getAdditionsCount() == 1
+              ? addition(group.getAdditions(0))
+              : step(group.getOperations(0)));
+    }
     List<Step> steps = new ArrayList<>(count(group));
     for (int i = 0; i < group.getAdditionsCount(); i++) {
       steps.add(addition(group.getAdditions(i)));
@@ -249,9 +255,14 @@ public final class StepCodec {
      * @throws FieldFault where the name is none
      */
     public CrdtKey key(CrdtName name) {
-      CrdtType type = StepCodec.type(name.getType())
-          .orElseThrow(() -> new FieldFault("type", "unknown CRDT type"));
-      return new CrdtKey(object(name.getObjectId()), checked("name", name.getName()), type);
+      return key(name.getObjectId(), name.getName(), name.getType());
+    }
+
+    /** Like {@link #key(CrdtName)}. */
+    public CrdtKey key(String objectId, String name, io.miso.grpc.session.v1.CrdtType wireType) {
+      CrdtType type =
+          StepCodec.type(wireType).orElseThrow(() -> new FieldFault("type", "unknown CRDT type"));
+      return new CrdtKey(object(objectId), checked("name", name), type);
     }
 
     /** As {@link #key}, of an object. */
