@@ -19,6 +19,9 @@ public interface Binding {
   /** How long a blocking call may take. */
   Duration callTimeout();
 
+  /** Announces that the calling thread will wait for its next call with a timed {@code get}, so that a binding can skip a thread hand-off. */
+  default void expectBlockingCall() {}
+
   /** Does one operation. What one caller does on one CRDT, one after the other, is applied in that order. */
   CompletionStage<OpResult> perform(CrdtRef crdt, Op op);
 

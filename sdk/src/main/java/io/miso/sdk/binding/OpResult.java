@@ -5,6 +5,7 @@ import io.miso.sdk.MisoException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,9 @@ public sealed interface OpResult {
       /** Why the calling thread cannot wait now; null where it can. */
       @Nullable
       String obstacle();
+
+      /** Lets a thread that is about to wait for a stage do the work that completes it. May return before that. */
+      default void help(Future<?> stage, long timeoutNanos) {}
     }
 
     private final Guard guard;
@@ -114,7 +118,13 @@ public sealed interface OpResult {
     public T get(long timeout, TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException {
       requireHope();
-      return super.get(timeout, unit);
+      long beganNanos = System.nanoTime();
+      guard.help(this, unit.toNanos(timeout));
+      return isDone()
+          ? super.get()
+          : super.get(
+              Math.max(0, unit.toNanos(timeout)) - (System.nanoTime() - beganNanos),
+              TimeUnit.NANOSECONDS);
     }
 
     @Override

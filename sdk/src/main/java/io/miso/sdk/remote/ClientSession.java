@@ -1,20 +1,26 @@
 package io.miso.sdk.remote;
 
+import io.miso.direct.DirectDialer;
 import io.miso.grpc.session.v1.ClientFrame;
+import io.miso.grpc.session.v1.Redirect;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.sdk.ConnectionSettings;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.remote.session.Call;
 import io.miso.sdk.remote.session.Endings;
 import io.miso.sdk.remote.session.Endings.ProtocolFault;
 import io.miso.sdk.remote.session.SessionCore;
 import io.miso.sdk.remote.session.WatchFeed;
 import io.miso.surroundings.TokenFile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,14 +30,13 @@ import org.jspecify.annotations.Nullable;
  * A session with a daemon that connects at once and comes back by itself: carries out what {@link SessionCore} decides. Thread-safe; nothing
  * blocks but {@link #awaitFirst} and {@link #close}.
  */
-final class ClientSession {
+final class ClientSession implements OpResult.Stage.Guard {
 
   private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
   private static final Duration LONGEST_TICK = Duration.ofMillis(50);
   private static final String CLOSED = "this Miso is closed";
 
-  /** Completes the stages of calls. */
-  final SessionThread thread = new SessionThread();
+  private final SessionThread thread = new SessionThread();
 
   final Endings endings;
   private final ConnectionSettings settings;
@@ -43,8 +48,19 @@ final class ClientSession {
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private volatile String lastFailure = "no response";
 
-  // Of the thread of the session.
-  private @Nullable GrpcStream stream;
+  /** The thread whose next call blocks. A lost update only costs that call a hand-off. */
+  private @Nullable Thread blockingCaller;
+
+  /** True if the latest call found the session idle. Otherwise calls are collected by the session's thread. */
+  private volatile boolean hasLoneCaller = true;
+
+  /** The stream if it is direct, for callers without the lock. */
+  private volatile @Nullable DirectStream direct;
+
+  // Protected by the lock of the session's thread.
+  private @Nullable NodeStream stream;
+  private boolean mayRedirect;
+  private boolean wasIdle;
   private boolean isTicking;
   private boolean hasEnded;
 
@@ -55,7 +71,7 @@ final class ClientSession {
     this.connection = new Connection(settings, thread);
     Duration tenth = Duration.ofNanos(Call.nanos(settings.callTimeout()) / 10);
     this.tick = tenth.compareTo(LONGEST_TICK) < 0 ? tenth.plusMillis(1) : LONGEST_TICK;
-    thread.execute(this::connect);
+    thread.executeUnlessEnded(this::connect);
   }
 
   /**
@@ -86,8 +102,59 @@ final class ClientSession {
    * @throws IllegalStateException if this is closed
    */
   void hand(Call<?> call) {
-    if (isClosed.get() || (inbox.put(call) && !execute(this::drain))) {
+    if (isClosed.get()
+        || (!sendOnCallersThread(call) && inbox.put(call) && !thread.tryExecute(this::drain))) {
       throw new IllegalStateException(CLOSED);
+    }
+  }
+
+  /** Notes that the calling thread will wait for its next call. */
+  void expectBlockingCall() {
+    if (hasLoneCaller) {
+      blockingCaller = Thread.currentThread();
+    }
+  }
+
+  /** Returns false if the call has to go through the session's thread. */
+  private boolean sendOnCallersThread(Call<?> call) {
+    boolean blocks = blockingCaller == Thread.currentThread();
+    if (blocks) {
+      blockingCaller = null;
+    }
+    if (!hasLoneCaller || direct == null || thread.isCurrent() || !thread.tryEnter()) {
+      return false;
+    }
+    try {
+      DirectStream to = direct;
+      if (to == null || !core.isIdle() || !inbox.isEmpty()) {
+        return false;
+      }
+      if (blocks && !core.hasWatches()) {
+        to.lendToCaller();
+      } else {
+        to.reclaim();
+      }
+      core.take(call, System.nanoTime());
+      pump();
+      return true;
+    } finally {
+      thread.exit();
+    }
+  }
+
+  /** The session's thread completes most calls, so it must not wait for one. */
+  @Override
+  public @Nullable String obstacle() {
+    return thread.isCurrent() || thread.isEntered()
+        ? "blocking call in a callback on the SDK's I/O thread; run the callback on your own executor (thenApplyAsync)"
+        : null;
+  }
+
+  @Override
+  public void help(Future<?> stage, long timeoutNanos) {
+    DirectStream from = direct;
+    if (from != null) {
+      from.readUntilDone(stage, timeoutNanos);
     }
   }
 
@@ -108,7 +175,7 @@ final class ClientSession {
     if (!isClosed.compareAndSet(false, true)) {
       return;
     }
-    thread.execute(this::leave);
+    thread.executeUnlessEnded(this::leave);
     if (!thread.isCurrent()) {
       try {
         thread.awaitEnd(CLOSING_TIME.multipliedBy(3));
@@ -120,27 +187,24 @@ final class ClientSession {
 
   private boolean tell(Runnable wish) {
     return !isClosed.get()
-        && execute(() -> {
+        && thread.tryExecute(() -> {
+          reclaim();
           wish.run();
           pump();
         });
   }
 
-  private boolean execute(Runnable task) {
-    try {
-      thread.execute(task);
-      return true;
-    } catch (RejectedExecutionException closedMeanwhile) {
-      return false;
-    }
-  }
+  // The following methods need the lock of the session's thread.
 
-  // From here on, everything is on the thread of the session.
-
-  void received(GrpcStream from, ServerFrame frame) {
+  void received(NodeStream from, ServerFrame frame) {
     if (from != stream) {
       return;
     }
+    if (mayRedirect && frame.hasRedirect() && from instanceof GrpcStream offering) {
+      follow(frame.getRedirect(), offering);
+      return;
+    }
+    mayRedirect = false;
     try {
       core.received(frame, System.nanoTime());
     } catch (ProtocolFault fault) {
@@ -154,6 +218,60 @@ final class ClientSession {
     pump();
   }
 
+  boolean isIdle() {
+    return core.isIdle();
+  }
+
+  /** Dials on a thread of its own, because that blocks. */
+  private void follow(Redirect redirect, GrpcStream offering) {
+    InetAddress host = offering.nodeAddress();
+    setStream(null);
+    offering.halfClose();
+    Thread dialer = new Thread(() -> dial(host, redirect), "miso-connect");
+    dialer.setDaemon(true);
+    dialer.start();
+  }
+
+  private void dial(InetAddress host, Redirect redirect) {
+    try {
+      SocketChannel socket = DirectDialer.connect(host, redirect);
+      if (!thread.tryExecute(() -> openDirect(socket))) {
+        socket.close();
+      }
+    } catch (IOException unreachable) {
+      thread.executeUnlessEnded(() -> openGrpc(false));
+    }
+  }
+
+  private void openDirect(SocketChannel socket) {
+    try {
+      if (hasEnded) {
+        socket.close();
+        return;
+      }
+      DirectStream next = new DirectStream(socket, thread, this);
+      connection.idle();
+      awaitWelcome(next);
+      next.send(core.hello());
+      next.flush();
+    } catch (IOException unusable) {
+      openGrpc(false);
+    }
+  }
+
+  private void setStream(@Nullable NodeStream next) {
+    stream = next;
+    direct = next instanceof DirectStream it ? it : null;
+  }
+
+  /** Makes the session's thread read, because a caller must not run the callbacks of other calls. */
+  private void reclaim() {
+    DirectStream present = direct;
+    if (present != null) {
+      present.reclaim();
+    }
+  }
+
   /** The stream has a connection and can take frames, or can so again. */
   void writable() {
     core.connected();
@@ -165,9 +283,9 @@ final class ClientSession {
    *
    * @param isRefused whether the node does not serve this program
    */
-  void closed(GrpcStream from, String reason, boolean isRefused) {
+  void closed(NodeStream from, String reason, boolean isRefused) {
     if (from == stream) {
-      stream = null;
+      setStream(null);
       ended(reason, isRefused);
     }
   }
@@ -182,6 +300,10 @@ final class ClientSession {
   }
 
   private void connect() {
+    openGrpc(true);
+  }
+
+  private void openGrpc(boolean acceptsRedirect) {
     if (hasEnded) {
       return;
     }
@@ -193,8 +315,15 @@ final class ClientSession {
       return;
     }
     GrpcStream next = new GrpcStream(connection.channel, thread, this);
-    stream = next;
-    next.open(core.hello(), token);
+    mayRedirect = acceptsRedirect;
+    awaitWelcome(next);
+    ClientFrame.Builder hello = core.hello().toBuilder();
+    hello.getHelloBuilder().setDialledPort(acceptsRedirect ? settings.port() : 0);
+    next.open(hello.build(), token);
+  }
+
+  private void awaitWelcome(NodeStream next) {
+    setStream(next);
     thread.schedule(
         () -> {
           if (stream == next && !core.isUp()) {
@@ -204,8 +333,8 @@ final class ClientSession {
         settings.connectTimeout());
   }
 
-  private void faulted(GrpcStream by, String reason) {
-    stream = null;
+  private void faulted(NodeStream by, String reason) {
+    setStream(null);
     by.cancel(reason);
     core.faulted(reason, System.nanoTime());
     lost(reason);
@@ -228,7 +357,17 @@ final class ClientSession {
 
   private void takeCalls() {
     long now = System.nanoTime();
-    inbox.drain(call -> core.take(call, now));
+    if (inbox.isEmpty()) {
+      return;
+    }
+    reclaim();
+    inbox.drain(call -> {
+      wasIdle = core.isIdle();
+      core.take(call, now);
+    });
+    if (hasLoneCaller != wasIdle) {
+      hasLoneCaller = wasIdle;
+    }
   }
 
   private void pump() {
@@ -236,7 +375,7 @@ final class ClientSession {
       core.end(CLOSED, System.nanoTime());
       return;
     }
-    GrpcStream to = stream;
+    NodeStream to = stream;
     try {
       while (to != null && to.isWritable()) {
         ClientFrame frame = core.nextFrame();
@@ -244,6 +383,9 @@ final class ClientSession {
           break;
         }
         to.send(frame);
+      }
+      if (to != null) {
+        to.flush();
       }
     } catch (ProtocolFault fault) {
       faulted(Objects.requireNonNull(to), String.valueOf(fault.getMessage()));
@@ -256,11 +398,14 @@ final class ClientSession {
   }
 
   private void keepTicking() {
-    if (!isTicking && !hasEnded && core.isBusy()) {
+    DirectStream present = direct;
+    if (!isTicking && !hasEnded && (core.isBusy() || (present != null && present.isLent()))) {
       isTicking = true;
       thread.schedule(
           () -> {
             isTicking = false;
+            // Between two lone calls, no thread would notice a frame or the end of the stream.
+            reclaim();
             core.tick(System.nanoTime());
             pump();
           },
@@ -269,6 +414,7 @@ final class ClientSession {
   }
 
   private void leave() {
+    reclaim();
     takeCalls();
     core.leave();
     if (core.isUp()) {
@@ -284,8 +430,8 @@ final class ClientSession {
       return;
     }
     hasEnded = true;
-    GrpcStream last = stream;
-    stream = null;
+    NodeStream last = stream;
+    setStream(null);
     if (last != null) {
       last.cancel(CLOSED);
     }

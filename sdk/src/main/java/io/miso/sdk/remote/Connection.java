@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.miso.sdk.ConnectionSettings;
 import io.miso.surroundings.Route;
 import java.time.Duration;
@@ -23,10 +24,10 @@ final class Connection {
   /** While a daemon is away that said it comes back: the functions of one machine are few, and wait for it. */
   private static final Duration LONGEST_WHILE_EXPECTED = Duration.ofMillis(250);
 
-  private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(20);
+  static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(20);
 
   /** Above what a node accepts of one value; a bound nevertheless. */
-  private static final int LARGEST_FRAME_BYTES = 128 << 20;
+  static final int LARGEST_FRAME_BYTES = 128 << 20;
 
   private final SessionThread thread;
   final ManagedChannel channel;
@@ -45,7 +46,7 @@ final class Connection {
         .keepAliveTime(KEEPALIVE_INTERVAL.toSeconds(), TimeUnit.SECONDS)
         .maxInboundMessageSize(LARGEST_FRAME_BYTES)
         .eventLoopGroup(thread.group())
-        .channelType(thread.channelType())
+        .channelType(NioSocketChannel.class)
         .directExecutor()
         .build();
   }
@@ -99,6 +100,11 @@ final class Connection {
       turn++;
       attempt.run();
     }
+  }
+
+  /** Closes the gRPC connection, which a session with a direct connection does not need. */
+  void idle() {
+    channel.enterIdle();
   }
 
   void close() {

@@ -2,6 +2,7 @@ package io.miso.sdk.remote;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -12,11 +13,14 @@ import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.SessionServiceGrpc;
 import io.miso.sdk.remote.session.SessionCore;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One stream. Everything happens on the thread of the session. */
-final class GrpcStream extends ClientCall.Listener<ServerFrame> {
+/** A stream on a gRPC call. */
+final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeStream {
 
   /** Frames of the node that may be under way: one that is handled, and some so that it never waits for this side to ask. */
   private static final int FRAMES_AHEAD = 8;
@@ -57,25 +61,33 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> {
     call.sendMessage(hello);
   }
 
-  /** Whether a frame would leave soon. */
-  boolean isWritable() {
+  @Override
+  public boolean isWritable() {
     return !isOver && call.isReady();
   }
 
-  void send(ClientFrame frame) {
+  @Override
+  public void send(ClientFrame frame) {
     call.sendMessage(frame);
   }
 
-  /** This side sends no more. */
-  void halfClose() {
+  @Override
+  public void halfClose() {
     if (!isOver && !isHalfClosed) {
       isHalfClosed = true;
       call.halfClose();
     }
   }
 
-  /** Ends it at once; its session hears of it as if it broke. */
-  void cancel(String reason) {
+  /** Returns the address that the host name was resolved to. The stream must have received a frame. */
+  InetAddress nodeAddress() {
+    return ((InetSocketAddress)
+            Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)))
+        .getAddress();
+  }
+
+  @Override
+  public void cancel(String reason) {
     call.cancel(reason, null);
     over(reason, false);
   }
@@ -101,10 +113,14 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> {
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    thread.run(() -> over(
-        status.isOk() ? "the node closed the stream" : reason(status),
-        status.getCode() == Status.Code.PERMISSION_DENIED
-            || status.getCode() == Status.Code.UNAUTHENTICATED));
+    thread.run(() ->
+        over(status.isOk() ? "the node closed the stream" : reason(status), isRefusal(status)));
+  }
+
+  /** Returns true if the node does not serve this program. */
+  static boolean isRefusal(Status status) {
+    return status.getCode() == Status.Code.PERMISSION_DENIED
+        || status.getCode() == Status.Code.UNAUTHENTICATED;
   }
 
   private void over(String reason, boolean isRefused) {

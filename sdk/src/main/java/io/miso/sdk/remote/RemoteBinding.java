@@ -38,14 +38,14 @@ final class RemoteBinding implements Binding {
 
   private final ConnectionSettings settings;
   private final ClientSession session;
-  private final SessionThread thread;
+
   private final OpResultCodec codec;
   private final AtomicLong watches = new AtomicLong();
 
   RemoteBinding(ConnectionSettings settings, ClientSession session) {
     this.settings = settings;
     this.session = session;
-    this.thread = session.thread;
+
     this.codec = new OpResultCodec(session.endings);
   }
 
@@ -60,6 +60,11 @@ final class RemoteBinding implements Binding {
   }
 
   @Override
+  public void expectBlockingCall() {
+    session.expectBlockingCall();
+  }
+
+  @Override
   public CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
     return perform(crdt, op, Function.identity());
   }
@@ -69,7 +74,7 @@ final class RemoteBinding implements Binding {
   public <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
     return op instanceof Op.Add add
-        ? handed(new OperationCall<>(thread, codec, crdt, add.amount(), answer))
+        ? handed(new OperationCall<>(session, codec, crdt, add.amount(), answer))
         : handed(call(crdt, OperationCodec.encode(op), null)).thenApply(answer);
   }
 
@@ -77,7 +82,7 @@ final class RemoteBinding implements Binding {
       CrdtRef crdt,
       Operation operation,
       OpResult.@Nullable Stage<io.miso.grpc.session.v1.Delivered> report) {
-    return new OperationCall<>(thread, codec, crdt, operation, report, Function.identity());
+    return new OperationCall<>(session, codec, crdt, operation, report, Function.identity());
   }
 
   private <T extends @Nullable Object> CompletionStage<T> handed(Call<T> call) {
@@ -90,7 +95,7 @@ final class RemoteBinding implements Binding {
     Operation operation = OperationCodec.encode(op).toBuilder()
         .setDelivery(Delivery.newBuilder().setNodes(nodes).setTimeoutMs((int) timeout.toMillis()))
         .build();
-    OpResult.Stage<io.miso.grpc.session.v1.Delivered> report = new OpResult.Stage<>(thread);
+    OpResult.Stage<io.miso.grpc.session.v1.Delivered> report = new OpResult.Stage<>(session);
     return new Delivered(
         handed(call(crdt, operation, report)),
         report.thenApply(told ->
@@ -178,7 +183,7 @@ final class RemoteBinding implements Binding {
 
   private <T> CompletionStage<T> ask(
       Request.Builder request, boolean changes, Duration timeout, Function<Response, T> answer) {
-    return handed(new RequestCall<>(thread, request.build(), changes, timeout, answer));
+    return handed(new RequestCall<>(session, request.build(), changes, timeout, answer));
   }
 
   private static SyncResult result(

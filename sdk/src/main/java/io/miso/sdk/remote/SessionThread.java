@@ -1,44 +1,43 @@
 package io.miso.sdk.remote;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
+import io.grpc.netty.shaded.io.netty.channel.IoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.IoHandle;
+import io.grpc.netty.shaded.io.netty.channel.IoRegistration;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
-import io.miso.sdk.binding.OpResult;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread of a session: it reads and writes the socket, keeps the core, and answers callers. So an operation passes from one thread to
- * another twice, once on its way out and once on its way back, and no lock is taken in between.
+ * The I/O thread of a session, and the lock that protects the session's state. The thread runs every
+ * task with that lock. A caller may take it instead while it is free, but never waits for it.
  */
-final class SessionThread implements Executor, OpResult.Stage.Guard {
+final class SessionThread {
 
-  /** Whether Netty, the copy that gRPC brings, tells the flight recorder of its buffers. */
+  /** Whether gRPC's copy of Netty reports its buffers to the flight recorder. */
   private static final String RECORDER_EVENTS = "io.grpc.netty.shaded.io.netty.jfr.enabled";
 
   static {
-    // Registering them takes a good part of a short function's start. Who wants them says so.
+    // Registering those events takes a large part of a short function's startup.
     if (System.getProperty(RECORDER_EVENTS) == null) {
       System.setProperty(RECORDER_EVENTS, "false");
     }
   }
 
-  private volatile @Nullable Thread made;
-  private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, this::make, sockets());
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile @Nullable Thread started;
+  private final IoEventLoopGroup group =
+      new MultiThreadIoEventLoopGroup(1, this::newThread, NioIoHandler.newFactory());
 
-  private Thread make(Runnable task) {
+  private Thread newThread(Runnable task) {
     Thread thread = new Thread(task, "miso-session");
     thread.setDaemon(true);
-    made = thread;
+    started = thread;
     return thread;
   }
 
@@ -46,56 +45,76 @@ final class SessionThread implements Executor, OpResult.Stage.Guard {
     return group;
   }
 
-  Class<? extends Channel> channelType() {
-    return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
-  }
-
   boolean isCurrent() {
-    return Thread.currentThread() == made;
+    return Thread.currentThread() == started;
   }
 
-  /** It answers all calls, so that none is answered while it waits. */
-  @Override
-  public @Nullable String obstacle() {
-    return isCurrent()
-        ? "blocking call in a callback on the SDK's I/O thread; run the callback on your own executor (thenApplyAsync)"
-        : null;
+  /** Must run on this thread, where Netty registers at once. */
+  IoRegistration register(IoHandle handle) {
+    return group.next().register(handle).syncUninterruptibly().getNow();
   }
 
-  /** @throws java.util.concurrent.RejectedExecutionException if it has ended */
-  @Override
-  public void execute(Runnable task) {
-    group.execute(task);
+  /** Takes the lock for a caller. Returns false if it is held, also by the caller. */
+  boolean tryEnter() {
+    return !lock.isHeldByCurrentThread() && lock.tryLock();
   }
 
-  /** At once where this is the thread, else in its turn. */
-  void run(Runnable task) {
-    if (isCurrent()) {
-      task.run();
-    } else {
-      execute(task);
+  boolean isEntered() {
+    return lock.isHeldByCurrentThread();
+  }
+
+  void exit() {
+    lock.unlock();
+  }
+
+  /** Queues a task. Returns false if the thread has ended. */
+  boolean tryExecute(Runnable task) {
+    try {
+      group.execute(() -> runLocked(task));
+      return true;
+    } catch (RejectedExecutionException ended) {
+      return false;
     }
   }
 
-  /** What is scheduled checks itself whether it is still wanted. */
-  void schedule(Runnable task, Duration delay) {
-    Future<?> unused = group.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+  /** Queues a task that is obsolete once the session has ended. */
+  void executeUnlessEnded(Runnable task) {
+    var unused = tryExecute(task);
   }
 
-  /** What was handed over before is still done. */
+  /** Runs a task at once if this is the thread, and otherwise queues it. */
+  void run(Runnable task) {
+    if (isCurrent()) {
+      runLocked(task);
+    } else {
+      executeUnlessEnded(task);
+    }
+  }
+
+  /** The task cannot be cancelled, so it must check whether it is still needed. */
+  void schedule(Runnable task, Duration delay) {
+    Future<?> unused = group.schedule(() -> runLocked(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void runLocked(Runnable task) {
+    lock.lock();
+    try {
+      task.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Ends the thread after its queued tasks. */
   void end() {
     Future<?> unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
-  /** Waits until it is gone, for a moment: its class loader may be closed next. */
-  void awaitEnd(Duration longest) throws InterruptedException {
-    Thread thread = made;
+  /** Waits for the thread to end, because its class loader may be closed next. */
+  void awaitEnd(Duration timeout) throws InterruptedException {
+    Thread thread = started;
     if (thread != null) {
-      thread.join(longest.toMillis());
+      thread.join(timeout.toMillis());
     }
-  }
-
-  private static IoHandlerFactory sockets() {
-    return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 }

@@ -33,6 +33,11 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
+  public void expectBlockingCall() {
+    binding.expectBlockingCall();
+  }
+
+  @Override
   public CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
     return traced(span(crdt, op), () -> binding.perform(crdt, op));
   }

@@ -16,12 +16,17 @@ public final class Relay implements Closeable {
   /** So little that most cuts are inside of a frame. */
   private static final int CHUNK_BYTES = 24;
 
-  private final ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  private final ServerSocket listening = new ServerSocket();
   private final Set<Socket> open = new HashSet<>();
   private final int target;
   private boolean passes = true;
 
   public Relay(int target) throws IOException {
+    this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), target);
+  }
+
+  Relay(InetSocketAddress address, int target) throws IOException {
+    listening.bind(address);
     this.target = target;
     inThread(this::accept);
   }

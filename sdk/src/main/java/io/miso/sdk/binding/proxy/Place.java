@@ -208,6 +208,7 @@ record Place(
      * @throws IllegalStateException if it cannot
      */
     Way blocking() {
+      binding.expectBlockingCall();
       return this;
     }
 

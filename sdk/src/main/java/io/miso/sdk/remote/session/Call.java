@@ -50,6 +50,10 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     return changes;
   }
 
+  final boolean isOverdue(long nowNanos) {
+    return deadlineNanos - nowNanos <= 0;
+  }
+
   /** Whether its caller was told something already. */
   final boolean isForsaken() {
     return isForsaken;
@@ -295,6 +299,10 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
           return before == null;
         }
       }
+    }
+
+    public boolean isEmpty() {
+      return last.get() == null;
     }
 
     /** Hands on all that is there, in the order in which it came. */

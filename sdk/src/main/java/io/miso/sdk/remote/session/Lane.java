@@ -1,7 +1,6 @@
 package io.miso.sdk.remote.session;
 
 import io.miso.grpc.session.v1.CrdtName;
-import io.miso.grpc.session.v1.CrdtType;
 import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Group;
 import io.miso.sdk.MisoException;
@@ -66,7 +65,7 @@ final class Lane {
     name = CrdtName.newBuilder()
         .setObjectId(crdt.objectId())
         .setName(crdt.name())
-        .setType(CrdtType.valueOf(crdt.kind().name()))
+        .setType(OperationCodec.type(crdt.kind()))
         .build();
   }
 
@@ -237,7 +236,7 @@ final class Lane {
     if (expire(underWay, nowNanos, sent)) {
       expire(lost, nowNanos, sent);
     }
-    while (!unsent.isEmpty() && isOver(unsent.element(), nowNanos)) {
+    while (!unsent.isEmpty() && unsent.element().isOverdue(nowNanos)) {
       dropped.accept(unsent.remove());
     }
   }
@@ -246,7 +245,7 @@ final class Lane {
   private static boolean expire(
       Queue<OperationCall<?>> sent, long nowNanos, Consumer<OperationCall<?>> told) {
     for (OperationCall<?> each : sent) {
-      if (!isOver(each, nowNanos)) {
+      if (!each.isOverdue(nowNanos)) {
         return false;
       }
       if (!each.isForsaken()) {
@@ -254,10 +253,6 @@ final class Lane {
       }
     }
     return true;
-  }
-
-  static boolean isOver(OperationCall<?> operation, long nowNanos) {
-    return operation.deadlineNanos - nowNanos <= 0;
   }
 
   /** Who has its change is told later. */

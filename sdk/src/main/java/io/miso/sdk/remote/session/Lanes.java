@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of a session: which CRDT sends next and under which number, what fits a frame, and whose answer has come. */
-final class Lanes implements Backlog {
+/** The operations of a session with a node of release 0.2, which numbers them per CRDT. See {@link Sequence} for later nodes. */
+final class Lanes implements OperationBacklog {
 
   /** Of a confirmation, at most: tags, a length, the reference and the number. */
   private static final int CONFIRMATION_BYTES = 24;
@@ -82,11 +82,24 @@ final class Lanes implements Backlog {
     return !busy.isEmpty();
   }
 
-  boolean hasToConfirm() {
+  @Override
+  public boolean hasToConfirm() {
     return !toConfirm.isEmpty();
   }
 
-  void add(OperationCall<?> operation) {
+  @Override
+  public List<OperationCall<?>> removeUnsent() {
+    List<OperationCall<?>> all = new ArrayList<>(unsent);
+    eachBusy(lane -> {
+      all.addAll(lane.unsent());
+      lane.unsent().clear();
+    });
+    unsent = 0;
+    return all;
+  }
+
+  @Override
+  public void add(OperationCall<?> operation) {
     Lane lane = lanes.computeIfAbsent(operation.crdt(), crdt -> new Lane(crdt, forgotten));
     if (!lane.hasToSend()) { // otherwise it is in both
       busy.add(lane);
@@ -96,13 +109,9 @@ final class Lanes implements Backlog {
     unsent++;
   }
 
-  /**
-   * A new stream of the session, on which everything without an answer is sent again.
-   *
-   * @param references how many CRDTs may have a number at a time
-   */
-  void begin(int references) {
-    mostBound = references;
+  @Override
+  public void begin(Limits limits, boolean survivesRestart) {
+    mostBound = limits.getReferences();
     ready.addAll(busy);
   }
 
@@ -205,8 +214,8 @@ final class Lanes implements Backlog {
     refused.failed(endings.tooLarge(bytes, limits.getFrameBytes()));
   }
 
-  /** What was answered since the last time is confirmed by the next frame, unless operations go along. */
-  void timeToConfirm() {
+  @Override
+  public void timeToConfirm() {
     isTimeToConfirm = !toConfirm.isEmpty();
   }
 
@@ -224,7 +233,8 @@ final class Lanes implements Backlog {
     isTimeToConfirm = !toConfirm.isEmpty();
   }
 
-  void results(GroupResults told, long nowNanos) {
+  @Override
+  public void results(GroupResults told, long nowNanos) {
     Lane lane = boundTo(told.getCrdt());
     int counts = told.getCountsCount();
     int results = told.getResultsCount();
@@ -262,7 +272,8 @@ final class Lanes implements Backlog {
     return answered;
   }
 
-  void delivered(Delivered report) {
+  @Override
+  public void delivered(Delivered report) {
     Lane lane = boundTo(report.getCrdt());
     lane.delivered(report);
     settle(lane);
@@ -278,7 +289,7 @@ final class Lanes implements Backlog {
             unsent--;
             dropped.failed(why.get());
           });
-      lane.giveUpReports(applied -> Lane.isOver(applied, nowNanos), endings::notReported);
+      lane.giveUpReports(applied -> applied.isOverdue(nowNanos), endings::notReported);
     });
   }
 

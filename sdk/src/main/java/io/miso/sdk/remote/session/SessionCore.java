@@ -44,7 +44,7 @@ public final class SessionCore {
   private final long whileAwayNanos;
   private final int mostWaiting;
   private final Outage outage;
-  private final Lanes lanes;
+  private OperationBacklog operations;
 
   /** Made for the first request: many functions have none, and start sooner so. */
   private @Nullable Requests requests;
@@ -84,9 +84,9 @@ public final class SessionCore {
     this.whileAwayNanos = Call.nanos(settings.session().whileAway().time());
     this.mostWaiting = settings.session().waiting();
     this.outage = new Outage(settings.session().whileAway(), endings);
-    this.lanes = new Lanes(endings, callTimeoutNanos);
+    this.operations = new Sequence(endings, callTimeoutNanos);
     this.watches = new Watches(endings, watchFrames);
-    backlogs.add(lanes);
+    backlogs.add(operations);
   }
 
   // What callers want.
@@ -101,7 +101,7 @@ public final class SessionCore {
     } else {
       call.deadlineNanos = nowNanos + (isUp() ? callTimeoutNanos : patienceWhileAway());
       isUnregistered = false; // operations register the instance
-      lanes.add((OperationCall<?>) call);
+      operations.add((OperationCall<?>) call);
     }
   }
 
@@ -135,6 +135,7 @@ public final class SessionCore {
             .setMoving(true)
             .setDifferences(true)
             .setMapDifferences(true)
+            .setSequence(true)
             .setRestoreMode(
                 switch (settings.restoreMode()) {
                   case NODE_DEFAULT -> RestoreMode.RESTORE_MODE_UNSPECIFIED;
@@ -161,12 +162,14 @@ public final class SessionCore {
       throw new ProtocolFault("unexpected " + frame.getFrameCase() + " frame");
     }
     switch (frame.getFrameCase()) {
-      case WELCOME -> welcome(frame.getWelcome(), nowNanos);
+      case WELCOME -> welcome(frame.getWelcome(), frame.getCommit() != 0, nowNanos);
       case RESULTS -> results(frame.getResults(), nowNanos);
       case RESPONSE -> response(frame.getResponse());
       case CHANGES -> watches.changes(frame.getChanges());
-      case DELIVERED -> lanes.delivered(frame.getDelivered());
+      case DELIVERED -> operations.delivered(frame.getDelivered());
       case MOVING -> isMoving = true;
+      case REDIRECT, CLOSED ->
+        throw new ProtocolFault("unexpected " + frame.getFrameCase() + " frame");
       case FRAME_NOT_SET -> throw new ProtocolFault("an empty frame");
     }
     commit = frame.getCommit() == 0 ? commit : frame.getCommit();
@@ -203,11 +206,20 @@ public final class SessionCore {
   /** Has to be called now and then while {@link #isBusy}. */
   public void tick(long nowNanos) {
     backlogs.forEach(each -> each.expire(nowNanos, this::whyUnsent));
-    lanes.timeToConfirm();
+    operations.timeToConfirm();
   }
 
   public boolean isBusy() {
-    return lanes.hasToConfirm() || isAwaited();
+    return operations.hasToConfirm() || isAwaited();
+  }
+
+  /** Returns true if a call would be sent at once, and would be the only one without a response. */
+  public boolean isIdle() {
+    return isUp() && !isStreamDone() && !isAwaited();
+  }
+
+  public boolean hasWatches() {
+    return !watches.isEmpty();
   }
 
   public boolean isUp() {
@@ -262,7 +274,7 @@ public final class SessionCore {
     return frame;
   }
 
-  private void welcome(Welcome welcome, long nowNanos) {
+  private void welcome(Welcome welcome, boolean survivesRestart, long nowNanos) {
     Limits allowed = bounded(welcome.getLimits());
     if (welcome.getToken().isEmpty() || (welcome.getResumed() && token.isEmpty())) {
       throw new ProtocolFault("the Welcome frame does not identify a valid session");
@@ -270,12 +282,27 @@ public final class SessionCore {
     if (!welcome.getResumed()) {
       restart("the node restarted, or the session expired");
     }
+    if (welcome.getSequence() != operations instanceof Sequence) {
+      switchNumbering(welcome);
+    }
     token = welcome.getToken();
     limits = allowed;
     window = Math.min(allowed.getUnanswered(), settings.session().unanswered());
-    lanes.begin(allowed.getReferences());
+    operations.begin(allowed, survivesRestart);
     watches.begin(allowed);
     newDeadlines(nowNanos);
+  }
+
+  private void switchNumbering(Welcome welcome) {
+    if (welcome.getResumed()) {
+      throw new ProtocolFault("the resumed session has changed its numbering");
+    }
+    OperationBacklog previous = operations;
+    operations = welcome.getSequence()
+        ? new Sequence(endings, callTimeoutNanos)
+        : new Lanes(endings, callTimeoutNanos);
+    previous.removeUnsent().forEach(operations::add);
+    backlogs.set(0, operations);
   }
 
   /** As numbers that are not negative, and with the bytes that a frame has for what it carries. */
@@ -297,7 +324,7 @@ public final class SessionCore {
 
   private void results(Results results, long nowNanos) {
     for (int i = 0; i < results.getGroupsCount(); i++) {
-      lanes.results(results.getGroups(i), nowNanos);
+      operations.results(results.getGroups(i), nowNanos);
     }
   }
 

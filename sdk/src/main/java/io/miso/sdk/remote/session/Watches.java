@@ -95,4 +95,8 @@ final class Watches {
     byNumber.remove(feed.watch().getWatch());
     feed.ended(why);
   }
+
+  boolean isEmpty() {
+    return byNumber.isEmpty();
+  }
 }

@@ -72,6 +72,11 @@ final class SessionSimTest {
     private int frames;
     private int breakAfter = -1;
 
+    /** True if any session of this run may have a sequence. Its slots need the window that they had. */
+    private final boolean usesSequences;
+
+    private int window;
+
     Run(long seed, boolean isHarsh) {
       this.random = new SplittableRandom(seed);
       this.isHarsh = isHarsh;
@@ -83,6 +88,8 @@ final class SessionSimTest {
         crdts.add(CoreFixture.counter("counter-" + i));
         crdts.add(CoreFixture.set("set-" + i));
       }
+      usesSequences = seed % 3 > 0;
+      fixture.node.hasSequences = usesSequences;
       changeLimits();
     }
 
@@ -112,6 +119,7 @@ final class SessionSimTest {
           if (random.nextInt(10) == 0) {
             lose();
             fixture.node.restart();
+            fixture.node.hasSequences = usesSequences && random.nextInt(3) > 0;
           }
         }
         default -> {
@@ -123,7 +131,7 @@ final class SessionSimTest {
     }
 
     private void submit() {
-      CrdtRef ref = crdts.get(random.nextInt(crdts.size()));
+      CrdtRef ref = crdts.get(random.nextBoolean() ? 0 : random.nextInt(crdts.size()));
       int id = fixture.callers.size() + 1;
       switch (random.nextInt(8)) {
         case 0 -> {
@@ -158,8 +166,9 @@ final class SessionSimTest {
 
     /** Those of a frame stay as large as what was sent already, which has to fit again. */
     private void changeLimits() {
+      window = Math.max(usesSequences ? window : 0, 1 + random.nextInt(12));
       fixture.node.limits(StrictNode.LIMITS.toBuilder()
-          .setUnanswered(1 + random.nextInt(12))
+          .setUnanswered(window)
           .setReferences(1 + random.nextInt(6))
           .setFrameBytes(300 + random.nextInt(300))
           .build());

@@ -44,6 +44,9 @@ public final class StrictNode {
   private Limits limits = LIMITS;
   private int begun;
 
+  /** Whether new sessions have a sequence. */
+  boolean hasSequences;
+
   /** For streams from now on. */
   void limits(Limits next) {
     limits = next;

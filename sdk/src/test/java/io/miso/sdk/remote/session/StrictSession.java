@@ -6,12 +6,14 @@ import com.google.protobuf.ByteString;
 import io.miso.grpc.node.v1.SyncResponse;
 import io.miso.grpc.session.v1.BatchResults;
 import io.miso.grpc.session.v1.CrdtName;
+import io.miso.grpc.session.v1.Group;
 import io.miso.grpc.session.v1.ListedCrdt;
 import io.miso.grpc.session.v1.ObjectList;
 import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,9 @@ final class StrictSession {
   private final ByteString token;
   private final Map<CrdtName, CrdtRecord> records = new HashMap<>();
   private final TreeMap<Long, Response> responses = new TreeMap<>();
+  final boolean hasSequence;
+  private final Map<Integer, Map.Entry<Group, List<Result>>> slots = new HashMap<>();
+  private long nextNumber = 1;
   private long lastRequest;
   private boolean isRegistered = true;
   private StrictStream stream;
@@ -39,6 +44,7 @@ final class StrictSession {
   StrictSession(StrictNode node, ByteString token) {
     this.node = node;
     this.token = token;
+    this.hasSequence = node.hasSequences;
   }
 
   ByteString token() {
@@ -82,6 +88,23 @@ final class StrictSession {
       }
     }
     return kept.results.get(number);
+  }
+
+  /** Applies a group of the sequence, or returns the results in its slot. */
+  List<Result> perform(CrdtName name, Group group) {
+    if (group.getFirst() != nextNumber) {
+      assertThat(slots.get(group.getCrdt()).getKey()).as("the resent group").isEqualTo(group);
+      return slots.get(group.getCrdt()).getValue();
+    }
+    List<Operation> operations = new ArrayList<>(group.getOperationsList());
+    group
+        .getAdditionsList()
+        .forEach(amount -> operations.add(Operation.newBuilder().setAdd(amount).build()));
+    nextNumber += operations.size();
+    List<Result> results =
+        operations.stream().map(each -> node.apply(name, each)).toList();
+    slots.put(group.getCrdt(), Map.entry(group, results));
+    return results;
   }
 
   /** The client had forgotten the CRDT, and goes on with a number above all that were. */

@@ -39,7 +39,7 @@ final class StrictStream {
   private final StrictNode node;
   private final Limits limits;
   private final Map<Integer, CrdtName> references = new HashMap<>();
-  private final Map<Integer, ArrayDeque<GroupResults>> results = new LinkedHashMap<>();
+  private final Map<Object, ArrayDeque<GroupResults>> results = new LinkedHashMap<>();
   private final ArrayDeque<ServerFrame> others = new ArrayDeque<>();
   private final Map<Integer, Set<Long>> undelivered = new HashMap<>();
   private final Map<Long, Watch> watches = new LinkedHashMap<>();
@@ -113,9 +113,9 @@ final class StrictStream {
     return others.isEmpty() ? told(List.copyOf(results.keySet())) : tell(results.size());
   }
 
-  private ServerFrame told(List<Integer> crdts) {
+  private ServerFrame told(List<Object> crdts) {
     Results.Builder told = Results.newBuilder();
-    for (int crdt : crdts) {
+    for (Object crdt : crdts) {
       GroupResults next = results.get(crdt).remove();
       if (results.get(crdt).isEmpty()) {
         results.remove(crdt);
@@ -136,12 +136,43 @@ final class StrictStream {
         .setWelcome(Welcome.newBuilder()
             .setToken(session.token())
             .setResumed(known != null)
+            .setSequence(session.hasSequence)
             .setLimits(limits)
             .setNode(NodeLabel.newBuilder().setName("strict")))
         .build());
   }
 
+  private void groupInSlot(Group group) {
+    assertThat(group.getCrdt()).as("slot").isBetween(0, limits.getUnanswered() - 1);
+    assertThat(results.values().stream().flatMap(ArrayDeque::stream))
+        .as("a slot that is reused before its results were sent")
+        .noneMatch(waiting -> waiting.getCrdt() == group.getCrdt());
+    assertThat(group.getOperationsCount()).isEqualTo(group.getAdditionsCount() == 0 ? 1 : 0);
+    CrdtName name = CrdtName.newBuilder()
+        .setObjectId(group.getObjectId())
+        .setName(group.getName())
+        .setType(group.getType())
+        .build();
+    long number = group.getFirst();
+    // One result per message, so that a stream can break within a group.
+    for (Result result : session.perform(name, group)) {
+      take(1);
+      results
+          .computeIfAbsent(name, none -> new ArrayDeque<>())
+          .add(packed(GroupResults.newBuilder()
+              .setCrdt(group.getCrdt())
+              .setFirst(number++)
+              .addResults(result)));
+    }
+  }
+
   private void operations(Operations operations) {
+    if (session.hasSequence) {
+      assertThat(operations.getReferencesCount() + operations.getConfirmationsCount())
+          .isZero();
+      operations.getGroupsList().forEach(this::groupInSlot);
+      return;
+    }
     operations.getReferencesList().forEach(reference -> {
       assertThat(reference.getCrdt()).isBetween(0, limits.getReferences() - 1);
       assertThat(results).as("bound again while unanswered").doesNotContainKey(reference.getCrdt());
