@@ -31,6 +31,7 @@ final class Rehearsal {
   /** Of a node that nobody is told of. */
   private static final String SETTINGS = """
       miso.grpc { host = "127.0.0.1", port = 0, advertised-host = "" }
+      miso.direct { port = 0, socket = "" }
       miso.security.directory = ""
       miso.storage { mode = async, take-over = "false" }
       miso.discovery { methods = [config], seeds = [] }

@@ -196,6 +196,8 @@ final class Examination {
     }
     findings.addAll(new PortCheck(question, LIMIT)
         .of(settings.grpcHost(), settings.grpcPort(), settings.managementPort()));
+    findings.addAll(PortCheck.ofDirectPort(
+        settings.grpcHost(), settings.direct().port().orElse(0), isNodeThere));
     if (settings.security().isOn()) {
       findings.add(PortCheck.ofPeerPort(
           settings.security().host(), settings.security().port(), isNodeThere));

@@ -51,6 +51,25 @@ record PortCheck(NodeQuestion question, Duration limit) {
     }
   }
 
+  /**
+   * Checks the direct port. Returns nothing if the port is 0, or if the host is not an address of
+   * this machine, which the check of the gRPC port reports.
+   *
+   * @param isRunning whether the node responded, which then most likely has the port
+   */
+  static List<Finding> ofDirectPort(String host, int port, boolean isRunning) {
+    if (port == 0) {
+      return List.of();
+    }
+    try (ServerSocket probe = new ServerSocket()) {
+      InetAddress address = InetAddress.getByName(host);
+      probe.bind(new InetSocketAddress(address, 0));
+      return List.of(of(address, port, "MISO_DIRECT_PORT", any -> isRunning));
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+
   private static Finding foreign(String variable, String host) {
     return CHECK.fault(
         variable + " '" + host + "' is not an address of this machine",

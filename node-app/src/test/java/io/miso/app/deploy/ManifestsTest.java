@@ -78,7 +78,10 @@ class ManifestsTest {
   void portsAndProbes_areThoseOfTheSettings() throws IOException {
     Map<String, Integer> ports = container().getPorts().stream()
         .collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
-    assertThat(ports).containsOnly(Map.entry("grpc", 5001), Map.entry("management", 8558));
+    assertThat(ports)
+        .containsOnly(
+            Map.entry("grpc", 5001), Map.entry("direct", 5004), Map.entry("management", 8558));
+    assertThat(valueOf("MISO_DIRECT_PORT")).isEqualTo("5004");
     assertThat(pathOf(container().getStartupProbe())).isEqualTo("/alive");
     assertThat(pathOf(container().getLivenessProbe())).isEqualTo("/alive");
     assertThat(pathOf(container().getReadinessProbe())).isEqualTo("/ready");
@@ -93,9 +96,8 @@ class ManifestsTest {
     assertThat(labels).containsAllEntriesOf(service.getSpec().getSelector());
     assertThat(labels).containsAllEntriesOf(daemonSet().getSpec().getSelector().getMatchLabels());
     assertThat(service.getSpec().getPorts())
-        .singleElement()
-        .satisfies(port -> assertThat(port.getPort()).isEqualTo(5001))
-        .satisfies(port -> assertThat(port.getTargetPort().getStrVal()).isEqualTo("grpc"));
+        .map(port -> port.getPort() + " to " + port.getTargetPort().getStrVal())
+        .containsExactly("5001 to grpc", "5004 to direct");
   }
 
   @Test

@@ -67,6 +67,18 @@ final class MachineChecksTest {
   }
 
   @Test
+  void fixedDirectPort_thatIsInUse_isAFaultUnlessTheNodeRuns() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 9, InetAddress.getLoopbackAddress())) {
+      int port = taken.getLocalPort();
+      assertThat(line(PortCheck.ofDirectPort("127.0.0.1", port, false)))
+          .startsWith("FAULT")
+          .contains("port " + port + " (MISO_DIRECT_PORT) is in use by another program");
+      assertThat(line(PortCheck.ofDirectPort("127.0.0.1", port, true))).startsWith("OK");
+    }
+    assertThat(PortCheck.ofDirectPort("127.0.0.1", 0, false)).isEmpty();
+  }
+
+  @Test
   void port_thatANodeHas_isFine() throws IOException {
     HttpServer management =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -15,6 +15,10 @@ public final class JavaCommand {
   /** As the launcher has it for nodes: what runs out of heap ends at once, with code 3. */
   private static final String OUT_OF_HEAP = "-XX:+ExitOnOutOfMemoryError";
 
+  /** Overrides an inherited direct port or socket, which only one node could bind. */
+  private static final List<String> FREE_DIRECT_PORT =
+      List.of("-Dmiso.direct.port=0", "-Dmiso.direct.socket=");
+
   private JavaCommand() {}
 
   public static List<String> of(List<String> arguments) {
@@ -28,6 +32,7 @@ public final class JavaCommand {
     command.add(HEAP);
     command.add(OUT_OF_HEAP);
     command.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
+    command.addAll(FREE_DIRECT_PORT);
     new TreeMap<>(settings).forEach((key, value) -> command.add("-D" + key + "=" + value));
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));

@@ -11,6 +11,8 @@ import java.net.Socket;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The way to a node of this machine, which breaks when it is told to. */
 public final class Relay implements Closeable {
@@ -20,7 +22,8 @@ public final class Relay implements Closeable {
   private static final int STEP_BYTES = 1_000;
 
   private final ServerSocket listening;
-  private final int node;
+  private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
+  private final AtomicInteger directConnections = new AtomicInteger();
   private volatile boolean closedOff;
   private final Set<Link> links = new HashSet<>();
   private int breaksLeft;
@@ -47,13 +50,32 @@ public final class Relay implements Closeable {
 
   /** Begins to listen on an address of this machine. */
   public Relay(InetAddress address, int port, int node) {
-    this.node = node;
+    listening = listen(address, port, node, () -> {});
+  }
+
+  /** Also forwards the node's direct port, under the same number. Its connections break like the others. */
+  public void forwardDirectPort(int port) {
+    var unused = listen(listening.getInetAddress(), port, port, directConnections::incrementAndGet);
+  }
+
+  /** Returns how many connections the direct port has accepted. */
+  public int directConnections() {
+    return directConnections.get();
+  }
+
+  private ServerSocket listen(InetAddress address, int port, int target, Runnable accepted) {
     try {
-      listening = new ServerSocket(port, 50, address);
+      ServerSocket listener = new ServerSocket(port, 50, address);
+      listeners.add(listener);
+      inThread(() -> accept(listener, target, accepted));
+      return listener;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    inThread(this::accept);
+  }
+
+  public String host() {
+    return listening.getInetAddress().getHostAddress();
   }
 
   public int port() {
@@ -96,24 +118,27 @@ public final class Relay implements Closeable {
 
   @Override
   public void close() throws IOException {
-    listening.close();
+    for (ServerSocket listener : listeners) {
+      listener.close();
+    }
     cut();
   }
 
-  private void accept() {
-    while (!listening.isClosed()) {
+  private void accept(ServerSocket listener, int target, Runnable accepted) {
+    while (!listener.isClosed()) {
       try {
-        link(listening.accept());
+        link(listener.accept(), target);
+        accepted.run();
       } catch (IOException e) {
         // Closed; or the node is away, and the instance was told so by the end of its connection.
       }
     }
   }
 
-  private void link(Socket instance) throws IOException {
+  private void link(Socket instance, int target) throws IOException {
     Socket toNode;
     try {
-      toNode = new Socket(InetAddress.getLoopbackAddress(), node);
+      toNode = new Socket(InetAddress.getLoopbackAddress(), target);
     } catch (IOException e) {
       instance.close();
       throw e;

@@ -49,6 +49,9 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
   @Option(names = "--embedded", description = "Test drivers that embed a node; start no daemons.")
   private boolean embedded;
 
+  @Option(names = "--grpc", description = "Keep the drivers on gRPC; offer no direct connections.")
+  private boolean onlyGrpc;
+
   @Option(names = "--transcript", description = "Print every line exchanged with the drivers.")
   private boolean transcript;
 
@@ -62,7 +65,7 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
     }
     RunDirectory directory = RunDirectory.create("miso-conformance-");
     Consumer<String> told = transcript ? System.out::println : line -> {};
-    TestBed bed = new TestBed(directory, command(), embedded, told);
+    TestBed bed = new TestBed(directory, command(), embedded, onlyGrpc, told);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> clear(bed, directory), "clear"));
     return run(chosen, bed);
   }
@@ -89,6 +92,9 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
     Report report = new Report(System.out, scenarios);
     for (Scenario scenario : scenarios) {
       report.add(scenario, new ScenarioRun(scenario, bed).run());
+    }
+    if (bed.directConnections() > 0) {
+      System.out.println("direct connections: " + bed.directConnections());
     }
     return report.end(watch.elapsed());
   }

@@ -3,9 +3,14 @@ package io.miso.app.conformance;
 import io.miso.app.child.ChildProcess;
 import io.miso.app.child.NodeVariables;
 import io.miso.app.process.RunDirectory;
+import io.miso.app.terminal.UserFailure;
 import io.miso.surroundings.Address;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -27,6 +32,7 @@ final class Daemons implements AutoCloseable {
   private final RunDirectory directory;
   private final Map<Instance, ChildProcess> running = new EnumMap<>(Instance.class);
   private final Map<Instance, Integer> ports = new EnumMap<>(Instance.class);
+  private final Map<Instance, Integer> directPorts = new EnumMap<>(Instance.class);
   private int started;
 
   Daemons(RunDirectory directory) {
@@ -41,8 +47,10 @@ final class Daemons implements AutoCloseable {
     started++;
     Map<String, String> variables = variables(directory, host, seed(host));
     variables.put("MISO_GRPC_PORT", "" + ports.getOrDefault(host, 0));
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.put("miso.direct.port", "" + directPort(host));
     ChildProcess daemon = ChildProcess.start(
-        directory, "node-" + host.label() + "-" + started, SETTINGS, List.of("node"), variables);
+        directory, "node-" + host.label() + "-" + started, settings, List.of("node"), variables);
     running.put(host, daemon);
     String address = daemon.awaitReady(START_LIMIT).getOrDefault("grpc", "");
     ports.put(host, Address.parse(address).port());
@@ -50,6 +58,17 @@ final class Daemons implements AutoCloseable {
 
   int port(Instance host) {
     return ports.getOrDefault(host, 0);
+  }
+
+  /** Returns a port that stays the same when the node restarts. */
+  int directPort(Instance host) {
+    return directPorts.computeIfAbsent(host, first -> {
+      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        return free.getLocalPort();
+      } catch (IOException e) {
+        throw new UserFailure("cannot find a free port: " + e.getMessage(), e);
+      }
+    });
   }
 
   void kill(Instance host) {

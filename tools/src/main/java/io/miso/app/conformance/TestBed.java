@@ -7,6 +7,8 @@ import io.miso.app.terminal.UserFailure;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes, drivers and the connections between them. They are started when first needed, and serve scenario after scenario. */
 final class TestBed implements AutoCloseable {
@@ -26,6 +29,7 @@ final class TestBed implements AutoCloseable {
   private final RunDirectory directory;
   private final List<String> command;
   private final boolean embedded;
+  private final boolean onlyGrpc;
   private final Consumer<String> transcript;
   private final Daemons daemons;
   private final Map<Instance, Relay> relays = new EnumMap<>(Instance.class);
@@ -46,7 +50,12 @@ final class TestBed implements AutoCloseable {
    * @param transcript is told every line between runner and drivers
    */
   TestBed(
-      RunDirectory directory, List<String> command, boolean embedded, Consumer<String> transcript) {
+      RunDirectory directory,
+      List<String> command,
+      boolean embedded,
+      boolean onlyGrpc,
+      Consumer<String> transcript) {
+    this.onlyGrpc = onlyGrpc;
     this.directory = directory;
     this.command = command;
     this.embedded = embedded;
@@ -141,9 +150,8 @@ final class TestBed implements AutoCloseable {
       String before = addresses.getOrDefault(instance, ":0");
       variables.put("MISO_GRPC_PORT", before.substring(before.lastIndexOf(':') + 1));
     } else {
-      Relay relay =
-          relays.computeIfAbsent(instance, key -> new Relay(daemons.port(instance.host())));
-      variables.put("MISO_HOST_IP", "127.0.0.1");
+      Relay relay = relays.computeIfAbsent(instance, this::newRelay);
+      variables.put("MISO_HOST_IP", relay.host());
       variables.put("MISO_HOST_PORT", "" + relay.port());
       variables.put("MISO_NODE_NAME", instance.host().label());
     }
@@ -156,6 +164,32 @@ final class TestBed implements AutoCloseable {
         instance,
         Driver.start(
             instance.label(), command, variables, directory.path().resolve(log), transcript));
+  }
+
+  /** A node offers a direct connection only to a client that dialled its own port number, so that relay needs its own address. */
+  private Relay newRelay(Instance instance) {
+    int port = daemons.port(instance.host());
+    InetAddress own = onlyGrpc ? null : loopbackAddress(2 + relays.size());
+    if (own == null) {
+      return new Relay(port);
+    }
+    Relay relay = new Relay(own, port, port);
+    relay.forwardDirectPort(daemons.directPort(instance.host()));
+    return relay;
+  }
+
+  /** Returns null if the machine lacks the address, as macOS does. */
+  private static @Nullable InetAddress loopbackAddress(int number) {
+    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getByName("127.0.0." + number))) {
+      return probe.getInetAddress();
+    } catch (IOException unavailable) {
+      return null;
+    }
+  }
+
+  /** Returns how many direct connections the drivers have opened. */
+  synchronized int directConnections() {
+    return relays.values().stream().mapToInt(Relay::directConnections).sum();
   }
 
   private void greet(Instance instance) {

@@ -27,4 +27,10 @@ final class JavaCommandTest {
   void children_endAtOnceWhenTheyAreOutOfHeap() {
     assertThat(JavaCommand.of(List.of("node"))).contains("-XX:+ExitOnOutOfMemoryError");
   }
+
+  @Test
+  void children_getAFreeDirectPortAndNoSocket() {
+    assertThat(JavaCommand.of(List.of("node")))
+        .containsSubsequence("-Dmiso.direct.port=0", "-Dmiso.direct.socket=", "-cp");
+  }
 }
