@@ -10,8 +10,9 @@ services:
       MISO_NODE_NAME: one
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: config
       MISO_SEEDS: two:5001
+      MISO_DIRECT_PORT: "5004"
     # The nodes have no authentication, so their ports are published only on the loopback address.
-    ports: ["127.0.0.1:5001:5001", "127.0.0.1:8558:8558"]
+    ports: ["127.0.0.1:5001:5001", "127.0.0.1:5004:5004", "127.0.0.1:8558:8558"]
     volumes: ["one:/var/lib/miso"]
     stop_grace_period: 30s
   two:
@@ -20,6 +21,7 @@ services:
       MISO_NODE_NAME: two
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: config
       MISO_SEEDS: one:5001
+    # The published port number differs from the node's, so functions stay on gRPC and need no direct port.
     ports: ["127.0.0.1:5002:5001"]
     volumes: ["two:/var/lib/miso"]
     stop_grace_period: 30s

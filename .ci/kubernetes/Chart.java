@@ -26,6 +26,7 @@ final class Chart {
       Map.entry("storage: {volume: pvc}", "/storage/volume"),
       Map.entry("storage: {path: data}", "/storage/path"),
       Map.entry("ports: {grpc: \"5001\"}", "/ports/grpc"),
+      Map.entry("ports: {direct: 0}", "/ports/direct"),
       Map.entry("env: {MISO_MIDDLEWARE_REPLICATION_DELAY_MS: 5}", "/env/MISO_MIDDLEWARE_REPLICATION_DELAY_MS"),
       Map.entry("env: {MISO_GRPC_PORT: \"5002\"}", "env.MISO_GRPC_PORT"),
       Map.entry("security: {openTo: [everybody]}", "/security/openTo/0"),

@@ -25,9 +25,10 @@ ENV PATH=/opt/miso/java/bin:/usr/bin:/bin
 ENV LC_ALL=C.UTF-8
 ENV MISO_DATA_DIR=/var/lib/miso
 ENV MISO_GRPC_HOST=0.0.0.0
+ENV MISO_DIRECT_PORT=5004
 WORKDIR /opt/miso/app
 USER 10001:10001
 VOLUME ["/var/lib/miso"]
-EXPOSE 5001 8558
+EXPOSE 5001 5004 8558
 ENTRYPOINT ["/opt/miso/java/bin/java", "@/opt/miso/app/miso"]
 CMD ["node"]

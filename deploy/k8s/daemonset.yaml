@@ -83,6 +83,8 @@ spec:
               value: "0.0.0.0"
             - name: MISO_GRPC_PORT
               value: "5001"
+            - name: MISO_DIRECT_PORT
+              value: "5004"
             - name: MISO_MANAGEMENT_PORT
               value: "8558"
             # All listed discovery methods run at the same time; config means MISO_SEEDS.
@@ -109,6 +111,9 @@ spec:
           ports:
             - name: grpc
               containerPort: 5001
+              protocol: TCP
+            - name: direct
+              containerPort: 5004
               protocol: TCP
             - name: management
               containerPort: 8558

@@ -20,3 +20,9 @@ spec:
       targetPort: grpc
       protocol: TCP
       appProtocol: kubernetes.io/h2c
+    # The node sends this number to its clients, so it must equal the container's port.
+    - name: direct
+      port: 5004
+      targetPort: direct
+      protocol: TCP
+      appProtocol: tcp

@@ -47,7 +47,10 @@ security:
   open: false
 
 ports:
+  # The Service always has port 5001. With another number here, functions that use the Service stay on gRPC.
   grpc: 5001
+  # For direct connections, which are faster than gRPC. "off" (in quotes) keeps all traffic on gRPC, for example in a service mesh.
+  direct: 5004
   # Used only with certificates.
   peers: 5002
   management: 8558
@@ -75,7 +78,7 @@ priorityClassName: ""
 # Restricts which other pods can reach the nodes on the pod network. Has no effect unless the network plugin enforces it.
 networkPolicy:
   enabled: false
-  # NetworkPolicy peers that may use the gRPC port. The default is all pods in the cluster.
+  # NetworkPolicy peers that may use the gRPC and direct ports. The default is all pods in the cluster.
   functions:
     - namespaceSelector: {}
   # NetworkPolicy peers that may use the management port. Probes from the machine itself always get through.

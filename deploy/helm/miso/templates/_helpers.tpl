@@ -17,6 +17,12 @@ app.kubernetes.io/part-of: miso
 {{- if and .Values.handOver (eq .Values.network "pod") (eq .Values.storage.volume "hostPath") }}true{{ end }}
 {{- end }}
 
+{{/* The direct port; empty if it is off. Values of an earlier release do not have it. */}}
+{{- define "miso.directPort" -}}
+{{- $port := .Values.ports.direct | default 5004 | toString }}
+{{- if ne $port "off" }}{{ $port }}{{ end }}
+{{- end }}
+
 {{/* The Secret with the certificate of the nodes; empty where they have none. Values of an earlier release have no section for it. */}}
 {{- define "miso.certificate" -}}
 {{- $security := .Values.security | default dict }}

@@ -1,5 +1,5 @@
 {{- $certificate := include "miso.certificate" . }}
-{{- range list "MISO_SECURITY_DIR" "MISO_PEER_PORT" "MISO_NODE_NAME" "MISO_NODE_IP" "MISO_GRPC_HOST" "MISO_GRPC_PORT" "MISO_MANAGEMENT_PORT" "MISO_OVERLAY_DISCOVERY_NODE_TYPE" "MISO_DISCOVERY_SERVICE_NAME" "MISO_DISCOVERY_PORT_NAME" "MISO_DATA_DIR" "MISO_TAKE_OVER" }}
+{{- range list "MISO_SECURITY_DIR" "MISO_PEER_PORT" "MISO_NODE_NAME" "MISO_NODE_IP" "MISO_GRPC_HOST" "MISO_GRPC_PORT" "MISO_DIRECT_PORT" "MISO_MANAGEMENT_PORT" "MISO_OVERLAY_DISCOVERY_NODE_TYPE" "MISO_DISCOVERY_SERVICE_NAME" "MISO_DISCOVERY_PORT_NAME" "MISO_DATA_DIR" "MISO_TAKE_OVER" }}
 {{- if hasKey $.Values.env . }}
 {{- fail (printf "env.%s: the chart sets this variable from other values; remove it from env" .) }}
 {{- end }}
@@ -123,6 +123,8 @@ spec:
               value: "0.0.0.0"
             - name: MISO_GRPC_PORT
               value: {{ .Values.ports.grpc | quote }}
+            - name: MISO_DIRECT_PORT
+              value: {{ include "miso.directPort" . | default "off" | quote }}
             - name: MISO_MANAGEMENT_PORT
               value: {{ .Values.ports.management | quote }}
             # All listed discovery methods run at the same time; config means MISO_SEEDS.
@@ -162,6 +164,11 @@ spec:
             - name: grpc
               containerPort: {{ .Values.ports.grpc }}
               protocol: TCP
+            {{- with include "miso.directPort" . }}
+            - name: direct
+              containerPort: {{ . }}
+              protocol: TCP
+            {{- end }}
             {{- if $certificate }}
             - name: peers
               containerPort: {{ .Values.ports.peers | default 5002 }}

@@ -26,6 +26,10 @@ spec:
       ports:
         - port: grpc
           protocol: TCP
+        {{- if include "miso.directPort" . }}
+        - port: direct
+          protocol: TCP
+        {{- end }}
     {{- if include "miso.certificate" . }}
     - from:
         - podSelector:

@@ -18,3 +18,11 @@ spec:
       targetPort: grpc
       protocol: TCP
       appProtocol: kubernetes.io/h2c
+    {{- with include "miso.directPort" . }}
+    # The node sends this number to its clients, so it must equal the container's port.
+    - name: direct
+      port: {{ . }}
+      targetPort: direct
+      protocol: TCP
+      appProtocol: tcp
+    {{- end }}

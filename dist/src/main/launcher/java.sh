@@ -103,14 +103,12 @@ choose_flags() {
   fi
   case ${1:-} in
     # ExitOnOutOfMemoryError: exit with code 3 instead of sending unreliable data to peers. A supervisor restarts the node.
-    # Tier4*: ten times the usual thresholds. During startup, C2 would spend a third of the CPU time on code that runs once.
     # NewRatio, MarkSweepDeadRatio: state is long-lived, so the old generation gets 80% of the heap. Garbage left there would count as state.
     # MetaspaceSize: class loading would otherwise trigger two full collections during startup.
     # MALLOC_ARENA_MAX: glibc creates eight arenas per core, and each keeps the memory that it once used.
     node)
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
-      flags+=(-XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
-        -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000 -XX:MetaspaceSize=128m)
+      flags+=(-XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=128m)
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;
     # Short commands: start quickly, and leave no file in the temporary directory if killed.

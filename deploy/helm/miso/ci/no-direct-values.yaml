@@ -1,0 +1,4 @@
+ports:
+  direct: "off"
+networkPolicy:
+  enabled: true
