@@ -86,6 +86,8 @@ public final class MillionBenchmark {
   }
 
   private void run(boolean withPeer) throws Exception {
+    // First, so that no daemon competes with Redis for the processors.
+    Series redis = withPeer ? measureRedis() : null;
     Path data = Daemon.directory();
     double resident;
     try (MeasuredProcess daemon = start(first, data);
@@ -99,8 +101,8 @@ public final class MillionBenchmark {
         addToAll(miso);
       }
       resident = done("fill", daemon);
-      if (withPeer) {
-        resident = cutAndHeal(daemon, miso);
+      if (redis != null) {
+        resident = cutAndHeal(daemon, miso, redis);
         if (heap == 0) {
           return; // the targets for memory assume a small heap
         }
@@ -139,6 +141,13 @@ public final class MillionBenchmark {
           450);
       report.headline(scale());
     }
+  }
+
+  private Series measureRedis() throws Exception {
+    Series seconds =
+        report.samples("Redis full resynchronisation, s", RedisResync.seconds(counters));
+    report.table("Redis full resynchronisation, s").row(seconds);
+    return seconds;
   }
 
   private String scale() {
@@ -213,9 +222,8 @@ public final class MillionBenchmark {
   }
 
   /** Returns the peak resident memory of either daemon. */
-  private double cutAndHeal(MeasuredProcess daemon, Miso here) throws Exception {
-    Series redis = report.samples("Redis full resynchronisation, s", RedisResync.seconds(counters));
-    report.table("Redis full resynchronisation, s").row(redis);
+  private double cutAndHeal(MeasuredProcess daemon, Miso here, Series redis) throws Exception {
+
     Machine second = Machine.create(2);
     stepBegan = System.nanoTime();
     try (MeasuredProcess peer = start(second, Daemon.directory());

@@ -49,6 +49,8 @@ final class RedisResync {
           () -> replica.info("replication").contains("master_link_status:up"));
       double seconds = Wait.millisSince(began) / 1e3;
       Report.require("the number of keys on the Redis replica", replica.dbSize(), counters);
+      // Redis ignores SIGTERM while it writes its first append-only file.
+      replica.configSet("appendonly", "no");
       return seconds;
     }
   }
