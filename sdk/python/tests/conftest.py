@@ -1,8 +1,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import closing
 
 import pytest
+from mock_node import MockNode
 
 import miso
 from pytest_miso import Function
@@ -12,3 +14,9 @@ from pytest_miso import Function
 def node(miso_function: Function) -> Iterator[miso.Miso]:  # noqa: ARG001
     with miso.connect() as connected:
         yield connected
+
+
+@pytest.fixture
+def mock_node() -> Iterator[MockNode]:
+    with closing(MockNode()) as node:
+        yield node

@@ -28,10 +28,18 @@ class Kept:
     records: dict[Crdt, Record] = field(default_factory=lambda: defaultdict(Record))
     responses: dict[int, wire.Response] = field(default_factory=dict)
     last_request: int = 0
+    has_sequence: bool = False
+    last_number: int = 0
+    confirmed: int = 0
+    #: With a sequence: the last group in each slot, and its result.
+    slots: dict[int, tuple[wire.Group, int]] = field(default_factory=dict)
 
 
 class NodeModel:
-    def __init__(self) -> None:
+    def __init__(self, offers_sequence: bool = True) -> None:
+        self.offers_sequence = offers_sequence
+        #: Sent with every frame; not 0 if the node stores results on disk.
+        self.commit = 0
         self.values: dict[Crdt, int] = defaultdict(int)
         #: Every amount that was ever applied, to see whether one was twice.
         self.applied: list[int] = []
@@ -51,7 +59,7 @@ class NodeModel:
             return hello.resume, True
         self._tokens += 1
         token = b"%d" % self._tokens
-        self.sessions[token] = Kept()
+        self.sessions[token] = Kept(has_sequence=hello.sequence and self.offers_sequence)
         return token, False
 
 
@@ -62,8 +70,24 @@ class StreamModel:
         self._node = node
         self._session: Kept | None = None
         self._references: dict[int, Crdt] = {}
+        self._last_on_stream = 0
 
     def take(self, frame: wire.ClientFrame) -> list[wire.ServerFrame]:
+        responses = self._respond(frame)
+        for response in responses:
+            response.commit = self._node.commit
+        return responses
+
+    def is_independent(self, first: wire.ServerFrame, second: wire.ServerFrame) -> bool:
+        """Returns whether two frames have results for different CRDTs, and so can be reordered."""
+        if self._session is None or not (first.HasField("results") and second.HasField("results")):
+            return False
+        one, other = (frame.results.groups[0].crdt for frame in (first, second))
+        if self._session.has_sequence:
+            return self._session.slots[one][0].name != self._session.slots[other][0].name
+        return one != other
+
+    def _respond(self, frame: wire.ClientFrame) -> list[wire.ServerFrame]:
         assert frame.ByteSize() <= FRAME_BYTES
         kind = frame.WhichOneof("frame")
         if kind == "hello":
@@ -73,10 +97,13 @@ class StreamModel:
             limits = wire.Limits(
                 unanswered=UNANSWERED, references=REFERENCES, frame_bytes=FRAME_BYTES, watches=1
             )
-            return [
-                wire.ServerFrame(welcome=wire.Welcome(token=token, resumed=resumed, limits=limits))
-            ]
+            welcome = wire.Welcome(
+                token=token, resumed=resumed, limits=limits, sequence=self._session.has_sequence
+            )
+            return [wire.ServerFrame(welcome=welcome)]
         assert self._session is not None
+        if kind == "operations" and self._session.has_sequence:
+            return self._sequenced(frame.operations, self._session)
         if kind == "operations":
             return self._operations(frame.operations, self._session)
         if kind == "request":
@@ -84,6 +111,38 @@ class StreamModel:
         assert kind == "farewell"
         self._node.has_left = True
         return []
+
+    def _sequenced(self, operations: wire.Operations, session: Kept) -> list[wire.ServerFrame]:
+        assert not operations.references
+        assert not operations.confirmations
+        assert operations.confirmed <= session.last_number
+        assert bool(self._node.commit) or not operations.confirmed
+        session.confirmed = max(session.confirmed, operations.confirmed)
+        return [self._slot(group, session) for group in operations.groups]
+
+    def _slot(self, group: wire.Group, session: Kept) -> wire.ServerFrame:
+        assert group.crdt < UNANSWERED
+        assert len(group.additions) + len(group.operations) == 1
+        assert self._last_on_stream < group.first <= session.last_number + 1, "out of order"
+        assert group.first > session.confirmed, "resent after its confirmation"
+        self._last_on_stream = group.first
+        if group.first > session.last_number:
+            session.last_number = group.first
+            crdt = (group.object_id, group.name, group.type)
+            amount = group.additions[0] if group.additions else group.operations[0].add
+            if amount:
+                self._node.values[crdt] += amount
+                self._node.applied.append(amount)
+            session.slots[group.crdt] = group, self._node.values[crdt]
+        recorded, count = session.slots[group.crdt]
+        assert recorded == group, "the slot was reused too early, or the group has changed"
+        frame = wire.ServerFrame()
+        results = frame.results.groups.add(crdt=group.crdt, first=group.first)
+        if group.additions:
+            results.counts.append(count)
+        else:
+            results.results.add(count=count)
+        return frame
 
     def _operations(self, told: wire.Operations, session: Kept) -> list[wire.ServerFrame]:
         for reference in told.references:

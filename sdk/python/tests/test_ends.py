@@ -18,9 +18,14 @@ PLACE = Place.of("o", "n", places.PN_COUNTER)
 END = wire.Expire(after_ms=500)
 
 
+def parsed(operation: bytes | None) -> wire.Operation:
+    assert operation is not None
+    return wire.Operation.FromString(operation)
+
+
 @pytest.mark.parametrize(("seconds", "after_ms"), [(0.001, 1), (0.029, 29), (60, 60_000)])
 def test_times(seconds: float, after_ms: int) -> None:
-    assert ends.after(seconds) == wire.Expire(after_ms=after_ms)
+    assert wire.Expire.FromString(ends.after(seconds)) == wire.Expire(after_ms=after_ms)
 
 
 @pytest.mark.parametrize("seconds", [0, -1, 0.0005, float("nan"), float("inf"), 2**63])
@@ -32,7 +37,7 @@ def test_times_that_cannot_be(seconds: float) -> None:
 
 def test_moments_come_back() -> None:
     moment = datetime(2100, 1, 1, 2, 0, 0, 1_000, timezone(timedelta(hours=2)))
-    assert ends.at(moment) == wire.Expire(at_ms=4_102_444_800_001)
+    assert wire.Expire.FromString(ends.at(moment)) == wire.Expire(at_ms=4_102_444_800_001)
     assert ends.moment(4_102_444_800_001) == moment
     assert ends.moment(0) is None
     latest = ends.moment(2**63 - 1)
@@ -54,8 +59,8 @@ def test_a_change_sets_the_end() -> None:
     for make in (lambda: PLACE.subtract(2), lambda: map_place.remove_key("milk")):
         ask: Ask[Any] = make()
         Renewal(0.5).ask(ask)
-        assert ask.operation == wire.Operation(
-            lasting=wire.Lasting(operation=make().encoded(), end=END)
+        assert parsed(ask.operation) == wire.Operation(
+            lasting=wire.Lasting(operation=parsed(make().encoded()), end=END)
         )
 
 
@@ -77,21 +82,21 @@ def test_nothing_else_does(ask: Ask[Any]) -> None:
 
 def test_a_field_has_an_end_of_its_own() -> None:
     visits = Place.of("o", "n", places.OR_MAP)
-    ann = visits.lasting(END).field("ann", places.PN_COUNTER)
+    ann = visits.lasting(ends.after(0.5)).field("ann", places.PN_COUNTER)
     added = wire.Operation(add=1)
-    assert ann.add(1).operation == wire.Operation(
+    assert parsed(ann.add(1).operation) == wire.Operation(
         update_field=wire.UpdateField(
             field=ann.path[0],
             operation=wire.Operation(lasting=wire.Lasting(operation=added, end=END)),
         )
     )
     read = ann.end()
-    assert read.operation == wire.Operation(read_end=wire.ReadEnd(path=ann.path))
+    assert parsed(read.operation) == wire.Operation(read_end=wire.ReadEnd(path=ann.path))
     assert not read.changes
 
 
 def test_all_of_an_object_but_bounded_counters() -> None:
     entries = [miso.CrdtEntry(kind.name, kind.name) for kind in places.TYPES.values()]
-    asks = all_over("o", entries, END)
+    asks = all_over("o", entries, ends.after(0.5))
     assert {ask.crdt[2] for ask in asks} == set(places.TYPES) - {wire.BOUNDED_COUNTER}
-    assert all(ask.operation == wire.Operation(expire=END) for ask in asks)
+    assert all(parsed(ask.operation) == wire.Operation(expire=END) for ask in asks)

@@ -44,15 +44,15 @@ class World:
         self.asked.add(self.amount)
         call = Call(self.random.choice(CRDTS), self.amount)
         if self.random.random() < 0.3:  # as an operation, not among packed additions
-            call.operation, call.amount = wire.Operation(add=self.amount), 0
+            call.operation, call.amount = wire.Operation(add=self.amount).SerializeToString(), 0
         call.reply = self._ender(self.amount)
-        self.session.submit(call, self.now)
+        self.session.submit([call], self.now)
 
     def read(self) -> None:
-        operation = wire.Operation(read=wire.Read())
+        operation = wire.Operation(read=wire.Read()).SerializeToString()
         call = Call(self.random.choice(CRDTS), operation=operation, changes=False)
         call.reply = self.reads.append
-        self.session.submit(call, self.now)
+        self.session.submit([call], self.now)
 
     def batch(self) -> None:
         request = wire.Request()
@@ -102,7 +102,7 @@ class World:
         if self.stream is not None:
             frame = self.session.next_frame()
             if frame is not None:
-                self.to_node.append(frame.SerializeToString())
+                self.to_node.append(frame)
 
     def reach_node(self) -> None:
         if self.stream is not None and self.to_node:
@@ -110,12 +110,21 @@ class World:
             self.to_client += [each.SerializeToString() for each in self.stream.take(frame)]
 
     def reach_client(self) -> None:
+        if len(self.to_client) > 1 and self.random.random() < 0.3:
+            first, second = (wire.ServerFrame.FromString(self.to_client[i]) for i in (0, 1))
+            if self.stream.is_independent(first, second):
+                self.to_client[0], self.to_client[1] = self.to_client[1], self.to_client[0]
         if self.to_client:
             self.session.received(wire.ServerFrame.FromString(self.to_client.popleft()), self.now)
 
     def restart(self) -> None:
         self.break_off()
         self.node.restart()
+
+    def replace_node(self) -> None:
+        """Restarts the node as a version with the other numbering."""
+        self.restart()
+        self.node.offers_sequence = not self.node.offers_sequence
 
     def pass_time(self) -> None:
         self.now += self.random.choice([0.01, 0.1, 1.0])
@@ -157,9 +166,13 @@ STEPS = [
 ]
 
 
-def play(seed: int, options: Options, more: list[tuple[object, int]]) -> World:
+both_numberings = pytest.mark.parametrize("sequence", [True, False], ids=["sequence", "lanes"])
+
+
+def play(seed: int, sequence: bool, options: Options, more: list[tuple[object, int]]) -> World:
     steps = [*STEPS, *more]
-    world = World(random.Random(seed), options)
+    world = World(random.Random(seed), options, NodeModel(sequence))
+    world.node.commit = seed % 2
     doers = world.random.choices([do for do, _ in steps], [often for _, often in steps], k=400)
     for do in doers:
         do(world)  # type: ignore[operator]
@@ -168,22 +181,32 @@ def play(seed: int, options: Options, more: list[tuple[object, int]]) -> World:
     return world
 
 
+@both_numberings
 @pytest.mark.parametrize("seed", seeds(20))
-def test_broken_streams_cost_nothing(seed: int) -> None:
+def test_broken_streams_cost_nothing(seed: int, sequence: bool) -> None:
     patient = Options(while_away=WhileAway.buffer(10_000, 1_000.0))
-    world = play(seed, patient, [])
+    world = play(seed, sequence, patient, [])
     assert not any(isinstance(end, MisoError) for end in [*world.ends.values(), *world.reads])
     assert sum(world.node.values.values()) == sum(world.asked)
 
 
+@both_numberings
 @pytest.mark.parametrize("seed", seeds(20))
-def test_every_call_is_accounted_for(seed: int) -> None:
-    world = play(seed, Options(), [(World.restart, 1), (World.pass_time, 5)])
+def test_every_call_is_accounted_for(seed: int, sequence: bool) -> None:
+    world = play(seed, sequence, Options(), [(World.restart, 1), (World.pass_time, 5)])
     told = sum(amount for amount, end in world.ends.items() if not isinstance(end, MisoError))
     open_ones = [amount for amount, end in world.ends.items() if isinstance(end, Unconfirmed)]
     assert told <= sum(world.node.values.values()) <= told + sum(open_ones)
 
 
+@both_numberings
 @pytest.mark.parametrize("seed", seeds(5))
-def test_without_resumption_nothing_is_sent_twice(seed: int) -> None:
-    play(seed, Options(resume=False), [])
+def test_without_resumption_nothing_is_sent_twice(seed: int, sequence: bool) -> None:
+    play(seed, sequence, Options(resume=False), [])
+
+
+@pytest.mark.parametrize("seed", seeds(10))
+def test_the_numbering_changes_with_the_node(seed: int) -> None:
+    patient = Options(while_away=WhileAway.buffer(10_000, 1_000.0))
+    world = play(seed, True, patient, [(World.replace_node, 2)])
+    assert not any(isinstance(end, Unavailable) for end in [*world.ends.values(), *world.reads])

@@ -1,11 +1,11 @@
-"""When CRDTs are over."""
+"""Expiry times, as encoded Expire messages."""
 
 from __future__ import annotations
 
 from datetime import datetime, timedelta, timezone
 
+from ._core.encoding import VARINTS
 from ._durations import Duration, seconds_of
-from ._wire import session_pb2 as wire
 from .errors import InvalidRequest
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
@@ -13,30 +13,31 @@ _MILLISECOND = timedelta(milliseconds=1)
 #: That a datetime can tell; nodes have later ones.
 _LATEST = (datetime.max.replace(tzinfo=timezone.utc) - _EPOCH) // _MILLISECOND
 
-#: It stays.
-NEVER = wire.Expire()
+#: Removes the expiry time.
+NEVER = b""
 
-#: No changes of content.
-_OTHERS = {"expire", "lasting", "transfer"}
+#: The tags of the writes that change no content: Operation.transfer, expire and lasting.
+_WITHOUT_TTL = b"\x4a\x62\x6a"
 
 
-def lasting(operation: wire.Operation, end: wire.Expire) -> wire.Operation:
-    """The change with an end, if it is one of content."""
-    if operation.WhichOneof("kind") in _OTHERS:
+def lasting(operation: bytes, end: bytes) -> bytes:
+    """Adds an expiry time to an encoded write, if that changes content."""
+    if operation[0] in _WITHOUT_TTL:
         return operation
-    return wire.Operation(lasting=wire.Lasting(operation=operation, end=end))
+    body = b"".join((b"\x0a", VARINTS[len(operation)], operation, b"\x12", VARINTS[len(end)], end))
+    return b"\x6a" + VARINTS[len(body)] + body
 
 
-def after(ttl: Duration) -> wire.Expire:
+def after(ttl: Duration) -> bytes:
     seconds = seconds_of("after_ms", ttl)
     if not 0.001 <= seconds < 2**63 / 1000:
         raise InvalidRequest(
             "after_ms", f"after_ms: the TTL must be from 0.001 s to 2**63 ms, not {seconds} s"
         )
-    return wire.Expire(after_ms=round(seconds * 1000))
+    return b"\x08" + VARINTS[round(seconds * 1000)]
 
 
-def at(moment: datetime) -> wire.Expire:
+def at(moment: datetime) -> bytes:
     if not isinstance(moment, datetime):
         raise InvalidRequest(
             "at_ms", f"at_ms: expected a datetime, not {moment!r}; use expire_after() for a TTL"
@@ -48,7 +49,7 @@ def at(moment: datetime) -> wire.Expire:
     at_ms = (moment - _EPOCH) // _MILLISECOND
     if at_ms <= 0:
         raise InvalidRequest("at_ms", f"at_ms: the expiry time must be after 1970, not {moment}")
-    return wire.Expire(at_ms=at_ms)
+    return b"\x10" + VARINTS[at_ms]
 
 
 def moment(at_ms: int) -> datetime | None:

@@ -4,15 +4,17 @@ from __future__ import annotations
 
 import math
 import random
+from enum import Enum, auto
 
 from google.protobuf.message import DecodeError
 
 from ._core.calls import Call, Question
 from ._core.rules import ProtocolFault
-from ._core.session import Session
+from ._core.session import Position, Session
 from ._core.watches import Watching
+from ._direct import DirectStream
 from ._settings import Settings, read_token
-from ._stream import Stream
+from ._stream import Stream, closing_status
 from ._version import VERSION
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, MisoError
@@ -41,6 +43,9 @@ _QUIET = 20.0
 #: ... and taken for dead where nothing comes for so long after that.
 _PATIENCE = 10.0
 
+#: The same timeout on a direct connection.
+_DIRECT_PATIENCE = 20.0
+
 #: Neither of both is shorter, however short the time for a call is: the node may be busy.
 _SHORTEST_PATIENCE = 2.0
 
@@ -53,6 +58,16 @@ _PATIENCE_AFTER_SLEEP = 2.0
 Input = Call | Question | Watching | int
 
 
+class _Route(Enum):
+    """The steps of one connection attempt."""
+
+    #: A gRPC stream that accepts a redirect.
+    FIRST = auto()
+    DIRECT = auto()
+    #: A gRPC stream that accepts no redirect, because the direct connection could not be opened.
+    FALLBACK = auto()
+
+
 class Engine:
     """Tells its owner when to connect, what to send and when to come back.
 
@@ -63,7 +78,9 @@ class Engine:
     def __init__(self, settings: Settings, now: float) -> None:
         self._settings = settings
         self._session = Session(settings)
-        self._stream: Stream | None = None
+        self._stream: Stream | DirectStream | None = None
+        self._route = _Route.FIRST
+        self._redirect = wire.Redirect()
         self._is_dialling = False
         self._dial_at = now
         self._pause = _SHORTEST_PAUSE
@@ -85,6 +102,21 @@ class Engine:
         return self._stream is not None
 
     @property
+    def redirect(self) -> wire.Redirect | None:
+        """The direct connection to dial, or None to dial the gRPC port."""
+        return self._redirect if self._route is _Route.DIRECT else None
+
+    @property
+    def is_half_closed(self) -> bool:
+        """Whether to shut down the socket's output once all output has been written."""
+        return isinstance(self._stream, DirectStream) and self._stream.is_half_closed
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether a result is outstanding."""
+        return self._session.is_waiting
+
+    @property
     def is_up(self) -> bool:
         """Whether the node has welcomed the session."""
         return self._session.is_up
@@ -101,9 +133,12 @@ class Engine:
 
     # What callers want.
 
+    def submit(self, calls: list[Call], now: float) -> None:
+        self._session.submit(calls, now)
+
     def take(self, given: Input, now: float) -> None:
         if isinstance(given, Call):
-            self._session.submit(given, now)
+            self._session.submit([given], now)
         elif isinstance(given, Question):
             self._session.ask(given, now)
         elif isinstance(given, Watching):
@@ -116,7 +151,8 @@ class Engine:
         if self.is_over or self._end_at < math.inf:
             return
         self._session.leave()
-        if self.has_stream:  # during the handshake, the node may already have the session
+        # During the handshake, the node may already have the session.
+        if self.has_stream or self._route is not _Route.FIRST:
             self._end_at = now + _CLOSING_TIME
             self._farewell_at = self._end_at - _FAREWELL_TIME
         else:
@@ -129,10 +165,27 @@ class Engine:
         self.failure = reason
         self._session.end(reason, now)
 
+    # Lending the connection; see _lease.py.
+
+    def idle_position(self) -> Position | None:
+        """Returns the session's position if its direct connection is idle and can be lent."""
+        stream = self._stream
+        if isinstance(stream, DirectStream) and stream.is_drained and self._pinged_at is None:
+            return self._session.idle_position()
+        return None
+
+    def advance(
+        self, last_number: int, commit: int, in_flight: Call | None, received_at: float | None
+    ) -> None:
+        """Accounts for the calls that were sent while the connection was lent."""
+        self._session.advance(last_number, commit, in_flight)
+        if received_at is not None:
+            self._heard_at = received_at
+
     # Of the connection.
 
     def dials(self, now: float) -> bool:
-        """Whether to connect now; then :meth:`connected` or :meth:`broke` has to follow."""
+        """Whether to connect now; then :meth:`connected` or :meth:`dial_failed` must follow."""
         if self._stream or self._is_dialling or self.is_over or now < self._dial_at:
             return False
         self._is_dialling = True
@@ -146,6 +199,10 @@ class Engine:
         self._pinged_at = None
         self._welcome_until = now + self._settings.connect_timeout
         self._session.connected()
+        if self._route is _Route.DIRECT:
+            self._stream = DirectStream(self._redirect.ticket)
+            self._stream.send(self._session.hello().SerializeToString())
+            return
         agent = f"miso-sdk-python/{VERSION}"
         try:
             file = self._settings.token_file
@@ -154,7 +211,22 @@ class Engine:
             self._refused(fault.message, now)
             return
         self._stream = Stream(self._settings.authority, _PATH, agent, token)
-        self._stream.send(self._session.hello().SerializeToString())
+        dialled_port = self._settings.port if self._route is _Route.FIRST else 0
+        self._stream.send(self._session.hello(dialled_port).SerializeToString())
+
+    def dial_failed(self, reason: str, now: float) -> None:
+        if self._route is _Route.DIRECT:
+            self._is_dialling = False
+            self._continue_on(_Route.FALLBACK, now)
+        else:
+            self.broke(reason, now)
+
+    def _continue_on(self, route: _Route, now: float) -> None:
+        """Starts the next step of a connection attempt immediately. This is not a failure."""
+        self._route = route
+        self._stream = None
+        self._welcome_until = math.inf
+        self._dial_at = now
 
     def received(self, data: bytes, now: float) -> None:
         stream = self._stream
@@ -164,11 +236,9 @@ class Engine:
         self._pinged_at = None
         try:
             for message in stream.received(data):
-                was_up = self.is_up
-                self._session.received(wire.ServerFrame.FromString(message), now)
-                if not was_up:
-                    self._welcome_until = math.inf
-                    self._pause = _SHORTEST_PAUSE
+                self._dispatch(wire.ServerFrame.FromString(message), now)
+                if self._stream is None:
+                    return
         except (ProtocolFault, DecodeError) as fault:
             self._fault(f"the node violated the session protocol: {fault}", now)
             return
@@ -176,6 +246,24 @@ class Engine:
             self._refused(stream.end, now)
         elif stream.end is not None:
             self.broke(stream.end, now)
+
+    def _dispatch(self, frame: wire.ServerFrame, now: float) -> None:
+        if self._route is _Route.DIRECT and frame.HasField("closed"):
+            reason, is_refused = closing_status(frame.closed.code, frame.closed.message)
+            self.broke(reason, now, is_refused)
+        elif self._session.is_up:
+            self._session.received(frame, now)
+        elif self._route is _Route.FIRST and frame.HasField("redirect"):
+            self._redirect = frame.redirect
+            self._continue_on(_Route.DIRECT, now)
+        else:
+            self._session.received(frame, now)
+            self._welcome_until = math.inf
+            self._pause = _SHORTEST_PAUSE
+
+    def received_eof(self, now: float) -> None:
+        closed = "stream" if self._route is _Route.DIRECT else "connection"
+        self.broke(f"the node closed the {closed}", now)
 
     def _refused(self, reason: str, now: float) -> None:
         """The node does not serve this program, or would not."""
@@ -194,6 +282,7 @@ class Engine:
 
     def _plan(self, reason: str, now: float) -> None:
         self.failure = reason
+        self._route = _Route.FIRST
         self._stream = None
         self._welcome_until = math.inf
         if self._end_at < math.inf and not self.is_over:
@@ -207,7 +296,7 @@ class Engine:
         stream = self._stream
         if stream is None:
             return b""
-        if self.is_up and now - self._heard_at > _ASLEEP:
+        if now - self._heard_at > _ASLEEP and self.is_up:
             self._ping(stream, now)
             return stream.output()
         try:
@@ -215,7 +304,7 @@ class Engine:
                 frame = self._session.next_frame()
                 if frame is None:
                     break
-                stream.send(frame.SerializeToString())
+                stream.send(frame)
         except ProtocolFault as fault:
             self._fault(str(fault), now)
             return b""
@@ -261,14 +350,14 @@ class Engine:
 
     def _patience(self, now: float) -> tuple[float, float]:
         """How long it may be quiet before it is asked, and after that."""
-        if now - self._heard_at > _ASLEEP:
+        if (now if self._pinged_at is None else self._pinged_at) - self._heard_at > _ASLEEP:
             return _QUIET, _PATIENCE_AFTER_SLEEP
         if self._session.is_waiting:  # time is left to go on with another connection
             third = max(self._settings.call_timeout / 3, _SHORTEST_PATIENCE)
             return min(_QUIET, third), min(_PATIENCE, third)
-        return _QUIET, _PATIENCE
+        return _QUIET, _DIRECT_PATIENCE if self._route is _Route.DIRECT else _PATIENCE
 
-    def _ping(self, stream: Stream, now: float) -> None:
+    def _ping(self, stream: Stream | DirectStream, now: float) -> None:
         if self._pinged_at is None:
             self._pinged_at = now
             stream.ping()

@@ -9,7 +9,6 @@ from typing import Any
 from ._durations import Duration
 from ._ends import after, lasting
 from ._places import TYPES, Ask, Place
-from ._wire import session_pb2 as wire
 from .results import CrdtEntry
 
 _EXPIRING = {kind.name: kind for kind in TYPES.values() if kind.can_expire}
@@ -27,7 +26,7 @@ class Renewal:
             ask.operation = lasting(ask.encoded(), self._end)
 
 
-def all_over(object_id: str, entries: Iterable[CrdtEntry], end: wire.Expire) -> Sequence[Ask[bool]]:
+def all_over(object_id: str, entries: Iterable[CrdtEntry], end: bytes) -> Sequence[Ask[bool]]:
     """Sets the end of those CRDTs of an object that can have one."""
     return [place.expire(end) for place in _expiring(object_id, entries)]
 

@@ -13,16 +13,20 @@ from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
 from time import monotonic
+from types import MethodType
 from typing import Any
 
 from . import _process
+from ._channel import Channel
 from ._core.calls import Call, Question
 from ._engine import CLOSED, Engine, Input
 from ._settings import Settings
-from ._sockets import connected_socket, reason_of
+from ._sockets import Dialler, reason_of
 from .errors import Unconfirmed
 
-_READ = 1 << 16
+#: Calls are written once per iteration of the event loop, or when this many are queued. The node
+#: then works on the first calls while the event loop produces more.
+_MAX_BATCH = 128
 
 #: The engine closes within a second; this bounds the wait if its event loop is blocked.
 _CLOSE_TIMEOUT = 3.0
@@ -45,8 +49,13 @@ class Wakeup:
 
 
 def _complete(future: asyncio.Future[Any], result: object) -> None:
-    if not future.done() and not future.get_loop().is_closed():
+    try:
         future.set_result(result)
+    except asyncio.InvalidStateError:
+        return  # its task was cancelled
+    except RuntimeError:
+        if not future.get_loop().is_closed():
+            raise
 
 
 class LoopedSession:
@@ -59,9 +68,11 @@ class LoopedSession:
 
     def connection(self) -> Connection:
         """Returns the connection of this process, attached to the running event loop."""
+        connection = self._connection
+        if connection is not None and connection.batching_loop is asyncio.get_running_loop():
+            return connection  # checked earlier in this iteration of the event loop
         if self._is_closed:
             raise RuntimeError(CLOSED)
-        connection = self._connection
         if connection is None or not connection.is_usable():
             connection = self._connection = Connection(self.settings)
             weakref.finalize(self, connection.close_soon).atexit = False
@@ -92,8 +103,12 @@ class Connection:
         self._settings = settings
         self._engine = Engine(settings, monotonic())
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._socket: socket.socket | None = None
-        self._unsent = memoryview(b"")
+        self._dialler = Dialler(settings)
+        self._channel: Channel | None = None
+        #: The calls for the next turn.
+        self._calls: list[Call] = []
+        #: The event loop, while a turn is planned for those calls and the connection is usable.
+        self.batching_loop: asyncio.AbstractEventLoop | None = None
         self._is_writing = False
         self._is_turn_planned = False
         self._is_closing = False
@@ -102,7 +117,7 @@ class Connection:
         self._dialled: deque[socket.socket | OSError] = deque()
         self._unwatched: deque[int] = deque()
         #: Everything that tasks wait for, so that none hangs if the engine has to be discarded.
-        self._pending: set[asyncio.Future[Any]] = set()
+        self.pending: set[asyncio.Future[Any]] = set()
         self._handshake = Wakeup()
         self._has_answered = False
         self._ended = Wakeup()
@@ -119,6 +134,10 @@ class Connection:
     def is_usable(self) -> bool:
         return not self._is_closing and self.pid == os.getpid()
 
+    def _stop_accepting_calls(self) -> None:
+        self._is_closing = True
+        self.batching_loop = None
+
     def attach(self) -> asyncio.AbstractEventLoop:
         """Moves the connection to the running event loop, and returns that loop."""
         loop = asyncio.get_running_loop()
@@ -133,40 +152,68 @@ class Connection:
 
     def _move_to(self, loop: asyncio.AbstractEventLoop) -> None:
         self._loop = loop
+        self.batching_loop = None
         self._timer = None
         self._is_writing = self._is_turn_planned = False
-        if self._socket is not None:
-            loop.add_reader(self._socket, self._guarded, self._readable)
+        if self._channel is not None:
+            loop.add_reader(self._channel.socket, self._guarded, self._readable)
         self._plan_turn()
 
     def hand(self, given: Input) -> None:
         self._guarded(self._take, given)
 
     def _take(self, given: Input) -> None:
-        self._engine.take(given, monotonic())
+        now = monotonic()
+        self._submit(now)
+        self._engine.take(given, now)
         self._plan_turn()
 
-    async def ask(self, given: Call | Question) -> Any:
-        """Sends an operation, and returns its result or its error."""
+    def send(self, call: Call) -> asyncio.Future[Any]:
+        """Queues a call; returns the future of its result or its error.
+
+        The caller must remove the future from :attr:`pending` when it stops waiting.
+        """
+        if self.batching_loop is None:
+            self._guarded(self._start_batch)
+        future: asyncio.Future[Any] = asyncio.Future(loop=self._loop)
+        call.reply = MethodType(_complete, future)
+        self.pending.add(future)
+        calls = self._calls
+        calls.append(call)
+        if len(calls) >= _MAX_BATCH:
+            self._guarded(self._turn)
+        return future
+
+    def _start_batch(self) -> None:
+        self._plan_turn()
+        self.batching_loop = self._loop
+
+    def _submit(self, now: float) -> None:
+        if self._calls:
+            calls, self._calls = self._calls, []
+            self._engine.submit(calls, now)
+
+    async def ask(self, given: Question) -> Any:
+        """Sends a request, and returns its response or its error."""
         future = asyncio.get_running_loop().create_future()
         given.reply = lambda told: _complete(future, told)
-        self._pending.add(future)
+        self.pending.add(future)
         try:
             self.hand(given)
             return await future
         finally:
-            self._pending.discard(future)
+            self.pending.discard(future)
 
     async def wait(self, wakeup: Wakeup) -> None:
         """Waits until the wakeup is called, or the connection is discarded."""
         future = self.attach().create_future()
         wakeup.waiters.add(future)
-        self._pending.add(future)
+        self.pending.add(future)
         try:
             await future
         finally:
             wakeup.waiters.discard(future)
-            self._pending.discard(future)
+            self.pending.discard(future)
 
     def unwatch(self, number: int) -> None:
         """Ends a watch. Safe in any thread or finalizer."""
@@ -184,7 +231,7 @@ class Connection:
 
     async def close(self) -> None:
         """Closes the session. If the task is cancelled, closing continues in the background."""
-        self._is_closing = True
+        self._stop_accepting_calls()
         _CLOSING.add(self)
         self._guarded(self._leave)
         while not self._engine.is_over:
@@ -193,7 +240,7 @@ class Connection:
     def close_soon(self) -> None:
         """Closes the session without waiting for the event loop. Safe in a finalizer."""
         if not self.is_over():
-            self._is_closing = True
+            self._stop_accepting_calls()
             _CLOSING.add(self)
             if not self._call_soon(self._leave):
                 _finish_stranded()
@@ -208,10 +255,10 @@ class Connection:
 
     def abandon(self) -> None:
         # The event loop is not touched: parent and child share its epoll instance.
-        self._is_closing = True
-        if self._socket is not None:
-            self._socket.close()
-            self._socket = None
+        self._stop_accepting_calls()
+        if self._channel is not None:
+            self._channel.socket.close()
+            self._channel = None
         self._loop = None
 
     def has_no_loop(self) -> bool:
@@ -219,18 +266,18 @@ class Connection:
 
     def finish(self) -> None:
         """Closes the session with blocking calls, because no event loop runs it any more."""
-        engine, connection = self._engine, self._socket
-        self._is_closing = True
+        engine, channel = self._engine, self._channel
+        self._stop_accepting_calls()
+        self._submit(monotonic())
         engine.leave(monotonic())
         try:
-            if connection is not None:
-                connection.settimeout(_POLL_INTERVAL)
-                with suppress(OSError):  # the node expires the session instead
-                    connection.sendall(self._unsent)
-                    while engine.has_stream:
-                        connection.sendall(engine.output(monotonic()))
-                        self._receive(connection)
-                        engine.tick(monotonic())
+            if channel is not None:
+                channel.socket.settimeout(_POLL_INTERVAL)
+                while engine.has_stream:
+                    with suppress(TimeoutError):  # the engine limits the total time
+                        channel.write(monotonic())
+                        channel.read()
+                    engine.tick(monotonic())
         finally:
             self._end(CLOSED)
 
@@ -245,12 +292,12 @@ class Connection:
         except BaseException:
             self._end(_INTERRUPTED)
             error = Unconfirmed(f"{_INTERRUPTED}; the change may or may not have been applied")
-            for future in self._pending.copy():
+            for future in self.pending.copy():
                 _complete(future, error)
             raise
 
     def _end(self, reason: str) -> None:
-        self._is_closing = True
+        self._stop_accepting_calls()
         self._hang_up()
         if self._timer is not None:
             self._timer.cancel()
@@ -260,12 +307,14 @@ class Connection:
                 late.close()
         if not self._engine.is_over:
             self._engine.end(reason, monotonic())
+        self._submit(monotonic())  # fails the calls
         _CLOSING.discard(self)
         _process.closed(self)
         self._handshake()
         self._ended()
 
     def _leave(self) -> None:
+        self._submit(monotonic())
         self._engine.leave(monotonic())
         self._turn()
 
@@ -294,9 +343,11 @@ class Connection:
 
     def _turn(self) -> None:
         self._is_turn_planned = False
+        self.batching_loop = None
         loop, engine, now = self._loop, self._engine, monotonic()
         if loop is None:
             return
+        self._submit(now)
         while self._unwatched:
             engine.take(self._unwatched.popleft(), now)
         while self._dialled and not engine.is_over:
@@ -324,79 +375,50 @@ class Connection:
         self, result: socket.socket | OSError, loop: asyncio.AbstractEventLoop, now: float
     ) -> None:
         if isinstance(result, OSError):
-            self._engine.broke(reason_of(result, self._settings), now)
+            self._engine.dial_failed(reason_of(result, self._settings), now)
             return
-        self._socket = result
+        self._channel = Channel(result, self._engine, self._settings)
         self._engine.connected(now)
         loop.add_reader(result, self._guarded, self._readable)
 
     def _readable(self) -> None:
-        if self._socket is None:
+        if self._channel is None:
             return
-        self._receive(self._socket)
+        self._channel.read()
         if not self._has_answered and (self._engine.is_up or self._engine.is_refused):
             self._has_answered = True
             self._handshake()
         self._turn()
 
-    def _receive(self, connection: socket.socket) -> None:
-        try:
-            data = connection.recv(_READ)
-        except BlockingIOError:
-            return
-        except OSError as error:
-            if error.errno is not None:
-                self._engine.broke(reason_of(error, self._settings), monotonic())
-            elif not connection.gettimeout():
-                raise  # from a signal handler, as TimeoutError often is
-            return
-        if data:
-            self._engine.received(data, monotonic())
-        else:
-            self._engine.broke("the node closed the connection", monotonic())
-
     def _write(self, loop: asyncio.AbstractEventLoop, now: float) -> None:
-        connection = self._socket
-        if connection is None:
+        channel = self._channel
+        if channel is None:
             return
-        while self._engine.has_stream:
-            if not self._unsent:
-                self._unsent = memoryview(self._engine.output(now))
-                if not self._unsent:
-                    break
-            try:
-                self._unsent = self._unsent[connection.send(self._unsent) :]
-            except BlockingIOError:
-                break
-            except OSError as error:
-                if error.errno is None:
-                    raise  # from a signal handler
-                self._engine.broke(reason_of(error, self._settings), now)
+        channel.write(now)
         if not self._engine.has_stream:
             self._hang_up()
-        elif bool(self._unsent) != self._is_writing:
+        elif bool(channel.unsent) != self._is_writing:
             self._is_writing = not self._is_writing
             if self._is_writing:
-                loop.add_writer(connection, self._guarded, self._turn)
+                loop.add_writer(channel.socket, self._guarded, self._turn)
             else:
-                loop.remove_writer(connection)
+                loop.remove_writer(channel.socket)
 
     def _hang_up(self) -> None:
-        connection, loop = self._socket, self._loop
-        if connection is None:
+        channel, loop = self._channel, self._loop
+        if channel is None:
             return
         if loop is not None and not loop.is_closed():
-            loop.remove_reader(connection)
-            loop.remove_writer(connection)
-        self._socket = None
-        connection.close()
-        self._unsent = memoryview(b"")
+            loop.remove_reader(channel.socket)
+            loop.remove_writer(channel.socket)
+        self._channel = None
+        channel.socket.close()
         self._is_writing = False
 
     def _dial(self) -> None:
         """Runs on its own thread, so that the end of an event loop never waits for a DNS lookup."""
         try:
-            connection = connected_socket(self._settings)
+            connection = self._dialler.dial(self._engine.redirect)
         except OSError as error:
             self._dialled.append(error)
         else:

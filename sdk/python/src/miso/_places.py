@@ -9,11 +9,12 @@ from typing import Any, Generic, NamedTuple, TypeVar
 
 from ._core.calls import Call, Crdt, Told
 from ._core.differences import field_key
+from ._core.encoding import addition, delimited
 from ._core.rules import checked, unexpected
 from ._ends import lasting, moment
 from ._settings import named
 from ._wire import session_pb2 as wire
-from .elements import ANY, Elements, ElementType, Plain, decode, encode, identity
+from .elements import ANY, Elements, ElementType, Plain, decode, encode, identity, serialize
 from .errors import InvalidRequest, MisoError, WrongType
 from .results import Change, MapValue
 
@@ -24,8 +25,18 @@ K = TypeVar("K")
 _NODE_ID = re.compile("[0-9a-f]{32}")
 _MOST = 2**63 - 1
 
+#: In more nested maps than this, a write can exceed the nesting limit of protobuf.
+_SAFE_DEPTH = 8
+
 # The types of results that operations expect.
 _COUNT, _FLAG, _DONE = ("count",), ("flag",), ("done",)
+
+# The tags of Operation's fields.
+_ADD_ELEMENT, _REMOVE_ELEMENT, _ASSIGN = b"\x1a", b"\x22", b"\x2a"
+_UPDATE_FIELD, _REMOVE_KEY, _EXPIRE = b"\x3a", b"\x42", b"\x62"
+
+_READ_WHOLE = wire.Operation(read=wire.Read()).SerializeToString()
+_READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
 
 
 class Ask(Call, Generic[T]):
@@ -39,15 +50,22 @@ class Ask(Call, Generic[T]):
         read: Callable[[Any], T],
         expected: Container[str | None],
         amount: int = 0,
-        operation: wire.Operation | None = None,
+        operation: bytes | None = None,
         changes: bool = True,
     ) -> None:
-        super().__init__(crdt, amount, operation, changes)
+        # Repeats Call.__init__, because calling it would double the cost of this constructor.
+        self.crdt = crdt
+        self.amount = amount
+        self.operation = operation
+        self.changes = changes
+        self.reply = self.report = self.parts = None
         self.read = read
         self.expected = expected
 
     def answer(self, told: Told) -> T:
         """The answer, or the error raised."""
+        if told.__class__ is int and self.read is read_count:
+            return told  # type: ignore[return-value]
         if isinstance(told, MisoError):
             raise told
         kind = "count" if isinstance(told, int) else told.WhichOneof("kind")
@@ -55,8 +73,8 @@ class Ask(Call, Generic[T]):
             raise unexpected(kind, self.changes)
         return self.read(told)
 
-    def encoded(self) -> wire.Operation:
-        return self.operation or wire.Operation(add=self.amount)
+    def encoded(self) -> bytes:
+        return self.operation or addition(self.amount)
 
 
 def read_count(told: int | wire.Result) -> int:
@@ -169,7 +187,7 @@ class Place:
         crdt: Crdt,
         kind: Kind,
         path: tuple[wire.Field, ...] = (),
-        renewal: tuple[int, wire.Expire] | None = None,
+        renewal: tuple[int, bytes] | None = None,
     ) -> None:
         self.crdt = crdt
         self.kind = kind
@@ -187,11 +205,13 @@ class Place:
         path = (*self.path, wire.Field(key=encode(key), type=kind.type))
         return Place(self.crdt, kind, path, self.renewal)
 
-    def lasting(self, end: wire.Expire) -> Place:
+    def lasting(self, end: bytes) -> Place:
         """This map, of which each field that is changed is over at an end."""
         return Place(self.crdt, self.kind, self.path, (len(self.path), end))
 
     def add(self, amount: int) -> Ask[int]:
+        if amount.__class__ is int and 0 < amount <= _MOST and not self.path:
+            return Ask(self.crdt, read_count, _COUNT, amount)
         return self._count(_amount("value", amount))
 
     def subtract(self, amount: int) -> Ask[int]:
@@ -200,7 +220,7 @@ class Place:
     def _count(self, amount: int) -> Ask[int]:
         if not self.path:
             return Ask(self.crdt, read_count, _COUNT, amount)
-        return self._change(wire.Operation(add=amount), read_count, _COUNT)
+        return self._change(addition(amount), read_count, _COUNT)
 
     def transfer(self, node_id: str, amount: int) -> Ask[None]:
         if not _NODE_ID.fullmatch(node_id):
@@ -208,28 +228,29 @@ class Place:
                 "to_node_id", f"to_node_id: expected a node id of 32 hex digits, not '{node_id}'"
             )
         given = wire.Transfer(to_node_id=node_id, amount=_amount("amount", amount))
-        return self._change(wire.Operation(transfer=given), _read_nothing, _COUNT + _DONE)
+        operation = wire.Operation(transfer=given).SerializeToString()
+        return self._change(operation, _read_nothing, _COUNT + _DONE)
 
     def rights(self) -> Ask[int]:
-        operation = wire.Operation(read_rights=wire.ReadRights())
-        return Ask(self.crdt, read_count, _COUNT, operation=operation, changes=False)
+        return Ask(self.crdt, read_count, _COUNT, operation=_READ_RIGHTS, changes=False)
 
     def add_element(self, element: Plain) -> Ask[None]:
-        return self._change(wire.Operation(add_element=encode(element)), _read_nothing, _DONE)
+        return self._change(delimited(_ADD_ELEMENT, serialize(element)), _read_nothing, _DONE)
 
     def remove_element(self, element: Plain) -> Ask[None]:
-        return self._change(wire.Operation(remove_element=encode(element)), _read_nothing, _DONE)
+        return self._change(delimited(_REMOVE_ELEMENT, serialize(element)), _read_nothing, _DONE)
 
     def assign(self, value: Plain) -> Ask[None]:
-        return self._change(wire.Operation(assign=encode(value)), _read_nothing, _DONE)
+        return self._change(delimited(_ASSIGN, serialize(value)), _read_nothing, _DONE)
 
     def enable(self, enabled: bool) -> Ask[None]:
         if not isinstance(enabled, bool):
             raise InvalidRequest("value", f"value: expected a bool, not {enabled!r}")
-        return self._change(wire.Operation(enable=enabled), _read_nothing, _DONE)
+        operation = wire.Operation(enable=enabled).SerializeToString()
+        return self._change(operation, _read_nothing, _DONE)
 
     def remove_key(self, key: Plain) -> Ask[None]:
-        return self._change(wire.Operation(remove_key=encode(key)), _read_nothing, _DONE)
+        return self._change(delimited(_REMOVE_KEY, serialize(key)), _read_nothing, _DONE)
 
     def contains(self, element: Plain) -> Ask[bool]:
         return self._read(wire.Read(contains=encode(element)), _read_flag, _FLAG)
@@ -241,11 +262,11 @@ class Place:
         """Some elements of a set, or keys of a map."""
         return self._read(wire.Read(range=asked), read, ("range", self.kind.result))
 
-    def expire(self, end: wire.Expire) -> Ask[bool]:
-        return self._change(wire.Operation(expire=end), _read_flag, _FLAG)
+    def expire(self, end: bytes) -> Ask[bool]:
+        return self._change(delimited(_EXPIRE, end), _read_flag, _FLAG)
 
     def end(self) -> Ask[datetime | None]:
-        operation = wire.Operation(read_end=wire.ReadEnd(path=self.path))
+        operation = wire.Operation(read_end=wire.ReadEnd(path=self.path)).SerializeToString()
         return Ask(
             self.crdt,
             lambda told: moment(read_count(told)),
@@ -255,6 +276,8 @@ class Place:
         )
 
     def value(self, read: Callable[[wire.Result], T]) -> Ask[T]:
+        if not self.path:
+            return Ask(self.crdt, read, (self.kind.result,), 0, _READ_WHOLE, False)
         return self._read(wire.Read(), read, (self.kind.result,))
 
     def told(self, change: wire.Change) -> wire.Result:
@@ -269,20 +292,29 @@ class Place:
         return value
 
     def _change(
-        self, operation: wire.Operation, read: Callable[[Any], T], expected: Container[str | None]
+        self, operation: bytes, read: Callable[[Any], T], expected: Container[str | None]
     ) -> Ask[T]:
-        for level, field in reversed(list(enumerate(self.path))):
+        if self.path:
+            operation = self._in_maps(operation)
+        return Ask(self.crdt, read, expected, 0, operation)
+
+    def _in_maps(self, operation: bytes) -> bytes:
+        """Wraps a write in one UpdateField per level of the path."""
+        for level, key in reversed(list(enumerate(self.path))):
             if self.renewal and self.renewal[0] == level:
                 operation = lasting(operation, self.renewal[1])
-            update = wire.UpdateField(field=field, operation=operation)
-            operation = wire.Operation(update_field=update)
-        return Ask(self.crdt, read, expected, operation=operation)
+            update = delimited(b"\x0a", key.SerializeToString()) + delimited(b"\x12", operation)
+            operation = delimited(_UPDATE_FIELD, update)
+        if len(self.path) > _SAFE_DEPTH:
+            wire.Operation.FromString(operation)  # fails in the caller, and not in the session
+        return operation
 
     def _read(
         self, read: wire.Read, answer: Callable[[Any], T], expected: Container[str | None]
     ) -> Ask[T]:
         read.path.extend(self.path)
-        return Ask(self.crdt, answer, expected, operation=wire.Operation(read=read), changes=False)
+        operation = wire.Operation(read=read).SerializeToString()
+        return Ask(self.crdt, answer, expected, operation=operation, changes=False)
 
     def __repr__(self) -> str:
         keys = "".join(f" / {decode(field.key)!r}" for field in self.path)

@@ -111,11 +111,11 @@ class Reporting:
         self._millis = millis(wait)
 
     def ask(self, change: Ask[Any]) -> None:
-        """Has a change tell who has it."""
-        operation = change.encoded()
-        operation.delivery.nodes = self._nodes
-        operation.delivery.timeout_ms = self._millis
-        change.operation = operation
+        """Makes a write request a delivery report."""
+        delivery = wire.Delivery(nodes=self._nodes, timeout_ms=self._millis)
+        # Concatenated messages are merged.
+        change.operation = change.encoded() + wire.Operation(delivery=delivery).SerializeToString()
+        change.report_timeout = self._millis / 1000
 
     def read(self, told: wire.Delivered | MisoError) -> DeliveryReport:
         if isinstance(told, MisoError):
@@ -195,7 +195,7 @@ class Gathering:
             if ask.operation is None:
                 add(name=name, type=kind).operation.add = ask.amount
             else:
-                add(name=name, type=kind, operation=ask.operation)
+                add(name=name, type=kind).operation.MergeFromString(ask.operation)
             changes = changes or ask.changes
         return Inquiry(request, "batch", self._settle, timeout, changes)
 

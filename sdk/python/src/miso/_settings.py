@@ -207,6 +207,8 @@ def _no_token(message: str) -> InvalidRequest:
 
 def named(field: str, name: str) -> str:
     """Passes on a name, which must not be empty."""
+    if name.__class__ is str and name and name.isascii():
+        return name
     if not isinstance(name, str):
         raise InvalidRequest(field, f"{field}: expected a str, not {type(name).__name__}")
     if not name:

@@ -1,39 +1,102 @@
-"""Connecting to a node, always directly: variables that name a proxy mean nothing here."""
+"""Opens the sockets to a node. Proxy variables in the environment are ignored."""
 
 from __future__ import annotations
 
 import socket
 from time import monotonic
+from typing import Any
 
 from ._durations import LONGEST_TIMEOUT
 from ._settings import Settings
+from ._wire import session_pb2 as wire
+
+_DIRECT_CONNECT_TIMEOUT = 0.2
+_GREETING_TIMEOUT = 1.0
 
 
-def connected_socket(settings: Settings) -> socket.socket:
-    """Tries every address of the host, for ``connect_timeout`` in all; blocks."""
-    until = monotonic() + min(settings.connect_timeout, LONGEST_TIMEOUT)
-    try:
-        addresses = socket.getaddrinfo(settings.host, settings.port, type=socket.SOCK_STREAM)
-    except UnicodeError as error:  # a label of the name is empty or too long
-        raise socket.gaierror(str(error)) from error
-    for index, (family, kind, protocol, _, address) in enumerate(addresses, 1):
-        connection = socket.socket(family, kind, protocol)
+class Dialler:
+    """Opens one connection at a time. Its methods block."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._settings = settings
+        #: The family and address of the last gRPC connection; a host name can have several.
+        self._dialled: tuple[int, tuple[Any, ...]] = socket.AF_INET, (settings.host, settings.port)
+
+    def dial(self, redirect: wire.Redirect | None) -> socket.socket:
+        """Returns a non-blocking socket for the direct connection if offered, or else for gRPC."""
+        connection = self._grpc() if redirect is None else self._direct(redirect)
+        connection.setblocking(False)
+        return connection
+
+    def _grpc(self) -> socket.socket:
+        """Tries every address of the host, for ``connect_timeout`` in total."""
+        settings = self._settings
+        deadline = monotonic() + min(settings.connect_timeout, LONGEST_TIMEOUT)
         try:
-            connection.settimeout(max(until - monotonic(), 0.001))
-            connection.connect(address)
+            addresses = socket.getaddrinfo(settings.host, settings.port, type=socket.SOCK_STREAM)
+        except UnicodeError as error:  # a label of the name is empty or too long
+            raise socket.gaierror(str(error)) from error
+        failure = OSError(f"{settings.host} has no address")
+        for family, _, _, _, address in addresses:
+            try:
+                connection = _connect(family, address, max(deadline - monotonic(), 0.001))
+            except OSError as error:
+                failure = error
+            else:
+                self._dialled = family, address
+                return connection
+        raise failure
+
+    def _direct(self, redirect: wire.Redirect) -> socket.socket:
+        """Tries the Unix socket, which may be on another machine, and then the TCP port."""
+        targets: list[tuple[int, Any]] = []
+        if redirect.socket and hasattr(socket, "AF_UNIX"):
+            targets.append((socket.AF_UNIX, redirect.socket))
+        if 0 < redirect.port <= 65_535:
+            family, (host, _, *scope) = self._dialled
+            targets.append((family, (host, redirect.port, *scope)))
+        failure = OSError("the node offered no usable address for a direct connection")
+        for family, address in targets:
+            try:
+                connection = _connect(family, address, _DIRECT_CONNECT_TIMEOUT)
+                _expect_greeting(connection, redirect.greeting)
+            except OSError as error:
+                failure = error
+            else:
+                return connection
+        raise failure
+
+
+def _connect(family: int, address: Any, timeout: float) -> socket.socket:
+    connection = socket.socket(family, socket.SOCK_STREAM)
+    try:
+        connection.settimeout(timeout)
+        connection.connect(address)
+        if family in (socket.AF_INET, socket.AF_INET6):
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            connection.setblocking(False)
-        except OSError:
-            connection.close()
-            if index == len(addresses):
-                raise
-        else:
-            return connection
-    raise OSError(f"{settings.host} has no address")
+    except OSError:
+        connection.close()
+        raise
+    return connection
+
+
+def _expect_greeting(connection: socket.socket, greeting: bytes) -> None:
+    """Reads the greeting. Closes the connection and raises OSError if it is late or differs."""
+    deadline = monotonic() + _GREETING_TIMEOUT
+    try:
+        while greeting:
+            connection.settimeout(max(deadline - monotonic(), 0.001))
+            data = connection.recv(len(greeting))
+            if not data or not greeting.startswith(data):
+                raise OSError("the listener did not send the node's greeting")
+            greeting = greeting[len(data) :]
+    except OSError:
+        connection.close()
+        raise
 
 
 def reason_of(error: OSError, settings: Settings) -> str:
-    """One sentence for a person."""
+    """Describes a socket error for an error message."""
     if isinstance(error, ConnectionRefusedError):
         return "connection refused: nothing listens there"
     if isinstance(error, socket.gaierror):

@@ -30,8 +30,8 @@ _FIRST_WINDOW = 65_535
 #: What the other side may send before it hears that this one has read it.
 _WINDOW = 4 << 20
 
-#: Above what a node takes of one value; a bound nevertheless.
-_LARGEST_MESSAGE = 128 << 20
+#: The limit for a received message; it is above the largest value that a node accepts.
+MAX_MESSAGE_BYTES = 128 << 20
 
 #: How headers begin that say ``:status: 200``.
 _STATUS_200 = b"\x88"
@@ -211,8 +211,10 @@ class Stream:
         if status != "200":
             self.end = f"the server is not a MISO node: it responded with HTTP {status}"
         elif self._ends_stream or "grpc-status" in headers:
-            self.end = _reason(headers)
-            self.is_refused = headers.get("grpc-status") in ("7", "16")
+            code = headers.get("grpc-status", "")
+            self.end, self.is_refused = closing_status(
+                int(code) if code.isdecimal() else -1, unquote(headers.get("grpc-message", ""))
+            )
 
     def _reset(self, _flags: int, _stream: int, payload: bytes) -> None:
         self.end = self.end or f"the node ended the stream (error {_number(payload)})"
@@ -253,7 +255,7 @@ class Stream:
         start = 0
         while len(received) - start >= _PREFIX.size:
             compressed, length = _PREFIX.unpack_from(received, start)
-            if compressed or length > _LARGEST_MESSAGE:
+            if compressed or length > MAX_MESSAGE_BYTES:
                 self.end = f"the node sent a compressed or oversized message ({length} bytes)"
                 break
             end = start + _PREFIX.size + length
@@ -320,13 +322,11 @@ def _number(payload: bytes) -> int:
     return number
 
 
-def _reason(headers: dict[str, str]) -> str:
-    """Why the stream ended, from its trailers."""
-    code = headers.get("grpc-status", "")
-    if code == "12":
-        return "the server does not offer sessions; check that it is a MISO node, and upgrade it"
-    message = unquote(headers.get("grpc-message", ""))
-    if message or code == "0":
-        return message or "the node ended the stream"
-    known = code.isdigit() and int(code) < len(_STATUS)
-    return f"the node ended the stream ({_STATUS[int(code)] if known else 'without a status'})"
+def closing_status(code: int, message: str) -> tuple[str, bool]:
+    """Returns why a stream ended with a gRPC status, and whether the node rejects this client."""
+    name = _STATUS[code] if 0 <= code < len(_STATUS) else "without a status"
+    if name == "UNIMPLEMENTED":
+        message = "the server does not offer sessions; check that it is a MISO node, and upgrade it"
+    elif not message:
+        message = "the node ended the stream" + ("" if name == "OK" else f" ({name})")
+    return message, name in ("PERMISSION_DENIED", "UNAUTHENTICATED")

@@ -3,11 +3,14 @@
 A signal handler can raise an exception between any two steps of a caller. Callers therefore share
 only primitives that are implemented in C with the thread (a deque, plain locks, a SimpleQueue), and
 never hold state that the thread depends on. ``threading.Event`` is not such a primitive.
+
+A caller that is alone bypasses the thread; see ``_lease.py``.
 """
 
 from __future__ import annotations
 
 import errno
+import math
 import os
 import selectors
 import socket
@@ -19,18 +22,34 @@ from queue import Empty, SimpleQueue
 from time import monotonic
 from typing import Generic, TypeVar
 
-from . import _process
+from . import _lease, _process
+from ._channel import READ_BYTES, Channel
+from ._core.calls import Call, Told
 from ._durations import LONGEST_TIMEOUT
 from ._engine import CLOSED, Engine, Input
+from ._lease import IN_FLIGHT, NOT_SENT, Lease
 from ._settings import Settings
-from ._sockets import connected_socket, reason_of
+from ._sockets import Dialler, reason_of
 
 T = TypeVar("T")
-_READ = 1 << 16
 _LONGEST_SLEEP = 3600.0
 
 #: The engine closes within a second; this bounds the wait if its thread gets no CPU.
 _CLOSE_TIMEOUT = 3.0
+
+#: The socket is lent after this many consecutive calls that did not overlap with another one.
+_SOLO_CALLS = 2
+
+#: While the socket is lent but unused, the thread checks it for input at this interval.
+_LEASE_CHECK_INTERVAL = 0.05
+
+
+class _Recall:
+    """Asks the thread to take the socket back from a caller."""
+
+
+#: Input for the thread. A socket or an OSError is the result of dialling; None closes the session.
+_Given = Input | _Recall | socket.socket | OSError | None
 
 
 class Answer(Generic[T]):
@@ -136,7 +155,7 @@ class Worker:
         self.handshake: Answer[None] = Answer()
         self._ended: Answer[None] = Answer()
         self._settings = settings
-        self._given: deque[Input | socket.socket | OSError | None] = deque()
+        self._given: deque[_Given] = deque()
         self._is_asleep = False
         self._is_closing = False
         self._has_ended = False
@@ -145,8 +164,12 @@ class Worker:
         self._ringer.setblocking(False)
         self._selector = selectors.DefaultSelector()
         self._selector.register(self._bell, selectors.EVENT_READ)
-        self._socket: socket.socket | None = None
-        self._unsent = memoryview(b"")
+        self._dialler = Dialler(settings)
+        self._channel: Channel | None = None
+        self._selected_events = 0
+        self._lease: Lease | None = None
+        self._solo_calls = 0
+        self._last_call_at = 0.0
         self._thread = threading.Thread(target=self._run, name="miso", daemon=True)
 
     def start(self) -> None:
@@ -159,8 +182,29 @@ class Worker:
     def is_usable(self) -> bool:
         return not self._is_closing and self.pid == os.getpid()
 
-    def hand(self, given: Input | socket.socket | OSError | None) -> None:
-        """Passes input to the thread; None closes the session. Safe in any thread or finalizer."""
+    def call(self, call: Call) -> Told:
+        """Sends a call, and waits for its result or its error."""
+        answer: Answer[Told] = Answer()
+        call.reply = answer
+        lease = self._lease
+        if lease is None or self._given:
+            self.hand(call)
+            return answer.wait()
+        try:
+            outcome = lease.call(call)
+            if outcome is NOT_SENT:
+                self.hand(call)
+            elif outcome is IN_FLIGHT:
+                self.hand(_Recall())
+            else:
+                return outcome  # type: ignore[return-value]
+        except BaseException:
+            self.hand(_Recall())
+            raise
+        return answer.wait()
+
+    def hand(self, given: _Given) -> None:
+        """Passes input to the thread. Safe in any thread or finalizer."""
         try:
             self._given.append(given)
             self._wake()
@@ -202,9 +246,10 @@ class Worker:
         self._is_closing = True
         self._is_asleep = False
         self._selector.close()
-        for each in (self._bell, self._ringer, self._socket):
-            if each is not None:
-                each.close()
+        self._bell.close()
+        self._ringer.close()
+        if self._channel is not None:
+            self._channel.socket.close()
 
     # The methods below run on the worker's thread.
 
@@ -229,79 +274,132 @@ class Worker:
             return
         if engine.dials(now):
             threading.Thread(target=self._dial, name="miso-connect", daemon=True).start()
-        sleep = min(engine.due(now) - now, _LONGEST_SLEEP)
+        due = min(engine.due(now), now + _LONGEST_SLEEP)
+        lease = self._lend(now)
+        if lease is not None:
+            self._sleep_while_lent(lease, due)
+            self._take_back(lease)
+            if self._channel is not None and engine.has_stream:
+                self._channel.read()
+            return
+        if self._channel is not None:
+            writing = selectors.EVENT_WRITE if self._channel.unsent else 0
+            self._select(self._channel, selectors.EVENT_READ | writing)
+        if self._sleep(due - now) and self._channel is not None:
+            self._channel.read()
+            if not self.handshake.is_done and (engine.is_up or engine.is_refused):
+                self.handshake(None)
+
+    def _sleep(self, seconds: float) -> bool:
+        """Waits for input from a caller or for the socket; returns whether the socket is ready."""
         self._is_asleep = True
-        if self._given:
-            sleep = 0
-        ready = self._selector.select(max(sleep, 0))
+        ready = self._selector.select(0 if self._given else max(seconds, 0))
         self._is_asleep = False
+        is_socket_ready = False
         for key, _ in ready:
             if key.fileobj is self._bell:
-                self._bell.recv(_READ)
-            elif self._socket is not None:
-                self._read(self._socket)
+                self._bell.recv(READ_BYTES)
+            else:
+                is_socket_ready = True
+        return is_socket_ready
+
+    def _select(self, channel: Channel, events: int) -> None:
+        """Sets the events of the socket that wake the thread."""
+        if events != self._selected_events:
+            if self._selected_events:
+                self._selector.unregister(channel.socket)
+            if events:
+                self._selector.register(channel.socket, events)
+            self._selected_events = events
+
+    def _lend(self, now: float) -> Lease | None:
+        """Lends the socket if the session is idle, and the recent calls came one at a time."""
+        channel = self._channel
+        if self._solo_calls < _SOLO_CALLS or self._given or channel is None or channel.unsent:
+            return None
+        if now - self._last_call_at > _lease.IDLE_TIMEOUT or not _lease.IS_SUPPORTED:
+            return None
+        position = self.engine.idle_position()
+        if position is None:
+            return None
+        lease = self._lease = Lease(channel.socket, position, now)
+        self._select(channel, 0)
+        return lease
+
+    def _sleep_while_lent(self, lease: Lease, due: float) -> None:
+        """Sleeps while a caller keeps using the lease, and nothing else needs the thread."""
+        while True:
+            last_number = lease.last_number
+            self._sleep(min(due - monotonic(), _LEASE_CHECK_INTERVAL))
+            if self._given or lease.last_number == last_number:
+                return
+            due = math.inf  # the caller's frames replace confirmations and pings
+
+    def _take_back(self, lease: Lease) -> None:
+        """Revokes the lease, and brings the engine up to date with the calls made under it."""
+        engine, channel = self.engine, self._channel
+        assert channel is not None
+        self._lease = None
+        unfinished = lease.revoke()
+        self._last_call_at = lease.used_at or self._last_call_at
+        if unfinished is None:
+            engine.advance(lease.last_number, lease.commit, None, lease.used_at)
+            return
+        exchange = unfinished.exchange
+        exchange.call.deadline = exchange.started + self._settings.call_timeout
+        engine.advance(exchange.number, lease.commit, exchange.call, lease.used_at)
+        channel.unsent = unfinished.unsent
+        if not unfinished.is_intact:
+            engine.broke("a call was interrupted while it used the connection", monotonic())
+        elif unfinished.received:
+            engine.received(unfinished.received, monotonic())
 
     def _take_all(self, now: float) -> None:
-        engine = self.engine
-        while self._given:
-            given = self._given.popleft()
+        engine, inputs = self.engine, self._given
+        calls: list[Call] = []
+        while inputs:
+            given = inputs.popleft()
+            if isinstance(given, Call):
+                calls.append(given)
+                continue
+            self._submit(calls, now)
             if given is None:
                 engine.leave(now)
             elif isinstance(given, socket.socket):
                 engine.connected(now)
-                self._socket = given
-                self._selector.register(given, selectors.EVENT_READ)
+                self._channel = Channel(given, engine, self._settings)
             elif isinstance(given, OSError):
-                engine.broke(reason_of(given, self._settings), now)
-            else:
+                engine.dial_failed(reason_of(given, self._settings), now)
+            elif not isinstance(given, _Recall):
+                self._solo_calls = 0
                 engine.take(given, now)
+        self._submit(calls, now)
 
-    def _read(self, connection: socket.socket) -> None:
-        try:
-            data = connection.recv(_READ)
-        except BlockingIOError:
-            return
-        except OSError as error:
-            self.engine.broke(reason_of(error, self._settings), monotonic())
-            return
-        if data:
-            self.engine.received(data, monotonic())
-            if self.engine.is_up or self.engine.is_refused:
-                self.handshake(None)
-        else:
-            self.engine.broke("the node closed the connection", monotonic())
+    def _submit(self, calls: list[Call], now: float) -> None:
+        """Moves the calls from the list to the engine."""
+        if calls:
+            is_solo = len(calls) == 1 and not self.engine.is_waiting
+            self._solo_calls = self._solo_calls + 1 if is_solo else 0
+            self._last_call_at = now
+            self.engine.submit(calls, now)
+            calls.clear()
 
     def _write(self, now: float) -> None:
-        while self._socket is not None:
+        if self._channel is not None:
+            self._channel.write(now)
             if not self.engine.has_stream:
                 self._hang_up()
-                return
-            if not self._unsent:
-                self._unsent = memoryview(self.engine.output(now))
-                if not self._unsent:
-                    break
-            try:
-                self._unsent = self._unsent[self._socket.send(self._unsent) :]
-            except BlockingIOError:
-                break
-            except OSError as error:
-                self.engine.broke(reason_of(error, self._settings), now)
-        if self._socket is not None:
-            wanted = selectors.EVENT_READ | (selectors.EVENT_WRITE if self._unsent else 0)
-            if self._selector.get_key(self._socket).events != wanted:
-                self._selector.modify(self._socket, wanted)
 
     def _hang_up(self) -> None:
-        if self._socket is not None:
-            self._selector.unregister(self._socket)
-            self._socket.close()
-            self._socket = None
-            self._unsent = memoryview(b"")
+        if self._channel is not None:
+            self._select(self._channel, 0)
+            self._channel.socket.close()
+            self._channel = None
 
     def _dial(self) -> None:
         """Runs on its own thread, because a DNS lookup cannot be interrupted."""
         try:
-            result: socket.socket | OSError = connected_socket(self._settings)
+            result: socket.socket | OSError = self._dialler.dial(self.engine.redirect)
         except OSError as error:
             result = error
         self.hand(result)
@@ -322,5 +420,5 @@ class Worker:
                 given = self._given.popleft()
                 if isinstance(given, socket.socket):
                     given.close()
-                elif given is not None and not isinstance(given, OSError):
+                elif given is not None and not isinstance(given, (OSError, _Recall)):
                     self.engine.take(given, monotonic())

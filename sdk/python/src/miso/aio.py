@@ -517,7 +517,7 @@ class StatefulObject(_Named):
         asks = lasting.all_ends(self._object_id, await self.list())
         return lasting.latest(await self._way.ask_all(asks))
 
-    async def _expire(self, end: wire.Expire) -> int:
+    async def _expire(self, end: bytes) -> int:
         asks = lasting.all_over(self._object_id, await self.list(), end)
         return sum(await self._way.ask_all(asks))
 
@@ -614,7 +614,12 @@ class _Direct:
         self.session = session
 
     async def ask(self, ask: Ask[T]) -> T:
-        return ask.answer(await self.session.connection().ask(ask))
+        connection = self.session.connection()
+        future = connection.send(ask)
+        try:
+            return ask.answer(await future)
+        finally:
+            connection.pending.discard(future)
 
     async def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         return await asyncio.gather(*map(self.ask, asks))

@@ -23,7 +23,6 @@ from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_obje
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
-from ._wire import session_pb2 as wire
 from ._worker import Answer, ThreadedSession, Wakeup, Worker
 from .batches import BatchCrdts
 from .elements import ANY, Elements, ElementType, element_type
@@ -671,7 +670,7 @@ class StatefulObject(_Named):
         """
         return lasting.latest(self._way.ask_all(lasting.all_ends(self._object_id, self.list())))
 
-    def _expire(self, end: wire.Expire) -> int:
+    def _expire(self, end: bytes) -> int:
         return sum(self._way.ask_all(lasting.all_over(self._object_id, self.list(), end)))
 
     def sync(self, timeout: Duration = 5.0) -> SyncResult:
@@ -775,10 +774,7 @@ class _Direct:
         self.session = session
 
     def ask(self, ask: Ask[T]) -> T:
-        answer: Answer[Any] = Answer()
-        ask.reply = answer
-        self.session.worker().hand(ask)
-        return ask.answer(answer.wait())
+        return ask.answer(self.session.worker().call(ask))
 
     def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         """Without waiting for one answer before the next is asked for."""

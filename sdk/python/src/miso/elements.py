@@ -11,6 +11,7 @@ from enum import Enum, Flag
 from functools import cache
 from typing import Any, Generic, TypeVar, Union
 
+from ._core.encoding import VARINTS
 from ._readonly import ReadOnlyList
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, WrongType
@@ -350,6 +351,14 @@ def _dataclass(of: Any) -> tuple[_Converter, _Converter]:
 def encode(value: Plain) -> wire.Value:
     """Returns the wire form of an element."""
     return _encode(value, "value", 0)
+
+
+def serialize(value: Plain) -> bytes:
+    """Returns the wire form of an element as bytes."""
+    if value.__class__ is str and value.isascii():
+        text: bytes = value.encode()
+        return b"\x22" + VARINTS[len(text)] + text
+    return _encode(value, "value", 0).SerializeToString()
 
 
 def _encode(value: Plain, path: str, depth: int) -> wire.Value:

@@ -14,12 +14,16 @@ Crdt = tuple[str, str, wire.CrdtType]
 #: The value of a counter after an addition, another result that is no refusal, or an error.
 Told = int | wire.Result | MisoError
 
+#: Receives the delivery report of a write.
+Report = Callable[["wire.Delivered | MisoError"], object]
+
 
 class Call:
     """An operation on one CRDT."""
 
     __slots__ = (
         "amount",
+        "arrival",
         "changes",
         "crdt",
         "deadline",
@@ -27,32 +31,38 @@ class Call:
         "parts",
         "reply",
         "report",
+        "report_timeout",
+        "slot",
     )
 
+    #: Set when the call is submitted.
+    deadline: float
+    #: Set when a sequence sends the call.
+    slot: int
+    #: Orders the calls of different lanes; set when the call is added to its lane.
+    arrival: int
+    #: How long the node waits for its peers, in seconds; set together with ``report``.
+    report_timeout: float
+
     def __init__(
-        self,
-        crdt: Crdt,
-        amount: int = 0,
-        operation: wire.Operation | None = None,
-        changes: bool = True,
+        self, crdt: Crdt, amount: int = 0, operation: bytes | None = None, changes: bool = True
     ) -> None:
         self.crdt = crdt
-        #: To add to a counter, where there is no operation.
+        #: The amount to add to a counter, if there is no operation.
         self.amount = amount
+        #: An encoded Operation.
         self.operation = operation
-        #: What only reads may be asked again, whatever became of it.
+        #: False for a read, which can be repeated in a new session.
         self.changes = changes
-        self.deadline = 0.0
-        #: Who waits; None once they were told something.
+        #: Receives the result; None once it has been called.
         self.reply: Callable[[Told], object] | None = None
-        #: Who waits for the report of its delivery.
-        self.report: Callable[[wire.Delivered | MisoError], object] | None = None
-        #: What came of an answer that comes in parts.
+        self.report: Report | None = None
+        #: The parts of a large result that have arrived so far.
         self.parts: list[wire.Result] | None = None
 
     def size(self) -> int:
-        """Encoded, as an operation of a group; at most."""
-        return 13 if self.operation is None else self.operation.ByteSize() + 8
+        """Returns the maximum encoded size within a group."""
+        return 13 if self.operation is None else len(self.operation) + 8
 
     def end(self, told: Told) -> None:
         reply, self.reply = self.reply, None

@@ -1,31 +1,20 @@
-"""The operations of a session: which CRDT sends next, what fits a frame, whose answer has come."""
+"""Numbers the operations of a session per CRDT, for nodes that do not set ``Welcome.sequence``."""
 
 from __future__ import annotations
 
 from collections import OrderedDict, deque
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
 
 from .._wire import session_pb2 as wire
 from ..errors import MisoError
-from .calls import Call, Crdt
-from .rules import FATES, Endings, Event, Fate, ProtocolFault, refused
+from .calls import Call, Crdt, Report
+from .rules import FATES, FRAME_BYTES, Endings, Event, Fate, ProtocolFault, Window, refused
 
-#: Of a frame around what it carries, at most.
-FRAME_BYTES = 64
 _GROUP_BYTES = 48
 _REFERENCE_BYTES = 24
 _CONFIRMATION_BYTES = 24
 _PACKED_BYTES = 10
-
-Report = Callable[["wire.Delivered | MisoError"], object]
-
-
-class Window:
-    """How many operations may still be sent without an answer."""
-
-    def __init__(self) -> None:
-        self.free = 0
 
 
 class Lane:
@@ -98,7 +87,7 @@ class Lane:
                 if call.operation is None:
                     group.operations.add(add=call.amount)
                 else:
-                    group.operations.append(call.operation)
+                    group.operations.add().MergeFromString(call.operation)
         fresh = max(0, self.under_way + count - len(self.sent))
         for _ in range(fresh):
             self.sent.append(self.fresh.popleft())
@@ -115,8 +104,8 @@ class Lane:
         self.under_way -= 1
         self.head += 1
         report = call.report
-        if report is not None and is_applied and call.operation is not None:
-            until = patience + call.operation.delivery.timeout_ms / 1000
+        if report is not None and is_applied:
+            until = patience + call.report_timeout
             self.reports[self.head - 1] = report, until
             call.report = None
         return call
@@ -216,6 +205,7 @@ class Lanes:
         self._is_time_to_confirm = False
         #: How many operations were never sent, or have to be asked anew.
         self.unsent = 0
+        self._arrivals = 0
 
     @property
     def is_busy(self) -> bool:
@@ -226,14 +216,26 @@ class Lanes:
     def has_to_confirm(self) -> bool:
         return bool(self._to_confirm)
 
-    def add(self, call: Call) -> None:
-        lane = self._lanes.get(call.crdt)
-        if lane is None:
-            lane = self._lanes[call.crdt] = Lane(call.crdt, self._forgotten)
-        lane.fresh.append(call)
-        self.unsent += 1
-        self._busy[lane] = None
-        self._mark_ready(lane)
+    def add(self, calls: Iterable[Call]) -> None:
+        for call in calls:
+            lane = self._lanes.get(call.crdt)
+            if lane is None:
+                lane = self._lanes[call.crdt] = Lane(call.crdt, self._forgotten)
+            call.arrival = self._arrivals = self._arrivals + 1
+            lane.fresh.append(call)
+            self.unsent += 1
+            self._busy[lane] = None
+            self._mark_ready(lane)
+
+    def take_unsent(self) -> list[Call]:
+        """Removes the calls that have no number, and returns them in order."""
+        calls: list[Call] = []
+        for lane in list(self._busy):
+            calls += lane.fresh
+            lane.fresh.clear()
+            self._settle(lane)
+        self.unsent = 0
+        return sorted(calls, key=lambda call: call.arrival)
 
     def _forget(self, lane: Lane) -> None:
         """A function may use any number of CRDTs, one after the other."""
@@ -241,9 +243,9 @@ class Lanes:
             self._lanes.pop(lane.crdt, None)
             self._forgotten = max(self._forgotten, lane.head - 1)
 
-    def begin(self, references: int) -> None:
+    def begin(self, limits: wire.Limits) -> None:
         """A new stream, on which everything without an answer is sent."""
-        self._references.clear(references)
+        self._references.clear(limits.references)
         for lane in self._busy:
             self._mark_ready(lane)
 
@@ -273,7 +275,7 @@ class Lanes:
             for call in lane.fresh:
                 call.deadline = deadline
 
-    def next_frame(self, frame_bytes: int) -> wire.ClientFrame | None:
+    def next_frame(self, frame_bytes: int) -> bytes | None:
         if not self._ready and not self._is_time_to_confirm:
             return None
         frame = wire.ClientFrame()
@@ -299,7 +301,7 @@ class Lanes:
         if self._is_time_to_confirm:
             self._confirm(operations, room)
         if operations.groups or operations.references or operations.confirmations:
-            return frame
+            return frame.SerializeToString()
         return None
 
     def _place(self, lane: Lane, operations: wire.Operations, room: int) -> int:
@@ -346,7 +348,11 @@ class Lanes:
                 room -= _CONFIRMATION_BYTES
         self._is_time_to_confirm = bool(self._to_confirm)
 
-    def results(self, told: wire.GroupResults, now: float) -> None:
+    def results(self, groups: Iterable[wire.GroupResults], now: float) -> None:
+        for group in groups:
+            self._group_results(group, now)
+
+    def _group_results(self, told: wire.GroupResults, now: float) -> None:
         lane = self._references.lane(told.crdt)
         counts, results = told.counts, told.results
         if told.first != lane.head or bool(counts) == bool(results):
@@ -404,14 +410,6 @@ class Lanes:
                 if until <= now:
                     del lane.reports[number]
                     report(self._endings.not_reported())
-            self._settle(lane)
-
-    def drop_unsent(self, unsent: Callable[[], MisoError]) -> None:
-        """Ends all that was never sent."""
-        for lane in list(self._busy):
-            while lane.fresh:
-                self.unsent -= 1
-                lane.fresh.popleft().fail(unsent())
             self._settle(lane)
 
     def _mark_ready(self, lane: Lane) -> None:

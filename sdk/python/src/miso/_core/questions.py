@@ -9,8 +9,7 @@ from collections.abc import Callable
 from .._wire import session_pb2 as wire
 from ..errors import MisoError
 from .calls import Question
-from .lanes import FRAME_BYTES, Window
-from .rules import FATES, Endings, Event, Fate, ProtocolFault, refused
+from .rules import FATES, FRAME_BYTES, Endings, Event, Fate, ProtocolFault, Window, refused
 
 
 class Questions:

@@ -19,6 +19,16 @@ from ..errors import (
     WrongType,
 )
 
+#: The maximum size of a frame without its operations or its request.
+FRAME_BYTES = 64
+
+
+class Window:
+    """How many more operations may be in flight."""
+
+    def __init__(self) -> None:
+        self.free = 0
+
 
 class ProtocolFault(Exception):
     """The node, or this SDK, does what the protocol has no place for: the stream is ended."""

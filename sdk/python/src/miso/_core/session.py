@@ -4,19 +4,29 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
+from typing import NamedTuple
 
 from .._settings import Settings
 from .._wire import session_pb2 as wire
 from .calls import Call, Question
-from .lanes import Lanes, Window
+from .lanes import Lanes
 from .questions import Questions
-from .rules import Endings, Link, ProtocolFault
+from .rules import Endings, Link, ProtocolFault, Window
+from .sequence import Sequence
 from .watches import Watches, Watching
 
 PROTOCOL_VERSION = 1
 
 #: How deep messages for this side may be nested: a value in nested maps needs up to 130 levels.
 MESSAGE_DEPTH = 256
+
+
+class Position(NamedTuple):
+    """The state that is needed to continue the sequence of an idle session."""
+
+    last_number: int
+    commit: int
+    frame_bytes: int
 
 
 class Session:
@@ -32,7 +42,7 @@ class Session:
         self.endings = endings = Endings(settings.address)
         self._link = Link(settings.while_away, settings.waiting, endings)
         self._window = Window()
-        self._lanes = Lanes(self._window, endings, settings.call_timeout)
+        self._operations: Sequence | Lanes = Sequence(self._window, endings, settings.call_timeout)
         self._questions = Questions(self._window, endings)
         self._watches = Watches(endings)
         self._token = b""
@@ -50,7 +60,7 @@ class Session:
             "results": self._results,
             "response": lambda frame, _: self._questions.response(frame.response),
             "changes": lambda frame, _: self._watches.changes(frame.changes),
-            "delivered": lambda frame, _: self._lanes.delivered(frame.delivered),
+            "delivered": lambda frame, _: self._operations.delivered(frame.delivered),
             "moving": self._moving,
         }
 
@@ -66,17 +76,19 @@ class Session:
     @property
     def is_busy(self) -> bool:
         """Whether the time matters: then :meth:`tick` has to be called now and then."""
-        return self._lanes.is_busy or self._lanes.has_to_confirm or self._questions.is_busy
+        return (
+            self._operations.is_busy or self._operations.has_to_confirm or self._questions.is_busy
+        )
 
     @property
     def is_waiting(self) -> bool:
         """Whether somebody waits for the node."""
-        return self._lanes.is_busy or self._questions.is_busy
+        return self._operations.is_busy or self._questions.is_busy
 
     @property
     def waiting(self) -> int:
         """How many operations have yet to be sent."""
-        return self._lanes.unsent + self._questions.waiting
+        return self._operations.unsent + self._questions.waiting
 
     @property
     def is_stream_done(self) -> bool:
@@ -85,14 +97,21 @@ class Session:
 
     # What callers want.
 
-    def submit(self, call: Call, now: float) -> None:
-        refusal = self._link.refusal(self.waiting)
-        if refusal is not None:
-            call.fail(refusal)
+    def submit(self, calls: list[Call], now: float) -> None:
+        deadline = now + self._patience()
+        for call in calls:
+            call.deadline = deadline
+        if self._link.is_up and self.waiting + len(calls) <= self._settings.waiting:
+            self._questions.registers()
+            self._operations.add(calls)
             return
-        call.deadline = now + self._patience()
-        self._questions.registers()
-        self._lanes.add(call)
+        for call in calls:
+            refusal = self._link.refusal(self.waiting)
+            if refusal is None:
+                self._questions.registers()
+                self._operations.add((call,))
+            else:
+                call.fail(refusal)
 
     def ask(self, question: Question, now: float) -> None:
         refusal = self._link.refusal(self.waiting)
@@ -116,10 +135,31 @@ class Session:
         self._is_leaving = True
         self._leaves_at_once |= at_once
 
+    def idle_position(self) -> Position | None:
+        """Returns the position if the session has a sequence and expects nothing from the node."""
+        sequence = self._operations
+        if not isinstance(sequence, Sequence) or not self.is_up or self.is_waiting:
+            return None
+        if self._is_leaving or self._is_moving or not self._watches.is_empty:
+            return None
+        return Position(sequence.last_number, self._commit, self._limits.frame_bytes)
+
+    def advance(self, last_number: int, commit: int, in_flight: Call | None) -> None:
+        """Accounts for the calls that were sent from :meth:`idle_position` on."""
+        sequence = self._operations
+        assert isinstance(sequence, Sequence)
+        if last_number > sequence.last_number:
+            self._questions.registers()
+            sequence.skip_to(last_number, in_flight)
+            self._committed(commit)
+
     # What streams bring.
 
-    def hello(self) -> wire.ClientFrame:
-        """The first frame of a stream."""
+    def hello(self, dialled_port: int = 0) -> wire.ClientFrame:
+        """Returns the first frame of a stream.
+
+        :param dialled_port: the gRPC port, if the client accepts a redirect
+        """
         return wire.ClientFrame(
             hello=wire.Hello(
                 protocol_version=PROTOCOL_VERSION,
@@ -133,6 +173,8 @@ class Session:
                 moving=True,
                 differences=True,
                 map_differences=True,
+                sequence=True,
+                dialled_port=dialled_port,
                 restore_mode=f"RESTORE_MODE_{self._settings.restore_mode.upper() or 'UNSPECIFIED'}",
             )
         )
@@ -148,10 +190,16 @@ class Session:
             and :meth:`faulted` be told
         """
         kind = frame.WhichOneof("frame")
-        if kind is None or (kind == "welcome") == self.is_up:
+        if kind not in self._handlers or (kind == "welcome") == self._link.is_up:
             raise ProtocolFault(f"unexpected frame: {kind or 'unknown type'}")
         self._handlers[kind](frame, now)
-        self._commit = frame.commit or self._commit
+        self._committed(frame.commit)
+
+    def _committed(self, commit: int) -> None:
+        if commit:
+            self._commit = commit
+            if isinstance(self._operations, Sequence):
+                self._operations.needs_confirmations = True
 
     def lost(self, reason: str, now: float) -> None:
         """The stream is over, or no stream came about."""
@@ -161,7 +209,7 @@ class Session:
         was_up = self.is_up
         self._link.lost(reason, now)
         if was_up:
-            self._lanes.lost()
+            self._operations.lost()
             self._questions.lost()
             self._watches.lost()
             if not self._settings.resume:
@@ -177,9 +225,9 @@ class Session:
         self._drop_hopeless()
 
     def tick(self, now: float) -> None:
-        self._lanes.expire(now, self._link.unsent)
+        self._operations.expire(now, self._link.unsent)
         self._questions.expire(now, self._link.unsent)
-        self._lanes.time_to_confirm()
+        self._operations.time_to_confirm()
 
     def end(self, reason: str, now: float) -> None:
         """Ends everything that has no answer yet, without a word to the node."""
@@ -192,48 +240,63 @@ class Session:
 
     # What streams take.
 
-    def next_frame(self) -> wire.ClientFrame | None:
-        """The next frame to send; None where there is none, or none may be sent."""
-        if not self.is_up or self.is_stream_done:
+    def next_frame(self) -> bytes | None:
+        """Returns the next encoded frame, or None if there is none or none may be sent."""
+        if not self._link.is_up or self.has_left or self._is_moving:
             return None
-        # In turns, so that neither takes the whole window for ever.
-        self._is_turn_of_questions = not self._is_turn_of_questions
-        first, second = self._next_operations, self._next_question
-        if self._is_turn_of_questions:
-            first, second = second, first
-        frame = first() or second()
-        if frame is None:
+        operations, frame_bytes = self._operations, self._limits.frame_bytes
+        if self._questions.waiting:
+            # Requests and operations alternate, so that neither takes the whole window.
+            self._is_turn_of_questions = not self._is_turn_of_questions
+            is_resending = isinstance(operations, Sequence) and operations.is_resending
+            if self._is_turn_of_questions and not is_resending:
+                frame = self._next_question() or operations.next_frame(frame_bytes)
+            else:
+                frame = operations.next_frame(frame_bytes) or self._next_question()
+        else:
+            frame = operations.next_frame(frame_bytes)
+        return frame or self._next_control_frame()
+
+    def _next_question(self) -> bytes | None:
+        frame = self._questions.next_frame(self._limits.unanswered, self._limits.frame_bytes)
+        return None if frame is None else frame.SerializeToString()
+
+    def _next_control_frame(self) -> bytes | None:
+        frame = None
+        if not self._watches.is_empty:
             frame = self._watches.next_frame(self._limits.watches, self._limits.frame_bytes)
         if frame is None and self._is_leaving and (self._leaves_at_once or not self.is_waiting):
             self.has_left = True
             frame = wire.ClientFrame(farewell=wire.Farewell())
-        return frame
-
-    def _next_operations(self) -> wire.ClientFrame | None:
-        return self._lanes.next_frame(self._limits.frame_bytes)
-
-    def _next_question(self) -> wire.ClientFrame | None:
-        return self._questions.next_frame(self._limits.unanswered, self._limits.frame_bytes)
+        return None if frame is None else frame.SerializeToString()
 
     def _welcome(self, frame: wire.ServerFrame, now: float) -> None:
         welcome = frame.welcome
         limits = welcome.limits
         if not welcome.token or (welcome.resumed and not self._token):
             raise ProtocolFault("the handshake names no valid session")
-        if not (limits.unanswered and limits.frame_bytes and limits.references):
+        if not (
+            limits.unanswered and limits.frame_bytes and (welcome.sequence or limits.references)
+        ):
             raise ProtocolFault(f"the handshake contains a limit of 0: {limits}")
         if not welcome.resumed:
             self._restart("the node restarted, or the session expired")
+        if welcome.sequence != isinstance(self._operations, Sequence):
+            if welcome.resumed:
+                raise ProtocolFault("the node changed the numbering of a resumed session")
+            numbering = Sequence if welcome.sequence else Lanes
+            unsent = self._operations.take_unsent()
+            self._operations = numbering(self._window, self.endings, self._settings.call_timeout)
+            self._operations.add(unsent)
         self._token = welcome.token
         self._limits = limits
         self._link.hears("welcomed")
         self._window.free = min(limits.unanswered, self._settings.unanswered)
-        self._lanes.begin(limits.references)
+        self._operations.begin(limits)
         self._new_deadlines(now)
 
     def _results(self, frame: wire.ServerFrame, now: float) -> None:
-        for group in frame.results.groups:
-            self._lanes.results(group, now)
+        self._operations.results(frame.results.groups, now)
 
     def _moving(self, _frame: wire.ServerFrame, _now: float) -> None:
         self._is_moving = True
@@ -241,11 +304,11 @@ class Session:
     def _restart(self, reason: str) -> None:
         self._token = b""
         self._commit = 0
-        self._lanes.restart(reason)
+        self._operations.restart(reason)
         self._questions.restart(reason)
 
     def _new_deadlines(self, now: float) -> None:
-        self._lanes.new_deadline(now + self._patience())
+        self._operations.new_deadline(now + self._patience())
         away = math.inf if self.is_up else self._patience_while_away()
         self._questions.new_deadline(now, away)
 
@@ -264,5 +327,6 @@ class Session:
             self._drop_unsent()
 
     def _drop_unsent(self) -> None:
-        self._lanes.drop_unsent(self._link.unsent)
+        for call in self._operations.take_unsent():
+            call.fail(self._link.unsent())
         self._questions.drop_unsent(self._link.unsent)

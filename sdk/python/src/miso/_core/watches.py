@@ -8,9 +8,8 @@ from typing import Protocol
 from .._wire import session_pb2 as wire
 from ..errors import MisoError
 from .differences import Differences
-from .lanes import FRAME_BYTES
 from .parts import joined
-from .rules import Endings, refused
+from .rules import FRAME_BYTES, Endings, refused
 
 
 class Watcher(Protocol):
@@ -108,6 +107,10 @@ class Watches:
         self._to_end: deque[int] = deque()
         #: How many the node has.
         self._sent = 0
+
+    @property
+    def is_empty(self) -> bool:
+        return not self._by_number and not self._to_end
 
     def add(self, watching: Watching) -> None:
         self._by_number[watching.watch.watch] = watching
