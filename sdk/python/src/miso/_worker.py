@@ -17,6 +17,7 @@ import socket
 import threading
 import weakref
 from collections import deque
+from collections.abc import Iterator
 from contextlib import suppress
 from queue import Empty, SimpleQueue
 from time import monotonic
@@ -42,6 +43,8 @@ _SOLO_CALLS = 2
 
 #: While the socket is lent but unused, the thread checks it for input at this interval.
 _LEASE_CHECK_INTERVAL = 0.05
+
+_NO_PERMIT: Iterator[bytes] = iter(())
 
 
 class _Recall:
@@ -156,7 +159,8 @@ class Worker:
         self._ended: Answer[None] = Answer()
         self._settings = settings
         self._given: deque[_Given] = deque()
-        self._is_asleep = False
+        #: While the thread sleeps, yields the one byte that wakes it.
+        self._wake_permit = _NO_PERMIT
         self._is_closing = False
         self._has_ended = False
         self._bell, self._ringer = socket.socketpair()
@@ -215,15 +219,14 @@ class Worker:
             self._refuse_all()
 
     def _wake(self) -> None:
-        # Only the thread clears the flag: a caller could be interrupted before it rings.
-        if self._is_asleep:
-            try:
-                self._ringer.send(b"\0")
-            except OSError as error:
-                # The thread has been woken already, or has ended. Other errors are not ours to
-                # hide: a signal handler may raise TimeoutError, which is an OSError.
-                if error.errno not in (errno.EAGAIN, errno.EBADF, errno.EPIPE):
-                    raise
+        try:
+            # One call into C takes the permit and uses it, so no signal handler can run in between.
+            list(map(self._ringer.send, self._wake_permit))
+        except OSError as error:
+            # The thread has been woken already, or has ended. Other errors are not ours to hide: a
+            # signal handler may raise TimeoutError, which is an OSError.
+            if error.errno not in (errno.EAGAIN, errno.EBADF, errno.EPIPE):
+                raise
 
     def unwatch(self, number: int) -> None:
         if self.is_usable():
@@ -244,7 +247,7 @@ class Worker:
 
     def abandon(self) -> None:
         self._is_closing = True
-        self._is_asleep = False
+        self._wake_permit = _NO_PERMIT
         self._selector.close()
         self._bell.close()
         self._ringer.close()
@@ -292,9 +295,9 @@ class Worker:
 
     def _sleep(self, seconds: float) -> bool:
         """Waits for input from a caller or for the socket; returns whether the socket is ready."""
-        self._is_asleep = True
+        self._wake_permit = iter((b"\0",))
         ready = self._selector.select(0 if self._given else max(seconds, 0))
-        self._is_asleep = False
+        self._wake_permit = _NO_PERMIT
         is_socket_ready = False
         for key, _ in ready:
             if key.fileobj is self._bell:

@@ -418,7 +418,7 @@ class _Named(Crdts[str]):
         self._object_id = object_id
 
     def _at(self, key: str, kind: Kind) -> Place:
-        return Place.of(self._object_id, key, kind)
+        return Place((self._object_id, named("name", key), kind.type), kind)
 
     def bounded_counter(self, key: str) -> BoundedCounter:
         return BoundedCounter(self._way, self._at(key, places.BOUNDED_COUNTER))
