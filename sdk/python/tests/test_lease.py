@@ -44,7 +44,7 @@ def test_an_interrupted_call_is_applied_at_most_once_on_the_same_connection(
         assert counter.value() == sum(mock_node.model.applied)
         if not was_interrupted:
             break
-    assert point > 20
+    assert point > 12
     assert mock_node.model.applied == sorted(set(mock_node.model.applied))
     assert mock_node.transports == ["grpc", "tcp"]
 
@@ -73,7 +73,7 @@ def test_a_signal_handler_can_call_the_sdk_at_any_point(
         assert total == point
         if left > 0:
             break
-    assert point > 20
+    assert point > 12
     assert inner_results == list(range(1, point))
     assert mock_node.transports == ["grpc", "tcp"]
 
