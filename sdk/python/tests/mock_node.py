@@ -15,7 +15,7 @@ from model import NodeModel
 
 from miso._wire import session_pb2 as wire
 
-GREETING = b"greeting of the node"
+GREETING = b"MISO greeting of the node"
 TICKET = b"ticket"
 
 

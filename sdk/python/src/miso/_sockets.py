@@ -49,6 +49,9 @@ class Dialler:
 
     def _direct(self, redirect: wire.Redirect) -> socket.socket:
         """Tries the Unix socket, which may be on another machine, and then the TCP port."""
+        if not redirect.greeting.startswith(b"MISO"):
+            # Otherwise a redirect could make this client write to a program that is not a node.
+            raise OSError("the redirect has an invalid greeting")
         targets: list[tuple[int, Any]] = []
         if redirect.socket and hasattr(socket, "AF_UNIX"):
             targets.append((socket.AF_UNIX, redirect.socket))
