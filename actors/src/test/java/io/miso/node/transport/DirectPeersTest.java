@@ -1,0 +1,95 @@
+package io.miso.node.transport;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.stream.Materializer;
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.Hello;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.session.v1.Redirect;
+import io.miso.node.MisoNode;
+import io.miso.node.TestNodes;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.replication.stream.PeerStream;
+import io.miso.node.replication.stream.StreamHandler;
+import io.miso.node.settings.LimitCounts;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.socket.DirectServer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** A transport dials a real node, which answers its Hello with a Goodbye, because the cluster names differ. */
+final class DirectPeersTest {
+
+  private static final NodeSettings SETTINGS = TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]");
+  private static final MisoNode NODE = MisoNode.start(SETTINGS);
+  private static final DirectServer DIALLER = new DirectServer(SETTINGS, 1, 10, NodeClock.system(), () -> true);
+  private static final Seed ADDRESS = new Seed("127.0.0.1", NODE.port());
+
+  private final DirectPeers direct =
+      new DirectPeers(DIALLER, SETTINGS.replication(), NodeClock.system(), new LimitCounts());
+  private final Recorder events = new Recorder();
+
+  @AfterAll
+  static void stop() {
+    DIALLER.close();
+    NODE.close();
+  }
+
+  @Test
+  void stream_movesToADirectConnection_andEndsInOrder() throws Exception {
+    PeerStream stream = dial();
+
+    assertThat(events.first.get(20, SECONDS).getGoodbye().getReason()).isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
+    assertThat(stream.hasOwnThread()).isTrue();
+    assertThat(events.closed.get(20, SECONDS)).isEmpty();
+  }
+
+  @Test
+  void afterAFailedRedirect_theNextStreamStaysOnGrpc() throws Exception {
+    assertThat(direct.follow(ADDRESS, Redirect.getDefaultInstance(), opened -> events)).isFalse();
+
+    PeerStream stream = dial();
+
+    assertThat(events.first.get(20, SECONDS).getGoodbye().getReason()).isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
+    assertThat(stream.hasOwnThread()).isFalse();
+  }
+
+  private PeerStream dial() {
+    GrpcPeerTransport transport = new GrpcPeerTransport(Materializer.matFromSystem(NODE.system()), SETTINGS);
+    transport.use(direct);
+    transport.bound(1);
+    Hello.Builder hello = Hello.newBuilder()
+        .setProtocolVersion(1)
+        .setCluster("another")
+        .setNodeId(TestNodes.id(7).toBytes())
+        .setIncarnation(1)
+        .setName("dialler")
+        .setHost("127.0.0.1")
+        .setPort(1)
+        .setMaxFrameBytes(1 << 20);
+    return transport.dial(ADDRESS, own -> PeerFrame.newBuilder().setHello(hello).build(), events);
+  }
+
+  private static final class Recorder implements StreamHandler {
+    private final CompletableFuture<PeerFrame> first = new CompletableFuture<>();
+    private final CompletableFuture<Optional<Throwable>> closed = new CompletableFuture<>();
+
+    @Override
+    public CompletionStage<?> onFrame(PeerFrame frame) {
+      first.complete(frame);
+      return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public void onClosed(@Nullable Throwable cause) {
+      closed.complete(Optional.ofNullable(cause));
+    }
+  }
+}
