@@ -4,7 +4,7 @@ import { WrongType } from "./errors";
 import type { CrdtType, Expire, Field, Read, Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
 import { absent, requireDone } from "./reading";
-import { type CrdtRef, crdtRef, typeName } from "./types";
+import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
 import { ContentLens, type ContentReader, type Lens, ValueLens, type Watch } from "./watch";
 import { type Doing, type Reader, type Way, operationOf } from "./way";
@@ -21,7 +21,7 @@ export class Place {
   ) {}
 
   static of(way: Way, objectId: string, name: string, type: CrdtType): Place {
-    return new Place(way, crdtRef(objectId, name, type), []);
+    return new Place(way, { objectId, name, type }, []);
   }
 
   /** A value under a key of the map that is here. */

@@ -52,10 +52,8 @@ export interface CrdtRef {
   readonly objectId: string;
   readonly name: string;
   readonly type: CrdtType;
-  /** What tells it from all others. */
-  readonly key: string;
 }
 
-export function crdtRef(objectId: string, name: string, type: CrdtType): CrdtRef {
-  return { objectId, name, type, key: `${type}/${objectId.length}/${objectId}${name}` };
+export function isSameCrdt(one: CrdtRef, other: CrdtRef): boolean {
+  return one === other || (one.name === other.name && one.objectId === other.objectId && one.type === other.type);
 }

@@ -1,7 +1,8 @@
 import type { MisoError } from "./errors";
-import { type Delivered, Operation, type Result, type Watch as WatchRequest } from "./generated/miso/session/v1/session";
+import type { Delivered, Operation, Result, Watch as WatchRequest } from "./generated/miso/session/v1/session";
 import { type Asked, Call, type Reply } from "./session/call";
 import type { Endings } from "./session/endings";
+import { encodeOperation } from "./session/frames";
 import type { Session } from "./session/session";
 import type { CrdtRef } from "./types";
 import { type Lens, Watch } from "./watch";
@@ -76,7 +77,7 @@ export class Direct implements Way {
       this.session.requireOpen();
       const asked: Asked =
         typeof doing === "object"
-          ? { encoded: Operation.encode(operationOf(doing)).finish(), changes: changes(doing) }
+          ? { encoded: encodeOperation(operationOf(doing)), changes: changes(doing) }
           : { amount: doing, changes: true };
       this.session.submit(new Call(crdt, asked, new Answer(this.endings, asked.changes, read, resolve, reject)));
     });
@@ -107,7 +108,7 @@ export class Direct implements Way {
     });
     const answer = new Promise<T>((resolve, reject) => {
       this.session.requireOpen();
-      const asked: Asked = { encoded: Operation.encode(operation).finish(), changes: true, deliveryMs: timeoutMs };
+      const asked: Asked = { encoded: encodeOperation(operation), changes: true, deliveryMs: timeoutMs };
       const waiting = new Answer(this.endings, true, read, resolve, reject);
       this.session.submit(new Call(crdt, asked, Object.assign(waiting, told)));
     });

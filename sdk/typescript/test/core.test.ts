@@ -14,7 +14,7 @@ import { Endings, ProtocolFault } from "../src/session/endings";
 import type { Patience } from "../src/session/link";
 import { Question } from "../src/session/requests";
 import { type MisoOptions, settingsFrom } from "../src/settings";
-import { TYPES, crdtRef } from "../src/types";
+import { TYPES } from "../src/types";
 
 const LIMITS = { unanswered: 4, frameBytes: 1_000, references: 10, watches: 1, resumeMs: 300_000 };
 const ATTEMPT: Patience = { operations: 3, ms: 5_000, untilRefused: true };
@@ -34,16 +34,24 @@ function coreWith(options: Partial<CoreOptions> = {}): SessionCore {
   return new SessionCore({ ...OPTIONS, ...options }, new Endings("node:1"), () => 0);
 }
 
-const WELCOME: ServerFrame = {
-  commit: 0n,
-  frame: { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits: LIMITS } },
-};
+interface Fixture {
+  readonly welcome: ServerFrame;
+  readonly connected: (options?: Partial<CoreOptions>) => SessionCore;
+}
 
-function connected(options: Partial<CoreOptions> = {}): SessionCore {
-  const core = coreWith(options);
-  core.hello(0);
-  core.received(WELCOME, 0);
-  return core;
+/** Runs a test with both numberings. */
+function testBoth(title: string, body: (fixture: Fixture) => void): void {
+  for (const sequence of [true, false]) {
+    const value = { token: new Uint8Array([1]), resumed: false, node: undefined, limits: LIMITS, sequence };
+    const welcome: ServerFrame = { commit: 0n, frame: { $case: "welcome", value } };
+    const connected = (options: Partial<CoreOptions> = {}): SessionCore => {
+      const core = coreWith(options);
+      core.hello(0);
+      core.received(welcome, 0);
+      return core;
+    };
+    test(`${title} (${sequence ? "sequence" : "lanes"})`, () => body({ welcome, connected }));
+  }
 }
 
 /** What becomes of an operation; empty while it waits. */
@@ -51,7 +59,7 @@ function add(core: SessionCore, now = 0, changes = true): (Result | MisoError)[]
   const outcomes: (Result | MisoError)[] = [];
   const reply = { result: (result: Result) => outcomes.push(result), failed: (error: MisoError) => outcomes.push(error) };
   const asked = changes ? { amount: 1, changes } : { encoded: new Uint8Array([10, 0]), changes };
-  core.submit(new Call(crdtRef("", "n", TYPES.PNCounter), asked, reply), now);
+  core.submit(new Call({ objectId: "", name: "n", type: TYPES.PNCounter }, asked, reply), now);
   return outcomes;
 }
 
@@ -82,7 +90,7 @@ test("the handshake has the restore mode of the options, or else that of the env
   assert.equal(modeOf({ environment, restoreMode: "never" }), RestoreMode.RESTORE_MODE_NEVER);
 });
 
-test("the next stream names the last commit of its session", () => {
+testBoth("the next stream names the last commit of its session", ({ connected, welcome }) => {
   const commitOf = (core: SessionCore): bigint => {
     const { frame } = ClientFrame.decode(core.hello(0));
     return frame?.$case === "hello" ? frame.value.commit : -1n;
@@ -93,7 +101,7 @@ test("the next stream names the last commit of its session", () => {
   core.received(results([{ kind: { $case: "count", value: 1n } }]), 0);
   core.lost("cut", 0);
   assert.equal(commitOf(core), 7n);
-  core.received(WELCOME, 0); // which resumes nothing
+  core.received(welcome, 0); // which resumes nothing
   core.lost("cut", 0);
   assert.equal(commitOf(core), 0n);
 });
@@ -109,7 +117,7 @@ for (const [title, patience, state, expected] of [
   ["never waits where it is to fail", FAIL, "broken", ["Unavailable"]],
   ["waits through failed attempts where it is to wait", BUFFER, "broken, refused", []],
 ] as const) {
-  test(`an operation without a connection ${title}`, () => {
+  testBoth(`an operation without a connection ${title}`, ({ connected }) => {
     const core = state.startsWith("broken") ? connected({ patience }) : coreWith({ patience });
     if (state.startsWith("broken")) {
       core.lost("cut", 0);
@@ -124,7 +132,7 @@ for (const [title, patience, state, expected] of [
   });
 }
 
-test("what waits is bounded, with and without a connection", () => {
+testBoth("what waits is bounded, with and without a connection", ({ connected }) => {
   const away = coreWith();
   const waiting = [1, 2, 3].map(() => add(away));
   assert.deepEqual(names(add(away)), ["Unavailable"]);
@@ -142,7 +150,7 @@ for (const [what, changes, isSent, expected] of [
   ["a read that was sent", false, true, "Unavailable"],
   ["a change that was not", true, false, "Unavailable"],
 ] as const) {
-  test(`after the call timeout ${what} is ${expected}`, () => {
+  testBoth(`after the call timeout ${what} is ${expected}`, ({ connected }) => {
     const core = connected();
     const outcomes = add(core, 0, changes);
     if (isSent) {
@@ -174,7 +182,7 @@ for (const [reason, name] of [
   });
 }
 
-test("calls of one turn leave in one frame, with one group for each counter", () => {
+testBoth("calls of one turn leave in one frame, with one group for each counter", ({ connected }) => {
   const core = connected();
   add(core);
   add(core);
@@ -183,7 +191,7 @@ test("calls of one turn leave in one frame, with one group for each counter", ()
   assert.deepEqual(frame.value.groups.map(({ additions }) => additions), [[1n, 1n]]);
 });
 
-test("a value that comes in parts is put together, and a part moves the deadline", () => {
+testBoth("a value that comes in parts is put together, and a part moves the deadline", ({ connected }) => {
   const core = connected();
   const outcomes = add(core, 0, false);
   sent(core);
@@ -197,7 +205,7 @@ test("a value that comes in parts is put together, and a part moves the deadline
   assert.equal(whole?.kind?.$case === "values" && whole.kind.value.elements.length, 2);
 });
 
-test("a stream that moves takes nothing more, and what waits goes to the next one", () => {
+testBoth("a stream that moves takes nothing more, and what waits goes to the next one", ({ connected, welcome }) => {
   const core = connected();
   core.received({ commit: 0n, frame: { $case: "moving", value: {} } }, 0);
   const outcomes = add(core);
@@ -205,12 +213,12 @@ test("a stream that moves takes nothing more, and what waits goes to the next on
   assert.ok(core.isStreamDone);
   core.lost("the node ended the stream", 0);
   core.hello(0);
-  core.received(WELCOME, 0);
+  core.received(welcome, 0);
   assert.equal(sent(core).length, 1);
   assert.deepEqual(outcomes, []);
 });
 
-test("a node that said it goes on is waited for through failed attempts, for as long as a call may take", () => {
+testBoth("a node that said it goes on is waited for through failed attempts, for as long as a call may take", ({ connected }) => {
   const core = connected();
   core.received({ commit: 0n, frame: { $case: "moving", value: {} } }, 0);
   const outcomes = add(core);
@@ -228,7 +236,7 @@ test("a node that said it goes on is waited for through failed attempts, for as 
   assert.deepEqual(names([...outcomes, ...later]), ["Unavailable", "Unavailable"]);
 });
 
-test("an answer that was not asked for is a fault of the node, after which nothing is repeated", () => {
+testBoth("an answer that was not asked for is a fault of the node, after which nothing is repeated", ({ connected }) => {
   const core = connected();
   const outcomes = add(core);
   sent(core);
@@ -237,17 +245,17 @@ test("an answer that was not asked for is a fault of the node, after which nothi
   assert.deepEqual(names(outcomes), ["Unconfirmed"]);
 });
 
-test("an operation that is larger than a frame is refused alone", () => {
+testBoth("an operation that is larger than a frame is refused alone", ({ connected }) => {
   const core = connected();
   const failed: string[] = [];
   const reply = { result: () => assert.fail("answered"), failed: ({ name }: MisoError) => failed.push(name) };
-  core.submit(new Call(crdtRef("", "n", TYPES.GSet), { encoded: new Uint8Array(1_000), changes: true }, reply), 0);
+  core.submit(new Call({ objectId: "", name: "n", type: TYPES.GSet }, { encoded: new Uint8Array(1_000), changes: true }, reply), 0);
   const other = add(core);
   assert.equal(sent(core).length, 1);
   assert.deepEqual([failed, other], [["LimitExceeded"], []]);
 });
 
-test("pauses between attempts grow to three seconds and begin anew after a welcome", () => {
+testBoth("pauses between attempts grow to three seconds and begin anew after a welcome", ({ welcome }) => {
   const core = coreWith();
   const pauses = Array.from({ length: 10 }, () => {
     core.hello(0);
@@ -257,12 +265,12 @@ test("pauses between attempts grow to three seconds and begin anew after a welco
   assert.deepEqual(pauses.slice(0, 3), [25, 50, 100]);
   assert.equal(pauses.at(-1), 1_500); // half of the longest one, as the dice fell
   core.hello(0);
-  core.received(WELCOME, 0);
+  core.received(welcome, 0);
   core.lost("cut", 0);
   assert.equal(core.nextTick(0), 25);
 });
 
-test("who unregistered stays so in a new session, until the next operation", () => {
+testBoth("who unregistered stays so in a new session, until the next operation", ({ connected, welcome }) => {
   const core = connected();
   core.ask(new Question({ $case: "unregister", value: {} }, true, 1_000, { response: () => {}, failed: () => {} }), 0);
   sent(core);
@@ -270,7 +278,7 @@ test("who unregistered stays so in a new session, until the next operation", () 
   const again = (): string[] => {
     core.lost("cut", 0);
     core.hello(0);
-    core.received(WELCOME, 0);
+    core.received(welcome, 0);
     return sent(core).map((frame) => (frame?.$case === "request" ? frame.value.kind!.$case : frame!.$case));
   };
   assert.deepEqual(again(), ["unregister"]);
@@ -278,7 +286,7 @@ test("who unregistered stays so in a new session, until the next operation", () 
   assert.deepEqual(again(), ["operations"]);
 });
 
-test("a watch tells after a broken connection what is gone, and of two the node takes one", () => {
+testBoth("a watch tells after a broken connection what is gone, and of two the node takes one", ({ connected, welcome }) => {
   const core = connected();
   const told: string[] = [];
   const watcher = {
@@ -304,12 +312,12 @@ test("a watch tells after a broken connection what is gone, and of two the node 
   tell("a", "b");
   core.lost("cut", 0);
   core.hello(0);
-  core.received(WELCOME, 0);
+  core.received(welcome, 0);
   tell("b");
   assert.deepEqual(told, ["LimitExceeded", "a count", "b count", "complete", "b count", "a done"]);
 });
 
-test("who left says farewell once all is answered, and is let go after a second", () => {
+testBoth("who left says farewell once all is answered, and is let go after a second", ({ connected }) => {
   const core = connected();
   const outcomes = add(core);
   core.leave(0);
@@ -336,10 +344,10 @@ test("a CRDT that gave its reference away is forgotten, and goes on above all nu
   const core = coreWith();
   core.hello(0);
   const limits = { ...LIMITS, references: 1 };
-  core.received({ commit: 0n, frame: { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits } } }, 0);
+  core.received({ commit: 0n, frame: { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits, sequence: false } } }, 0);
   const groups = ["often", "often", "often", "once", "other", "once"].map((name, i) => {
     const reply = { result: () => 0, failed: (error: MisoError) => assert.fail(error) };
-    core.submit(new Call(crdtRef("", name, TYPES.PNCounter), { amount: 1, changes: true }, reply), i * 1_000);
+    core.submit(new Call({ objectId: "", name, type: TYPES.PNCounter }, { amount: 1, changes: true }, reply), i * 1_000);
     const frame = sent(core)[0];
     assert(frame?.$case === "operations");
     const group = frame.value.groups[0]!;

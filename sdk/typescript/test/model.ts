@@ -1,4 +1,3 @@
-import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import {
   ClientFrame,
   type CrdtName,
@@ -7,6 +6,7 @@ import {
   type Request,
   ServerFrame,
 } from "../src/generated/miso/session/v1/session";
+import { ModelSequence, amountsOf } from "./model-sequence";
 
 export const LIMITS = { unanswered: 8, frameBytes: 400, references: 3, watches: 2, resumeMs: 300_000 };
 
@@ -22,6 +22,8 @@ interface Record_ {
 
 interface SessionRecord {
   readonly operations: Map<string, Record_>;
+  /** Replaces `operations` if the session has a sequence. */
+  readonly sequence: ModelSequence | undefined;
   requests: number;
   readonly responses: Map<number, number>;
 }
@@ -34,6 +36,17 @@ export class ModelNode {
   readonly applied = new Map<string, Applied>();
   private sessions = new Map<string, SessionRecord>();
   private lastSession = 0;
+  /** The sequence of the newest session, if that has one. */
+  sequence: ModelSequence | undefined;
+
+  /**
+   * @param offersSequence decides the numbering of each new session
+   * @param commit the commit number in every frame
+   */
+  constructor(
+    private readonly offersSequence: () => boolean,
+    readonly commit: bigint,
+  ) {}
 
   /** The process starts anew: its counters are on disk, its sessions are gone. */
   restart(): void {
@@ -47,9 +60,11 @@ export class ModelNode {
   session(token: string): { token: string; record: SessionRecord; resumed: boolean } {
     const known = this.sessions.get(token);
     if (known) {
+      known.sequence?.resume();
       return { token, record: known, resumed: true };
     }
-    const record = { operations: new Map<string, Record_>(), requests: 0, responses: new Map<number, number>() };
+    this.sequence = this.offersSequence() ? new ModelSequence(LIMITS.unanswered, (key, amount) => this.apply(key, amount)) : undefined;
+    const record = { operations: new Map<string, Record_>(), sequence: this.sequence, requests: 0, responses: new Map<number, number>() };
     const fresh = `session ${++this.lastSession}`;
     this.sessions.set(fresh, record);
     return { token: fresh, record, resumed: false };
@@ -57,6 +72,11 @@ export class ModelNode {
 
   value(key: string): bigint {
     return BigInt((this.applied.get(key) ?? []).reduce((sum, amount) => sum + amount, 0));
+  }
+
+  /** Adds to a counter, or reads it if the amount is 0. */
+  apply(key: string, amount: bigint): bigint {
+    return amount === 0n ? this.value(key) : this.add(key, amount);
   }
 
   add(key: string, amount: bigint): bigint {
@@ -81,10 +101,14 @@ export class ModelStream {
       case "hello": {
         const { token, record, resumed } = this.node.session(new TextDecoder().decode(frame.value.resume));
         this.record = record;
-        const value = { token: new TextEncoder().encode(token), resumed, node: undefined, limits: LIMITS };
-        return [encode({ $case: "welcome", value })];
+        const value = { token: new TextEncoder().encode(token), resumed, node: undefined, limits: LIMITS, sequence: record.sequence !== undefined };
+        return [this.encode({ $case: "welcome", value })];
       }
       case "operations": {
+        if (this.record!.sequence) {
+          this.record!.sequence.receive(frame.value);
+          return [];
+        }
         const { references, groups, confirmations } = frame.value;
         for (const { crdt, name } of references) {
           check(crdt < LIMITS.references, `reference ${crdt}`);
@@ -93,29 +117,40 @@ export class ModelStream {
         check(new Set(groups.map(({ crdt }) => crdt)).size === groups.length, "two groups of one CRDT");
         const results = groups.map((group) => this.group(group));
         confirmations.forEach(({ crdt, confirmed }) => this.confirm(this.recordOf(crdt), Number(confirmed)));
-        return results.length === 0 ? [] : [encode({ $case: "results", value: { groups: results } })];
+        return results.length === 0 ? [] : [this.encode({ $case: "results", value: { groups: results } })];
       }
       case "request":
-        return [encode({ $case: "response", value: this.request(frame.value) })];
+        return [this.encode({ $case: "response", value: this.request(frame.value) })];
       default:
         throw new Error(`the model does not know '${frame?.$case}'`);
     }
   }
 
-  private group({ crdt, first, confirmed, additions, operations }: Group): GroupResults {
+  /** Returns the frames that a session with a sequence sends in its own time. */
+  poll(random: () => number): Uint8Array[] {
+    const groups = this.record?.sequence?.nextResults(random) ?? [];
+    return groups.length === 0 ? [] : [this.encode({ $case: "results", value: { groups } })];
+  }
+
+  private encode(frame: NonNullable<ServerFrame["frame"]>): Uint8Array {
+    return ServerFrame.encode({ frame, commit: this.node.commit }).finish();
+  }
+
+  private group(group: Group): GroupResults {
+    const { crdt, first, confirmed } = group;
     const key = this.nameOf(crdt).name;
     const record = this.recordOf(crdt);
     record.last = Math.max(record.last, Number(confirmed)); // of a client that had forgotten the CRDT
     this.confirm(record, Number(confirmed));
     check(Number(first) <= record.last + 1, `a gap before ${first}, where ${record.last} is the last`);
     check(Number(first) > Number(confirmed), `${first} is sent again though confirmed`);
-    const amounts = additions.length > 0 ? additions : operations.map(({ kind }) => (kind?.$case === "add" ? kind.value : 0n));
+    const amounts = amountsOf(group);
     check(amounts.length > 0 && amounts.length <= LIMITS.unanswered, `${amounts.length} operations`);
     const counts = amounts.map((amount, i) => {
       const number = Number(first) + i;
       if (number > record.last) {
         record.last = number;
-        record.kept.set(number, amount === 0n ? this.node.value(key) : this.node.add(key, amount));
+        record.kept.set(number, this.node.apply(key, amount));
       }
       const kept = record.kept.get(number);
       check(kept !== undefined, `${number} is asked for though confirmed`);
@@ -161,10 +196,6 @@ export class ModelStream {
 
 function responseOf(number: bigint, value: number): { number: bigint; kind: { $case: "deletedCount"; value: number } } {
   return { number, kind: { $case: "deletedCount", value } };
-}
-
-function encode(frame: NonNullable<ServerFrame["frame"]>): Uint8Array {
-  return ServerFrame.encode({ frame, commit: 0n }, new BinaryWriter()).finish();
 }
 
 function check(isRight: boolean, what: string): void {

@@ -6,7 +6,7 @@ import { SessionCore } from "../src/session/core";
 import { Endings } from "../src/session/endings";
 import { decodeFrame } from "../src/session/frames";
 import { Question } from "../src/session/requests";
-import { TYPES, crdtRef } from "../src/types";
+import { TYPES } from "../src/types";
 import { ModelNode, type ModelStream } from "./model.js";
 import { randomFrom } from "./random";
 
@@ -15,6 +15,16 @@ const RUNS = process.env.MISO_TEST_LONG ? 1_000 : 50;
 const SEEDS = process.env.MISO_SEED ? [Number(process.env.MISO_SEED)] : Array.from({ length: RUNS }, (_, i) => i + 1);
 const STEPS = 400;
 const COUNTERS = ["a", "b", "c", "d", "e"]; // more than the node takes references
+
+/** The probability that a new session has a sequence. */
+const SEQUENCE_SHARE = { sequence: 1, lanes: 0, changing: 0.5 };
+
+interface Scenario {
+  readonly numbering: keyof typeof SEQUENCE_SHARE;
+  readonly restarts?: boolean;
+  readonly resume?: boolean;
+  readonly callTimeoutMs?: number;
+}
 
 interface Asked {
   readonly counter: string;
@@ -25,7 +35,7 @@ interface Asked {
 
 /** A client and a node, with frames under way that are lost when the stream breaks. */
 class World {
-  readonly node = new ModelNode();
+  readonly node: ModelNode;
   readonly asked: Asked[] = [];
   readonly core: SessionCore;
   private now = 0;
@@ -35,11 +45,12 @@ class World {
 
   constructor(
     private readonly random: () => number,
-    resume = true,
+    { numbering, resume = true, callTimeoutMs = 1_000_000 }: Scenario,
   ) {
+    this.node = new ModelNode(() => random() < SEQUENCE_SHARE[numbering], random() < 0.5 ? 1n : 0n);
     const patience = { operations: 1_000, ms: 1_000_000, untilRefused: false };
     const names = { function: "f", replica: "r", nodeName: "n" };
-    const times = { connectTimeoutMs: 1_000, callTimeoutMs: 1_000_000 };
+    const times = { connectTimeoutMs: 1_000, callTimeoutMs };
     const options = { ...names, ...times, patience, resume, unanswered: 100, waiting: 1_000 };
     this.core = new SessionCore(options, new Endings("node:1"), random);
   }
@@ -52,7 +63,7 @@ class World {
       failed: (error: MisoError) => this.settle(asked, error),
     };
     const what = amount === 0 ? { encoded: new Uint8Array([10, 0]), changes: false } : { amount, changes: true };
-    this.core.submit(new Call(crdtRef("", counter, TYPES.PNCounter), what, reply), this.now);
+    this.core.submit(new Call({ objectId: "", name: counter, type: TYPES.PNCounter }, what, reply), this.now);
   }
 
   ask(): void {
@@ -85,6 +96,7 @@ class World {
       const taken = this.toNode.shift();
       this.toClient.push(...(taken ? this.stream!.receive(taken) : []));
     }
+    this.toClient.push(...(this.stream?.poll(this.random) ?? []));
     if (this.random() < 0.6) {
       const taken = this.toClient.shift();
       if (taken) {
@@ -109,20 +121,30 @@ class World {
       this.step();
     }
   }
+
+  /** Returns true if a node with commits has every result confirmed once the session is idle. */
+  confirmsAll(): boolean {
+    for (let steps = 0; steps < 100; steps++) {
+      this.step();
+    }
+    return this.node.sequence?.confirmed === (this.node.commit ? this.node.sequence?.last : 0n);
+  }
 }
 
-function run(seed: number, restarts: boolean, resume = true): World {
+function run(seed: number, scenario: Scenario): World {
   const random = randomFrom(seed);
-  const world = new World(random, resume);
+  const world = new World(random, scenario);
+  let counter = COUNTERS[0]!;
   for (let i = 1; i <= STEPS; i++) {
     const dice = random();
     if (dice < 0.4) {
-      world.submit(COUNTERS[Math.floor(random() * COUNTERS.length)]!, random() < 0.2 ? 0 : i);
+      counter = random() < 0.5 ? counter : COUNTERS[Math.floor(random() * COUNTERS.length)]!; // repeats form groups
+      world.submit(counter, random() < 0.2 ? 0 : i);
     } else if (dice < 0.45) {
       world.ask();
     } else if (dice < 0.5) {
       world.cut();
-    } else if (dice < 0.51 && restarts) {
+    } else if (dice < 0.51 && scenario.restarts) {
       world.node.restart();
       world.cut();
     }
@@ -133,7 +155,7 @@ function run(seed: number, restarts: boolean, resume = true): World {
 }
 
 /** Whatever happened, what callers were told is what the node did. */
-function check({ asked, node }: World): void {
+function check({ asked, node }: World, { callTimeoutMs }: Scenario): void {
   for (const counter of [...COUNTERS, "deletions"]) {
     const applied = node.applied.get(counter) ?? [];
     const changes = asked.filter((each) => each.counter === counter && each.amount > 0);
@@ -148,17 +170,20 @@ function check({ asked, node }: World): void {
       }
     }
     const unconfirmed = changes.filter((each) => !isAnswered(each));
-    unconfirmed.forEach(({ outcome }) => assert.equal((outcome as MisoError).name, "Unconfirmed"));
+    for (const { amount, outcome } of unconfirmed) {
+      const timedOutInQueue = callTimeoutMs !== undefined && (outcome as MisoError).name === "Unavailable" && !applied.includes(amount);
+      assert.ok(timedOutInQueue || (outcome as MisoError).name === "Unconfirmed", (outcome as MisoError).message);
+    }
     const answered = changes.length - unconfirmed.length;
     assert.ok(applied.length >= answered && applied.length <= changes.length, "neither applied nor unconfirmed");
   }
 }
 
-function seeded(restarts: boolean, resume: boolean, also: (world: World) => void): void {
+function seeded(scenario: Scenario, also: (world: World) => void): void {
   for (const seed of SEEDS) {
     try {
-      const world = run(seed, restarts, resume);
-      check(world);
+      const world = run(seed, scenario);
+      check(world, scenario);
       also(world);
     } catch (error) {
       throw new Error(`MISO_SEED=${seed} repeats this: ${(error as Error).message}`, { cause: error });
@@ -166,21 +191,34 @@ function seeded(restarts: boolean, resume: boolean, also: (world: World) => void
   }
 }
 
-test("connections that break at any moment cost no operation and repeat none", () => {
-  seeded(false, true, ({ asked }) => {
-    assert.deepEqual(asked.filter(({ outcome }) => typeof outcome !== "bigint"), []);
-  });
-});
+function failures({ asked }: World): Asked[] {
+  return asked.filter(({ outcome }) => typeof outcome !== "bigint");
+}
 
-test("where the node restarts as well, each change was applied once, or is unconfirmed; reads are answered", () => {
+for (const numbering of ["sequence", "lanes"] as const) {
+  test(`connections that break at any moment cost no operation and repeat none (${numbering})`, () => {
+    seeded({ numbering }, (world) => {
+      assert.deepEqual(failures(world), []);
+      assert.ok(numbering === "lanes" || world.confirmsAll());
+    });
+  });
+
+  test(`a session that is not to be resumed leaves changes unconfirmed, and repeats none (${numbering})`, () => {
+    seeded({ numbering, resume: false }, () => {});
+  });
+
+  test(`calls that time out do not disturb the results of others (${numbering})`, () => {
+    let timedOut = 0;
+    seeded({ numbering, callTimeoutMs: 150 }, (world) => (timedOut += failures(world).length));
+    assert.ok(timedOut > 0, "no call timed out");
+  });
+}
+
+test("if the node restarts with either numbering, each write was applied once or is unconfirmed, and reads are answered", () => {
   let unconfirmed = 0;
-  seeded(true, true, ({ asked }) => {
-    unconfirmed += asked.filter(({ outcome }) => typeof outcome !== "bigint").length;
-    assert.deepEqual(asked.filter(({ amount, outcome }) => amount === 0 && typeof outcome !== "bigint"), []);
+  seeded({ numbering: "changing", restarts: true }, (world) => {
+    unconfirmed += failures(world).length;
+    assert.deepEqual(failures(world).filter(({ amount }) => amount === 0), []);
   });
   assert.ok(unconfirmed > 0, "the runs never lost an answer");
-});
-
-test("a session that is not to be resumed leaves changes unconfirmed, and repeats none", () => {
-  seeded(false, false, () => {});
 });

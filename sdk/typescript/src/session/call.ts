@@ -3,39 +3,35 @@ import type { Delivered, Result } from "../generated/miso/session/v1/session";
 import type { CrdtRef } from "../types";
 import { Parts } from "./parts";
 
-/** Who waits for an operation. Either `result` or `failed` is called, once; neither may throw. */
+/** Receives the outcome of an operation. Either `result` or `failed` is called, once; neither may throw. */
 export interface Reply {
-  /** What the node answered; a refusal as well. */
+  /** Receives the node's result, which may be a refusal. */
   result(result: Result): void;
-  /** There is no result. */
   failed(error: MisoError): void;
-  /** Who has the change, where that was asked for; after its result. */
+  /** Receives the delivery report, if one was requested, after the result. */
   delivered?(report: Delivered): void;
-  /** It was applied, and who has it will not be told. */
+  /** The write was applied, but no report will come. */
   notDelivered?(error: MisoError): void;
 }
 
-/** What is done to a CRDT. */
+/** An operation in the form in which it is sent. */
 export interface Asked {
-  /** To add to a counter; such operations are packed. Where it is set, nothing else is. */
+  /** The amount to add to a counter. Additions are packed. */
   readonly amount?: number | bigint;
-  /** Any other operation, encoded once for all streams that it may go out on. */
+  /** Any other operation, encoded once, so that its size is known and it is resent unchanged. */
   readonly encoded?: Uint8Array;
-  /** Whether it may change something. What does not may be asked again, whatever became of it. */
+  /** True for a write. A read can be repeated in a new session. */
   readonly changes: boolean;
-  /** How long after the result the report on its delivery may come; 0 where none is asked for. */
+  /** How long the delivery report may take after the result; omitted if none is requested. */
   readonly deliveryMs?: number;
 }
 
-/** Of an addition, at most, among others and by itself. */
-const PACKED_BYTES = 10;
+/** Upper bounds of the size of an addition as an `Operation`, and of a tag with a length. */
 const ADDITION_BYTES = 13;
-/** Of a tag and a length. */
 const PREFIX_BYTES = 6;
 
-/** An operation on one CRDT, from its caller to its answer. */
+/** An operation on one CRDT, from its submission to its result. */
 export class Call {
-  /** When its caller has waited long enough. */
   deadline = 0;
   private reply: Reply | undefined;
   private parts: Parts | undefined;
@@ -48,35 +44,36 @@ export class Call {
     this.reply = reply;
   }
 
-  get packedBytes(): number {
-    return PACKED_BYTES;
+  get isAddition(): boolean {
+    return this.asked.amount !== undefined;
   }
 
+  /** An upper bound of the encoded size. */
   get bytes(): number {
     return this.asked.encoded ? this.asked.encoded.length + PREFIX_BYTES : ADDITION_BYTES;
   }
 
-  /** Whether its caller was told something already. */
-  get isForsaken(): boolean {
+  /** True once the caller has a result or an error. */
+  get isSettled(): boolean {
     return this.reply === undefined;
   }
 
-  /** The answer goes on in the next result. */
+  /** Keeps a part of a result that continues. */
   part(result: Result): void {
     this.parts ??= new Parts();
     this.parts.add(result);
   }
 
-  /** They come anew, from the first one on. */
+  /** Discards the parts, because the next stream sends the result from its start. */
   forgetParts(): void {
     this.parts = undefined;
   }
 
-  /** The answer, or the last part of it. Says who waits for a report on its delivery. */
+  /** Passes on the result, or completes it with its last part. Returns the reply if it now waits for a delivery report. */
   result(result: Result): Reply | undefined {
     const reply = this.take();
     reply?.result(this.parts ? this.parts.joined(result) : result);
-    return reply;
+    return this.asked.deliveryMs && (result.kind?.$case !== "refusal" || result.kind.value.applied) ? reply : undefined;
   }
 
   failed(error: MisoError): void {

@@ -7,7 +7,9 @@ import { Greeters } from "./greeters";
 import { Lanes } from "./lanes";
 import { type Limits, Window, limitsFrom } from "./limits";
 import { Link, type Patience } from "./link";
+import type { Numbering } from "./numbering";
 import { type Question, Requests } from "./requests";
+import { Sequence } from "./sequence";
 import { type Watcher, Watches } from "./watching";
 
 const PROTOCOL_VERSION = 1;
@@ -43,7 +45,7 @@ export interface CoreOptions {
 export class SessionCore {
   private readonly link: Link;
   private readonly window = new Window();
-  private readonly lanes: Lanes;
+  private operations: Numbering;
   private readonly requests: Requests;
   private readonly watches: Watches;
   private readonly greeters = new Greeters();
@@ -62,7 +64,7 @@ export class SessionCore {
     random: () => number,
   ) {
     this.link = new Link(options.patience, options.waiting, options.connectTimeoutMs, endings, random);
-    this.lanes = new Lanes(this.window, endings, options.callTimeoutMs);
+    this.operations = this.newNumbering(true);
     this.requests = new Requests(this.window, endings);
     this.watches = new Watches(endings);
   }
@@ -77,7 +79,7 @@ export class SessionCore {
     }
     call.deadline = now + this.patienceMs;
     this.requests.registers();
-    this.lanes.add(call);
+    this.operations.add(call);
   }
 
   ask(question: Question, now: number): void {
@@ -113,13 +115,17 @@ export class SessionCore {
 
   // What streams bring.
 
-  /** The first frame of the next stream, which is opened now. */
-  hello(now: number): Uint8Array {
+  /**
+   * Returns the first frame of a stream that is opened now.
+   *
+   * @param dialledPort the gRPC port, if the stream accepts a Redirect
+   */
+  hello(now: number, dialledPort: number = 0): Uint8Array {
     this.link.opened(now);
     const { function: name, replica, nodeName, restoreMode = RestoreMode.RESTORE_MODE_UNSPECIFIED } = this.options;
-    const knows = { messageDepth: MESSAGE_DEPTH, parts: true, moving: true, differences: true, mapDifferences: true };
+    const knows = { messageDepth: MESSAGE_DEPTH, parts: true, moving: true, differences: true, mapDifferences: true, sequence: true };
     const session = { resume: this.token, commit: this.commit };
-    const value = { protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, restoreMode, ...session, ...knows };
+    const value = { protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, restoreMode, dialledPort, ...session, ...knows };
     return encodeFrame({ $case: "hello", value });
   }
 
@@ -146,10 +152,13 @@ export class SessionCore {
       case "changes":
         return this.watches.changes(frame.value);
       case "delivered":
-        return this.lanes.delivered(frame.value);
+        return this.operations.delivered(frame.value);
       case "moving":
         this.isMoving = true;
         return;
+      case "redirect":
+      case "closed":
+        throw new ProtocolFault(`unexpected frame '${frame.$case}'`);
       default:
         throw new ProtocolFault("received a frame that is empty or unknown to this SDK");
     }
@@ -172,7 +181,7 @@ export class SessionCore {
     this.isMoving = false;
     this.link.lost(reason, now);
     if (wasUp) {
-      this.lanes.lost();
+      this.operations.lost();
       this.requests.lost();
       this.watches.lost();
       if (!this.options.resume) {
@@ -200,23 +209,23 @@ export class SessionCore {
   /** Has to be called after {@link nextTick}. */
   tick(now: number): void {
     const why = (): MisoError => this.link.unsent();
-    this.lanes.expire(now, why);
+    this.operations.expire(now, why);
     this.requests.expire(now, why);
-    this.lanes.timeToConfirm();
+    this.operations.timeToConfirm();
     this.greeters.expire(now, () => this.link.unreached(this.options.connectTimeoutMs));
   }
 
   /** In how many milliseconds something may be due; `undefined` where nothing is before something else happens. */
   nextTick(now: number): number | undefined {
     const pause = this.link.pause(now);
-    const isWaiting = this.isBusy || this.lanes.hasToConfirm || (pause === undefined && !this.isUp);
+    const isWaiting = this.isBusy || this.operations.hasToConfirm || (pause === undefined && !this.isUp);
     const tick = isWaiting ? Math.min(LONGEST_TICK_MS, this.options.callTimeoutMs / 10 + 1) : undefined;
     return tick === undefined || pause === undefined ? (tick ?? pause) : Math.min(tick, pause);
   }
 
   /** Whether somebody waits for something. */
   get isBusy(): boolean {
-    return this.lanes.isBusy || this.requests.isBusy || !this.greeters.isEmpty || this.leaveBy < Infinity;
+    return this.operations.isBusy || this.requests.isBusy || !this.greeters.isEmpty || this.leaveBy < Infinity;
   }
 
   get isWatching(): boolean {
@@ -267,16 +276,16 @@ export class SessionCore {
     }
     // In turns, so that neither takes the whole window for ever.
     this.isTurnOfRequests = !this.isTurnOfRequests;
-    const [first, second] = this.isTurnOfRequests ? [this.requests, this.lanes] : [this.lanes, this.requests];
+    const [first, second] = this.isTurnOfRequests ? [this.requests, this.operations] : [this.operations, this.requests];
     const frame = first.nextFrame(limits) ?? second.nextFrame(limits) ?? this.watches.nextFrame(limits);
-    if (frame || this.leaveBy === Infinity || this.lanes.isBusy || this.requests.isBusy) {
+    if (frame || this.leaveBy === Infinity || this.operations.isBusy || this.requests.isBusy) {
       return frame;
     }
     this.hasLeft = true;
     return encodeFrame({ $case: "farewell", value: {} });
   }
 
-  private welcome({ token, resumed, limits }: Welcome, now: number): void {
+  private welcome({ token, resumed, limits, sequence }: Welcome, now: number): void {
     const told = limitsFrom(limits);
     if (token.length === 0 || (resumed && this.token.length === 0)) {
       throw new ProtocolFault("the handshake does not identify a session");
@@ -284,28 +293,43 @@ export class SessionCore {
     if (!resumed) {
       this.restart("the node restarted, or the session expired");
     }
+    if (sequence !== (this.operations instanceof Sequence)) {
+      if (resumed) {
+        throw new ProtocolFault("the resumed session has changed its numbering");
+      }
+      const unsent = this.operations.takeUnsent();
+      this.operations = this.newNumbering(sequence);
+      unsent.forEach((call) => this.operations.add(call));
+    }
     this.token = token.slice();
     this.limits = told;
     this.link.welcomed();
     this.window.open(Math.min(told.unanswered, this.options.unanswered));
-    this.lanes.begin(told);
+    this.operations.begin(told);
     this.newDeadlines(now);
     this.greeters.welcomed();
   }
 
+  private newNumbering(isSequence: boolean): Numbering {
+    const { window, endings, options } = this;
+    return isSequence
+      ? new Sequence(window, endings, options.callTimeoutMs, () => this.commit !== 0n)
+      : new Lanes(window, endings, options.callTimeoutMs);
+  }
+
   private results({ groups }: Results, now: number): void {
-    groups.forEach((group) => this.lanes.results(group, now));
+    groups.forEach((group) => this.operations.results(group, now));
   }
 
   private restart(reason: string): void {
     this.token = new Uint8Array();
     this.commit = 0n;
-    this.lanes.restart(reason);
+    this.operations.restart(reason);
     this.requests.restart(reason);
   }
 
   private newDeadlines(now: number): void {
-    this.lanes.newDeadline(now + this.patienceMs);
+    this.operations.newDeadline(now + this.patienceMs);
     this.requests.newDeadline(now, this.isUp ? Infinity : this.patienceWhileAwayMs);
   }
 
@@ -321,11 +345,11 @@ export class SessionCore {
   }
 
   private get waiting(): number {
-    return this.lanes.unsent + this.requests.waiting;
+    return this.operations.unsent + this.requests.waiting;
   }
 
   private dropUnsent(why = (): MisoError => this.link.unsent()): void {
-    this.lanes.dropUnsent(why);
+    this.operations.takeUnsent().forEach((call) => call.failed(why()));
     this.requests.dropUnsent(why);
   }
 }

@@ -1,10 +1,8 @@
-import type { Reply } from "./call";
-import type { MisoError } from "../errors";
-import type { Delivered } from "../generated/miso/session/v1/session";
 import type { CrdtRef } from "../types";
 import type { Call } from "./call";
+import { Deliveries } from "./deliveries";
 import { ProtocolFault } from "./endings";
-import { encodeName } from "./frames";
+import { PACKED_BYTES, encodeName } from "./frames";
 
 /** So many answered calls may stay in front of the others before they are cleared away. */
 const MOST_ANSWERED = 1_024;
@@ -23,6 +21,7 @@ export class Lane {
   reference: number | undefined;
   /** Whether this stream was told what the reference stands for. */
   isIntroduced = false;
+  readonly deliveries = new Deliveries();
 
   private calls: Call[] = [];
   /** Where the first call without an answer is. */
@@ -34,8 +33,6 @@ export class Lane {
   /** How many have a number: any stream of the session took them. */
   private numbered = 0;
   private confirmed: number;
-  /** Changes that were applied and whose delivery has yet to be reported, by their numbers. */
-  private readonly deliveries = new Map<number, { reply: Reply; deadline: number }>();
 
   /** @param earlier no operation on the CRDT had a higher number before */
   constructor(
@@ -57,12 +54,12 @@ export class Lane {
 
   /** Whether somebody waits for something. */
   get isBusy(): boolean {
-    return this.length > 0 || this.deliveries.size > 0;
+    return this.length > 0 || !this.deliveries.isEmpty;
   }
 
   /** Whether this stream may tell something by its reference. */
   get isUnderWay(): boolean {
-    return this.taken > 0 || this.deliveries.size > 0;
+    return this.taken > 0 || !this.deliveries.isEmpty;
   }
 
   get hasToSend(): boolean {
@@ -114,8 +111,8 @@ export class Lane {
     let plainBytes = 0;
     for (let count = 0; count < available; count++) {
       const call = this.at(this.taken + count);
-      isPacked &&= call.asked.amount !== undefined;
-      packedBytes += call.packedBytes;
+      isPacked &&= call.isAddition;
+      packedBytes += PACKED_BYTES;
       plainBytes += call.bytes;
       if ((isPacked ? packedBytes : plainBytes) > bytes) {
         return count;
@@ -167,7 +164,7 @@ export class Lane {
   /** The session is gone. Answers with what was sent and may have changed something; the rest, reads among it, has yet to be sent. */
   restart(): Call[] {
     const sent = this.calls.slice(this.start, this.start + this.numbered);
-    const isOver = (call: Call): boolean => call.asked.changes || call.isForsaken;
+    const isOver = (call: Call): boolean => call.asked.changes || call.isSettled;
     this.calls = [...sent.filter((call) => !isOver(call)), ...this.calls.slice(this.start + this.numbered)];
     this.start = 0;
     this.first = 1;
@@ -199,28 +196,6 @@ export class Lane {
   newDeadline(deadline: number): void {
     for (let i = this.numbered; i < this.length; i++) {
       this.at(i).deadline = deadline;
-    }
-  }
-
-  awaitDelivery(number: number, reply: Reply, deadline: number): void {
-    this.deliveries.set(number, { reply, deadline });
-  }
-
-  /** A report whose time is over is nobody's. */
-  delivered(report: Delivered): void {
-    const number = Number(report.number);
-    const awaited = this.deliveries.get(number);
-    this.deliveries.delete(number);
-    awaited?.reply.delivered?.(report);
-  }
-
-  /** Nobody will tell who has the changes that were to be reported by now. */
-  giveUpDeliveries(now: number, why: () => MisoError): void {
-    for (const [number, { reply, deadline }] of this.deliveries) {
-      if (deadline <= now) {
-        this.deliveries.delete(number);
-        reply.notDelivered?.(why());
-      }
     }
   }
 

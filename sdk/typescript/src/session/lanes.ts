@@ -1,20 +1,23 @@
 import type { MisoError } from "../errors";
 import type { Delivered, GroupResults, Result } from "../generated/miso/session/v1/session";
+import type { CrdtRef } from "../types";
 import type { Call } from "./call";
 import { type Endings, ProtocolFault } from "./endings";
-import { FRAME_BYTES, OperationsFrame } from "./frames";
+import { FRAME_BYTES, GROUP_BYTES, OperationsFrame } from "./frames";
 import { Lane } from "./lane";
 import type { Limits, Window } from "./limits";
+import type { Numbering } from "./numbering";
 import { References } from "./references";
-
-/** Of a group without its operations, at most: tags, lengths, the reference, two numbers. */
-const GROUP_BYTES = 48;
 
 /** Of a confirmation, at most. */
 const CONFIRMATION_BYTES = 24;
 
-/** The operations of a session: which CRDT sends next, what fits a frame, and whose answer has come. */
-export class Lanes {
+function keyOf({ objectId, name, type }: CrdtRef): string {
+  return `${type}/${objectId.length}/${objectId}${name}`;
+}
+
+/** Numbers operations per CRDT, for a node that does not offer a sequence. */
+export class Lanes implements Numbering {
   private readonly lanes = new Map<string, Lane>();
   /** Those with something to wait for. */
   private readonly busy = new Set<Lane>();
@@ -26,7 +29,6 @@ export class Lanes {
   /** The highest number in a CRDT that was forgotten: where it comes again, its numbers go on above that. */
   private forgotten = 0;
   private isTimeToConfirm = false;
-  /** How many operations were never sent. */
   unsent = 0;
 
   constructor(
@@ -35,7 +37,6 @@ export class Lanes {
     private readonly callTimeoutMs: number,
   ) {}
 
-  /** Whether somebody waits for something. */
   get isBusy(): boolean {
     return this.busy.size > 0;
   }
@@ -45,10 +46,11 @@ export class Lanes {
   }
 
   add(call: Call): void {
-    let lane = this.lanes.get(call.crdt.key);
+    const key = keyOf(call.crdt);
+    let lane = this.lanes.get(key);
     if (!lane) {
       lane = new Lane(call.crdt, this.forgotten);
-      this.lanes.set(call.crdt.key, lane);
+      this.lanes.set(key, lane);
     }
     lane.add(call);
     this.unsent++;
@@ -59,30 +61,27 @@ export class Lanes {
   /** A function may use any number of CRDTs, one after the other. */
   private forget(lane: Lane): void {
     if (!lane.isBusy) {
-      this.lanes.delete(lane.crdt.key);
+      this.lanes.delete(keyOf(lane.crdt));
       this.forgotten = Math.max(this.forgotten, lane.firstNumber - 1);
     }
   }
 
-  /** A new stream of the session, on which everything without an answer is sent again. */
   begin(limits: Limits): void {
     this.references.clear(limits.references);
     this.busy.forEach((lane) => this.ready.add(lane));
   }
 
-  /** The stream is gone; the node waits for deliveries no longer than that. */
   lost(): void {
     this.ready.clear();
     this.toConfirm.clear();
     this.references.clear(0);
     for (const lane of this.busy) {
       lane.rewind();
-      lane.giveUpDeliveries(Infinity, () => this.endings.notReported());
+      lane.deliveries.expire(Infinity, () => this.endings.notReported());
       this.settle(lane);
     }
   }
 
-  /** Another session; between two streams. */
   restart(reason: string): void {
     for (const lane of this.busy) {
       const unsent = lane.unsent;
@@ -99,12 +98,10 @@ export class Lanes {
     }
   }
 
-  /** Of what was never sent. */
   newDeadline(deadline: number): void {
     this.busy.forEach((lane) => lane.newDeadline(deadline));
   }
 
-  /** The next frame; `undefined` where there is nothing to send, or nothing may be sent. */
   nextFrame(limits: Limits): Uint8Array | undefined {
     const frame = new OperationsFrame();
     let room = limits.frameBytes - FRAME_BYTES;
@@ -135,7 +132,7 @@ export class Lanes {
     if (this.isTimeToConfirm) {
       this.confirm(frame, room);
     }
-    return frame.isEmpty ? undefined : frame.finish();
+    return frame.finish();
   }
 
   /** Puts as much into the frame as fits, and says how many bytes that took; `undefined` where the frame has no room for it. */
@@ -176,7 +173,6 @@ export class Lanes {
     this.settle(lane);
   }
 
-  /** What was answered since the last time is confirmed by the next frame, unless operations go along. */
   timeToConfirm(): void {
     this.isTimeToConfirm = this.hasToConfirm;
   }
@@ -224,45 +220,36 @@ export class Lanes {
     const number = lane.firstNumber;
     const call = lane.answer();
     this.window.giveBack(1);
-    const reply = call.result(result);
-    const { deliveryMs } = call.asked;
-    if (deliveryMs && reply && (result.kind?.$case !== "refusal" || result.kind.value.applied)) {
-      lane.awaitDelivery(number, reply, now + deliveryMs + this.callTimeoutMs);
+    const awaitsReport = call.result(result);
+    if (awaitsReport) {
+      lane.deliveries.expect(number, awaitsReport, now + call.asked.deliveryMs! + this.callTimeoutMs);
     }
   }
 
   delivered(report: Delivered): void {
     const lane = this.references.lane(report.crdt);
-    lane.delivered(report);
+    lane.deliveries.delivered(report);
     this.settle(lane);
   }
 
-  /**
-   * Tells those whose time is over.
-   *
-   * @param why what was never sent ends
-   */
-  expire(now: number, why: () => MisoError): void {
+  expire(now: number, unsentError: () => MisoError): void {
     for (const lane of this.busy) {
       const { sent, unsent } = lane.expire(now);
       sent.forEach((call) => call.failed(this.endings.noAnswer(call.asked.changes, "the call timed out")));
-      this.dropped(unsent, why);
-      lane.giveUpDeliveries(now, () => this.endings.notReported());
+      this.unsent -= unsent.length;
+      unsent.forEach((call) => call.failed(unsentError()));
+      lane.deliveries.expire(now, () => this.endings.notReported());
       this.settle(lane);
     }
   }
 
-  /** Ends all that was never sent. */
-  dropUnsent(why: () => MisoError): void {
-    for (const lane of this.busy) {
-      this.dropped(lane.dropUnsent(), why);
+  takeUnsent(): Call[] {
+    this.unsent = 0;
+    return [...this.busy].flatMap((lane) => {
+      const calls = lane.dropUnsent();
       this.settle(lane);
-    }
-  }
-
-  private dropped(calls: Call[], why: () => MisoError): void {
-    this.unsent -= calls.length;
-    calls.forEach((call) => call.failed(why()));
+      return calls;
+    });
   }
 
   /** Takes it from those with something to wait for, unless there still is something. */

@@ -1,56 +1,72 @@
 import { ProtocolFault } from "./endings";
 
-/** gRPC prefixes each message with a compression flag (1 byte) and its length (4 bytes, big-endian). */
-const PREFIX_BYTES = 5;
+/** A direct connection prefixes each message with its length (4 bytes, big-endian). */
+export const LENGTH_PREFIX = 4;
+
+/** gRPC puts a compression flag (1 byte) before the length. */
+export const GRPC_PREFIX = 5;
+
+/** The size of a prefix in bytes. */
+export type Prefix = typeof LENGTH_PREFIX | typeof GRPC_PREFIX;
 
 /** Larger than any value that a node accepts. */
 export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
-/** Returns the message with its gRPC prefix. */
-export function prefixed(message: Uint8Array): Buffer {
-  const bytes = Buffer.allocUnsafe(PREFIX_BYTES + message.length);
-  bytes.writeUInt8(0);
-  bytes.writeUInt32BE(message.length, 1);
-  bytes.set(message, PREFIX_BYTES);
+/** Returns the message with its prefix. */
+export function prefixed(prefix: Prefix, message: Uint8Array): Buffer {
+  const bytes = Buffer.allocUnsafe(prefix + message.length);
+  bytes[0] = 0;
+  bytes.writeUInt32BE(message.length, prefix - LENGTH_PREFIX);
+  bytes.set(message, prefix);
   return bytes;
 }
 
-/** Splits the bytes of an HTTP/2 stream into gRPC messages. */
+/** Splits a stream of bytes into messages. */
 export class MessageReader {
   private chunks: Buffer[] = [];
   private buffered = 0;
   /** The bytes needed to make progress: a prefix or, once that has been read, the prefix and its message. */
-  private needed = PREFIX_BYTES;
+  private needed: number;
 
-  /** Returns the messages that the chunk completes. Throws a {@link ProtocolFault} if a prefix is invalid. */
+  constructor(private readonly prefix: Prefix) {
+    this.needed = prefix;
+  }
+
+  /**
+   * Returns the messages that the chunk completes. The caller must not modify the chunk afterwards. Throws a {@link ProtocolFault}
+   * if a prefix is invalid.
+   */
   read(chunk: Buffer): Buffer[] {
-    this.chunks.push(chunk);
     this.buffered += chunk.length;
     if (this.buffered < this.needed) {
+      this.chunks.push(chunk);
       return [];
     }
+    const bytes = this.chunks.length === 0 ? chunk : Buffer.concat([...this.chunks.splice(0), chunk]);
     const messages: Buffer[] = [];
-    let rest = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks);
-    for (this.needed = neededFor(rest); rest.length >= this.needed; this.needed = neededFor(rest)) {
-      messages.push(rest.subarray(PREFIX_BYTES, this.needed));
-      rest = rest.subarray(this.needed);
+    let start = 0;
+    for (this.needed = this.neededAt(bytes, 0); bytes.length - start >= this.needed; this.needed = this.neededAt(bytes, start)) {
+      messages.push(bytes.subarray(start + this.prefix, start + this.needed));
+      start += this.needed;
     }
-    this.chunks = rest.length > 0 ? [rest] : [];
-    this.buffered = rest.length;
+    this.buffered = bytes.length - start;
+    if (this.buffered > 0) {
+      this.chunks.push(bytes.subarray(start));
+    }
     return messages;
   }
-}
 
-function neededFor(bytes: Buffer): number {
-  if (bytes.length < PREFIX_BYTES) {
-    return PREFIX_BYTES;
+  private neededAt(bytes: Buffer, start: number): number {
+    if (bytes.length - start < this.prefix) {
+      return this.prefix;
+    }
+    if (this.prefix === GRPC_PREFIX && bytes[start] !== 0) {
+      throw new ProtocolFault("received a compressed message, but did not request compression");
+    }
+    const length = bytes.readUInt32BE(start + this.prefix - LENGTH_PREFIX);
+    if (length > MAX_MESSAGE_BYTES) {
+      throw new ProtocolFault(`received a message of ${length} bytes, but the limit is ${MAX_MESSAGE_BYTES}`);
+    }
+    return this.prefix + length;
   }
-  if (bytes.readUInt8() !== 0) {
-    throw new ProtocolFault("received a compressed message, but did not request compression");
-  }
-  const length = bytes.readUInt32BE(1);
-  if (length > MAX_MESSAGE_BYTES) {
-    throw new ProtocolFault(`received a message of ${length} bytes, but the limit is ${MAX_MESSAGE_BYTES}`);
-  }
-  return PREFIX_BYTES + length;
 }

@@ -1,13 +1,13 @@
-import type { Watch } from "../generated/miso/session/v1/session";
+import type { ServerFrame, Watch } from "../generated/miso/session/v1/session";
 import type { Call } from "./call";
 import { InvalidRequest } from "../errors";
 import { readToken } from "../token";
 import { Clock } from "./clock";
+import { Connection, type ConnectionOwner } from "./connection";
 import { type CoreOptions, SessionCore } from "./core";
 import { Endings, ProtocolFault } from "./endings";
-import { decodeFrame } from "./frames";
 import type { Question } from "./requests";
-import { type Endpoint, SessionStream, type StreamOwner } from "./stream";
+import type { Endpoint, Stream } from "./stream";
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "./timers";
 import type { Watcher } from "./watching";
 
@@ -24,11 +24,11 @@ function leaveAll(): void {
 }
 
 /** A session with a daemon that connects at once and comes back by itself: carries out what {@link SessionCore} decides. */
-export class Session implements StreamOwner {
+export class Session implements ConnectionOwner {
   readonly endings: Endings;
   private readonly core: SessionCore;
   private readonly clock = new Clock();
-  private stream: SessionStream | undefined;
+  private stream: Stream | undefined;
   private isAwake = false;
   private timer: NodeJS.Timeout | undefined;
   private timerAt = Infinity;
@@ -98,15 +98,29 @@ export class Session implements StreamOwner {
     return this.closing;
   }
 
-  // What the stream tells.
+  // The connection's owner.
 
-  received(from: SessionStream, bytes: Uint8Array): void {
+  get isWaiting(): boolean {
+    return this.core.isBusy;
+  }
+
+  hello(dialledPort: number): Uint8Array {
+    return this.core.hello(this.clock.now(), dialledPort);
+  }
+
+  undecodable(from: Stream, error: unknown): void {
+    if (from === this.stream) {
+      this.faulted(error);
+    }
+  }
+
+  received(from: Stream, frame: ServerFrame): void {
     if (from !== this.stream) {
       return;
     }
     const wasUp = this.core.isUp;
     try {
-      this.core.received(decodeFrame(bytes), this.clock.now());
+      this.core.received(frame, this.clock.now());
     } catch (fault) {
       this.faulted(fault);
       return;
@@ -117,13 +131,13 @@ export class Session implements StreamOwner {
     this.step();
   }
 
-  writable(from: SessionStream): void {
+  writable(from: Stream): void {
     if (from === this.stream) {
       this.step();
     }
   }
 
-  closed(from: SessionStream, reason: string, isRefused: boolean): void {
+  closed(from: Stream, reason: string, isRefused: boolean): void {
     if (from === this.stream) {
       this.stream = undefined;
       this.core.lost(reason, this.clock.now(), isRefused);
@@ -132,10 +146,9 @@ export class Session implements StreamOwner {
   }
 
   private dial(now: number): void {
-    const hello = this.core.hello(now);
     try {
       const token = this.tokenFile && readToken(this.tokenFile);
-      this.stream = new SessionStream(this.endpoint, token, hello, this);
+      this.stream = new Connection(this.endpoint, token, this);
     } catch (fault) {
       if (!(fault instanceof InvalidRequest)) {
         throw fault;

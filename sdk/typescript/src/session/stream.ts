@@ -1,35 +1,3 @@
-// The session's one gRPC call, made directly on node:http2. @grpc/grpc-js is not used, because it cannot be loaded from an
-// ESM bundle, stalls under fake timers, and has no public way to let the process exit while a call is open.
-import { lookup } from "node:dns";
-import { type ClientHttp2Session, type ClientHttp2Stream, type IncomingHttpHeaders, connect } from "node:http2";
-import { type LookupFunction, type Socket, createConnection } from "node:net";
-import { unescape } from "node:querystring";
-import { MessageReader, prefixed } from "./messages";
-import { clearTimeout, setImmediate, setTimeout } from "./timers";
-
-const OPEN = "/miso.session.v1.SessionService/Open";
-const CONTENT_TYPE = "application/grpc";
-
-/** How often to ping the node, and how long to wait for the acknowledgement. */
-export interface Keepalive {
-  readonly intervalMs: number;
-  readonly timeoutMs: number;
-}
-
-/** Together less than the default call timeout, so that calls survive a connection that died silently. */
-const KEEPALIVE: Keepalive = { intervalMs: 5_000, timeoutMs: 4_000 };
-
-/** Node.js resets streams once a connection buffers this much. The default of 10 MB is less than a frame may have. */
-const MAX_BUFFERED_MB = 512;
-
-/** The values of `grpc-status` that the SDK distinguishes. */
-const Status = { OK: "0", PERMISSION_DENIED: "7", UNIMPLEMENTED: "12", UNAUTHENTICATED: "16" } as const;
-
-const NOT_A_NODE = "the server there does not offer MISO sessions";
-
-/** By default, "localhost" does not resolve to 127.0.0.1 on a machine whose other addresses are all IPv6. */
-const lookUpAllFamilies: LookupFunction = (host, options, callback) => lookup(host, { ...options, hints: 0 }, callback);
-
 export interface Endpoint {
   /** A name or an IP address, without brackets. */
   readonly host: string;
@@ -38,175 +6,53 @@ export interface Endpoint {
   readonly address: string;
 }
 
-/** Receives the events of a stream. No method is called after `closed`. */
-export interface StreamOwner {
-  received(stream: SessionStream, frame: Uint8Array): void;
-  /** The last frame has been written. */
-  writable(stream: SessionStream): void;
-  /** @param isRefused true if the node rejected the token, or requires one */
-  closed(stream: SessionStream, reason: string, isRefused: boolean): void;
-}
-
-/** One stream on a connection of its own. It never uses a proxy. */
-export class SessionStream {
-  private readonly socket: Socket;
-  private readonly connection: ClientHttp2Session;
-  private readonly call: ClientHttp2Stream;
-  private readonly reader = new MessageReader();
-  /** The latest headers or trailers of the response. The last ones contain the status. */
-  private headers: IncomingHttpHeaders = {};
-  private pingTimer: NodeJS.Timeout | undefined;
-  private isSending = false;
-  private isHalfClosed = false;
-  private isClosed = false;
-
-  /** @param token empty if there is none */
-  constructor(
-    { host, port, address }: Endpoint,
-    token: string,
-    hello: Uint8Array,
-    private readonly owner: StreamOwner,
-    private readonly keepalive = KEEPALIVE,
-  ) {
-    this.socket = createConnection({ host, port, noDelay: true, lookup: lookUpAllFamilies });
-    // The URL is a placeholder: the socket is given, and a URL cannot hold an IPv6 zone.
-    this.connection = connect("http://miso", { createConnection: () => this.socket, maxSessionMemory: MAX_BUFFERED_MB });
-    this.connection.on("error", (error: Error) => this.close(reasonOf(error)));
-    this.call = this.connection.request({
-      ":method": "POST",
-      ":path": OPEN,
-      ":authority": address.replace(/%.*]/, "]"),
-      "content-type": CONTENT_TYPE,
-      te: "trailers",
-      ...(token && { authorization: `Bearer ${token}` }),
-    });
-    this.call.on("response", (headers) => this.responded(headers));
-    this.call.on("data", (chunk: Buffer) => this.read(chunk));
-    this.call.on("trailers", (trailers: IncomingHttpHeaders) => (this.headers = trailers));
-    this.call.on("error", (error: Error) => this.ended(reasonOf(error)));
-    this.call.on("end", () => this.ended());
-    this.call.on("close", () => this.ended());
-    this.send(hello);
-  }
-
+/** The sending side of a stream of frames to the node. */
+export interface Stream {
   /** False while a frame is being written. Operations accumulate meanwhile, and share the next frame. */
-  get isWritable(): boolean {
-    return !this.isClosed && !this.isSending && !this.isHalfClosed;
-  }
-
-  send(frame: Uint8Array): void {
-    this.isSending = true;
-    this.call.write(prefixed(frame), (error) => {
-      // After an error the stream stays unwritable, and one of its events reports the reason.
-      if (!error && !this.isClosed) {
-        this.isSending = false;
-        this.owner.writable(this);
-      }
-    });
-  }
-
+  readonly isWritable: boolean;
+  send(frame: Uint8Array): void;
   /** Lets the process exit although the connection is open. */
-  letProcessEnd(): void {
-    this.connection.unref();
-  }
-
+  letProcessEnd(): void;
   /** Tells the node that this side will send nothing more. */
-  halfClose(): void {
-    if (!this.isClosed && !this.isHalfClosed) {
-      this.isHalfClosed = true;
-      this.call.end();
-    }
-  }
-
+  halfClose(): void;
   /** Closes the connection immediately, and notifies the owner unless it was closed already. */
-  close(reason: string, isRefused = false): void {
-    if (!this.isClosed) {
-      this.isClosed = true;
-      clearTimeout(this.pingTimer);
-      this.connection.destroy();
-      this.socket.destroy();
-      this.owner.closed(this, reason, isRefused);
-    }
-  }
-
-  private responded(headers: IncomingHttpHeaders): void {
-    this.headers = headers;
-    if (headers["content-type"]?.startsWith(CONTENT_TYPE)) {
-      this.schedulePing();
-    } else {
-      this.close(`${NOT_A_NODE}: HTTP status ${String(headers[":status"])}`);
-    }
-  }
-
-  private read(chunk: Buffer): void {
-    let frames: Buffer[];
-    try {
-      frames = this.reader.read(chunk);
-    } catch (fault) {
-      this.close((fault as Error).message);
-      return;
-    }
-    for (const frame of frames) {
-      if (!this.isClosed) {
-        this.owner.received(this, frame);
-      }
-    }
-  }
-
-  /** @param withoutStatus the reason if the node sent no status */
-  private ended(withoutStatus = "the connection was closed"): void {
-    const { "grpc-status": status, "grpc-message": message } = this.headers;
-    if (status === undefined) {
-      this.close(withoutStatus);
-    } else if (status === Status.OK) {
-      this.close("the node closed the stream");
-    } else if (status === Status.UNIMPLEMENTED) {
-      this.close(NOT_A_NODE);
-    } else {
-      const isRefused = status === Status.PERMISSION_DENIED || status === Status.UNAUTHENTICATED;
-      this.close(message ? unescape(String(message)) : `gRPC status ${String(status)}`, isRefused);
-    }
-  }
-
-  private schedulePing(): void {
-    clearTimeout(this.pingTimer);
-    this.pingTimer = setTimeout(() => this.ping(), this.keepalive.intervalMs).unref();
-  }
-
-  private ping(): void {
-    // After a GOAWAY, Node.js sends no pings. Call timeouts still apply until the node closes the stream.
-    if (this.connection.closed || this.connection.destroyed) {
-      return;
-    }
-    let isAcknowledged = false;
-    const check = (): void => {
-      if (!isAcknowledged) {
-        this.close(`the node did not respond to a ping within ${this.keepalive.timeoutMs} ms`);
-      }
-    };
-    // If the process was frozen, the acknowledgement may be unread. setImmediate runs after pending input has been read.
-    this.pingTimer = setTimeout(() => setImmediate(check), this.keepalive.timeoutMs).unref();
-    this.connection.ping((error) => {
-      if (!error && !this.isClosed) {
-        isAcknowledged = true;
-        this.schedulePing();
-      }
-    });
-  }
+  close(reason: string, isRefused?: boolean): void;
 }
 
-/** Explains a network error. Node.js wraps a failure to connect in an error about the canceled stream. */
-function reasonOf(error: Error): string {
-  const { code, message } = (error.cause ?? error) as NodeJS.ErrnoException;
-  switch (code) {
-    case "ECONNREFUSED":
-      return "connection refused";
-    case "ENOTFOUND":
-    case "EAI_AGAIN":
-      return "the host name cannot be resolved";
-    case "ERR_HTTP2_ERROR":
-      return `${NOT_A_NODE}: HTTP/2 protocol error`;
-    default:
-      return message || String(code);
+/** Receives the events of a stream. No method is called from the stream's constructor, or after `closed`. */
+export interface StreamOwner<Frame = Uint8Array> {
+  /** True while a call waits for the node. */
+  readonly isWaiting: boolean;
+  received(stream: Stream, frame: Frame): void;
+  /** The stream has become writable again. */
+  writable(stream: Stream): void;
+  /** @param isRefused true if the node rejected the token, or requires one */
+  closed(stream: Stream, reason: string, isRefused: boolean): void;
+}
+
+export interface Keepalive {
+  /** The time before a ping is sent. */
+  readonly intervalMs: number;
+  /** The time to wait for the response. */
+  readonly timeoutMs: number;
+}
+
+/** Together less than the default call timeout, so that calls survive a connection that died silently. */
+export const KEEPALIVE: Keepalive = { intervalMs: 5_000, timeoutMs: 4_000 };
+
+export const CLOSED_BY_NODE = "the node closed the stream";
+export const NOT_A_NODE = "the server there does not offer MISO sessions";
+
+/** The gRPC status codes that the SDK distinguishes. */
+const Status = { OK: 0, PERMISSION_DENIED: 7, UNIMPLEMENTED: 12, UNAUTHENTICATED: 16 } as const;
+
+/** Closes a stream that the node has ended with a gRPC status. */
+export function closeWithStatus(stream: Stream, code: number, message: string): void {
+  if (code === Status.OK) {
+    stream.close(CLOSED_BY_NODE);
+  } else if (code === Status.UNIMPLEMENTED) {
+    stream.close(NOT_A_NODE);
+  } else {
+    stream.close(message || `gRPC status ${code}`, code === Status.PERMISSION_DENIED || code === Status.UNAUTHENTICATED);
   }
 }
