@@ -10,6 +10,8 @@ import { Direct } from "./way";
  * single call is sent without delay. `await using miso = await Miso.connect()` closes it at the end of the block.
  */
 export class Miso implements AsyncDisposable {
+  private defaultObjectId: string | undefined;
+
   private constructor(
     private readonly direct: Direct,
     private readonly callTimeoutMs: number,
@@ -37,7 +39,7 @@ export class Miso implements AsyncDisposable {
 
   /** Returns the object with the given id, or the function's default object. */
   statefulObject(id?: string): StatefulObject {
-    const objectId = id === undefined ? defaultObjectId(this.functionName) : requireName("object_id", id);
+    const objectId = id === undefined ? (this.defaultObjectId ??= defaultObjectIdOf(this.functionName)) : requireName("object_id", id);
     return new StatefulObject(this.direct, this.callTimeoutMs, this.functionName, objectId);
   }
 
@@ -55,6 +57,6 @@ export class Miso implements AsyncDisposable {
 }
 
 /** The lower-case hex SHA-256 of the function's name. */
-function defaultObjectId(name: string): string {
+function defaultObjectIdOf(name: string): string {
   return createHash("sha256").update(name).digest("hex");
 }

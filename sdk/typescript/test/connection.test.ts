@@ -1,7 +1,9 @@
 // What becomes of calls when the connection, the daemon or the process itself stands still.
 import assert from "node:assert/strict";
 import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
+import type { Socket } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, test } from "node:test";
@@ -50,6 +52,24 @@ test("connections that break again and again cost no addition and repeat none", 
   const outcome = await addAll(counter, 16, 250, () => ++calls % 200 === 0 && line.cut());
   assert.deepEqual(outcome, [4_000, 0]);
   assert.equal(await counter.getValue(), 4_000);
+});
+
+test("the daemon redirects to a direct connection, which can break without losing or repeating an addition", async (t) => {
+  const sockets: Socket[] = [];
+  const opened = (message: unknown): void => void sockets.push((message as { socket: Socket }).socket);
+  subscribe("net.client.socket", opened);
+  t.after(() => unsubscribe("net.client.socket", opened));
+  const counter = (await node.connect("direct", PATIENT)).statefulObject().getPNCounter("sum");
+  const ports: (number | undefined)[] = [];
+  let calls = 0;
+  const outcome = await addAll(counter, 16, 50, () => {
+    if (++calls % 200 === 0) {
+      ports.push(sockets.at(-1)!.remotePort);
+      sockets.at(-1)!.destroy(new Error("cut"));
+    }
+  });
+  assert.deepEqual([outcome, await counter.getValue()], [[800, 0], 800]);
+  assert.ok(ports.every((port) => port && port !== node.port), ports.join());
 });
 
 test("after a broken connection, who watches a large set is told what differs", async () => {
