@@ -30,9 +30,14 @@ export class Clock {
     return this.time;
   }
 
+  /** True from a freeze until the input that arrived during it has been read. */
+  get isCatchingUp(): boolean {
+    return this.turnsOfNews > 0;
+  }
+
   /** Runs the step at the end of this turn of the event loop or, if the process was just frozen, after pending input was read. */
   whenAwake(step: () => void): void {
-    setImmediate(this.turnsOfNews > 0 ? () => this.whenAwake(step) : step);
+    setImmediate(this.isCatchingUp ? () => this.whenAwake(step) : step);
   }
 
   /** It is read again within so many milliseconds, unless the process stands still. */

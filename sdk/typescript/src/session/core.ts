@@ -228,6 +228,10 @@ export class SessionCore {
     return this.operations.isBusy || this.requests.isBusy || !this.greeters.isEmpty || this.leaveBy < Infinity;
   }
 
+  get hasNothingInFlight(): boolean {
+    return this.window.isEmpty;
+  }
+
   get isWatching(): boolean {
     return this.watches.isBusy;
   }

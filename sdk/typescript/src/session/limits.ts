@@ -26,6 +26,10 @@ export class Window {
     return this.size - this.taken;
   }
 
+  get isEmpty(): boolean {
+    return this.taken === 0;
+  }
+
   take(sent: number): void {
     this.taken += sent;
   }

@@ -13,6 +13,12 @@ import type { Watcher } from "./watching";
 
 const CLOSED = "this Miso client is closed";
 
+/** A longer burst is sent in pieces, so that the node works on one piece while the function makes the next. */
+const BURST_CALLS = 256;
+
+/** Schedules microtasks. Fake timers replace `queueMicrotask`. */
+const RESOLVED = Promise.resolve();
+
 /** As long as timers go. */
 const LONGEST_INTERVAL_MS = 2 ** 31 - 1;
 
@@ -30,6 +36,8 @@ export class Session implements ConnectionOwner {
   private readonly clock = new Clock();
   private stream: Stream | undefined;
   private isAwake = false;
+  /** The number of calls since the last flush. */
+  private submitted = 0;
   private timer: NodeJS.Timeout | undefined;
   private timerAt = Infinity;
   /** Keeps the process running while somebody watches. */
@@ -63,6 +71,9 @@ export class Session implements ConnectionOwner {
 
   submit(call: Call): void {
     this.core.submit(call, this.clock.now());
+    if (++this.submitted % BURST_CALLS === 0 && !this.clock.isCatchingUp) {
+      this.pump();
+    }
     this.wake();
   }
 
@@ -158,18 +169,29 @@ export class Session implements ConnectionOwner {
   }
 
   /**
-   * What callers ask for in one turn of the event loop leaves together. In a process that was frozen, the end of its connection may stand behind
-   * the call that woke it: that is heard first, or the call would go to a node that is no more, and nobody could tell whether it counts.
+   * Schedules sending. If nothing is in flight, the node is idle, so the calls leave in a microtask. Otherwise all calls of this
+   * turn of the event loop share a frame.
+   *
+   * After a freeze, pending input is read first. It may show that the connection has ended, and a write that is sent to a node
+   * that has since restarted would be unconfirmed.
    */
   private wake(): void {
-    if (!this.isAwake) {
-      this.isAwake = true;
-      this.clock.whenAwake(() => {
-        this.isAwake = false;
-        this.step();
-      });
+    if (this.isAwake) {
+      return;
+    }
+    this.isAwake = true;
+    if (this.core.hasNothingInFlight && !this.clock.isCatchingUp) {
+      void RESOLVED.then(this.flush);
+    } else {
+      this.clock.whenAwake(this.flush);
     }
   }
+
+  private readonly flush = (): void => {
+    this.isAwake = false;
+    this.submitted = 0;
+    this.step();
+  };
 
   /** Does what there is to do by now. */
   private step(): void {
