@@ -94,8 +94,11 @@ export class GrpcStream implements Stream {
     if (!this.isClosed) {
       this.isClosed = true;
       clearTimeout(this.pingTimer);
-      this.connection.destroy();
-      this.socket.destroy();
+      // Deno blocks for seconds if a connection is destroyed within one of its data events, as after a Redirect.
+      setImmediate(() => {
+        this.connection.destroy();
+        this.socket.destroy();
+      });
       this.owner.closed(this, reason, isRefused);
     }
   }

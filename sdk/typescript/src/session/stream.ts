@@ -15,7 +15,7 @@ export interface Stream {
   letProcessEnd(): void;
   /** Tells the node that this side will send nothing more. */
   halfClose(): void;
-  /** Closes the connection immediately, and notifies the owner unless it was closed already. */
+  /** Closes the connection without waiting for the node, and notifies the owner unless it was closed already. */
   close(reason: string, isRefused?: boolean): void;
 }
 
