@@ -372,8 +372,8 @@ final class Backlog {
       }
 
       @Override
-      public void afterBatch(Runnable task) {
-        shard.tell(task);
+      public void inBatch(Runnable start, List<Runnable> thenOnce) {
+        shard.fetchBatch.add(start, thenOnce);
       }
 
       @Override

@@ -77,6 +77,7 @@ final class Shard {
   final Evictor evictor;
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
+  final FetchBatch fetchBatch = new FetchBatch(this::tell);
   final SessionIndex sessions = new SessionIndex();
   final Set<ObjectActor> active = new LinkedHashSet<>();
   final Set<Backlog> waiting = new LinkedHashSet<>();

@@ -61,6 +61,31 @@ final class CommittingCoreTest {
   }
 
   @Test
+  void waiter_isReleasedWithoutTheGap_unlessAReplicaHasChanged() throws IOException {
+    NodeOnStorage node =
+        new NodeOnStorage(new Storage(new MemoryDisk().mount(), false, TestNodes.id(7), nowMs));
+    List<Runnable> told = new ArrayList<>();
+    List<String> released = new ArrayList<>();
+    var unused = SimulatedRunner.start(
+        (delayMs, action) -> told.add(action),
+        () -> 1,
+        Committing.of(node.storage, Duration.ofMillis(50), clock));
+
+    for (String change : List.of("", "", "counter")) {
+      if (!change.isEmpty()) {
+        node.add(NodeOnStorage.counter(change), 1);
+      }
+      node.storage.whenSaved(() -> released.add(change));
+      while (!told.isEmpty()) {
+        told.remove(0).run();
+      }
+    }
+
+    assertThat(released).containsExactly("", "");
+    assertThat(delays).endsWith(10L);
+  }
+
+  @Test
   void betweenStepsOfCompaction_aCommitHasItsTurn() throws IOException {
     List<String> done = new ArrayList<>();
     Storage storage =

@@ -18,9 +18,14 @@ public interface Replication {
       run();
     }
 
-    /** Runs a task once the caller has started its other fetches, so that one frame has them all. */
-    default void afterBatch(Runnable task) {
-      task.run();
+    /**
+     * Starts a fetch together with the caller's other ones, so that one frame has them all.
+     *
+     * @param thenOnce each of these runs once, after all fetches of the batch have started
+     */
+    default void inBatch(Runnable start, List<Runnable> thenOnce) {
+      start.run();
+      thenOnce.forEach(Runnable::run);
     }
   }
 

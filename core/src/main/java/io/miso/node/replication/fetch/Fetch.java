@@ -96,8 +96,9 @@ final class Fetch {
     peers.forEach(peer -> parts.add(new Part(peer)));
   }
 
+  /** Queues the questions. The caller must flush the peers. */
   void start() {
-    parts.forEach(part -> part.peer.submit(part, end::afterBatch));
+    parts.forEach(part -> part.peer.add(part));
   }
 
   boolean isOver() {

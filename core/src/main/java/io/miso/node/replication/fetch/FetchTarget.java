@@ -4,7 +4,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +18,9 @@ public final class FetchTarget {
 
   /** True from a missed deadline until the peer's next answer. */
   volatile boolean silent;
+
+  /** Has the queued questions sent. One instance, so that a batch of fetches runs it once. */
+  final Runnable flush = this::flushSubmitted;
 
   private final Queue<Question> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
@@ -42,27 +44,25 @@ public final class FetchTarget {
   /**
    * Lets the askers send their questions themselves.
    *
-   * @param flush calls {@link PeerFetches#flush} and returns true, unless the peer's actor is busy; null to use only the actor
+   * @param tryFlush calls {@link PeerFetches#flush} and returns true, unless the peer's actor is busy; null to use only the actor
    */
-  public void setShortcut(@Nullable BooleanSupplier flush) {
-    shortcut = flush;
+  public void setShortcut(@Nullable BooleanSupplier tryFlush) {
+    shortcut = tryFlush;
   }
 
-  /** @param afterBatch runs a task once the asker has submitted its other questions */
-  void submit(Question question, Executor afterBatch) {
+  boolean hasShortcut() {
+    return shortcut != null;
+  }
+
+  /** Queues a question, which is sent at the next {@link #flush}. */
+  void add(Question question) {
     submitted.add(question);
-    if (woken.get() || woken.getAndSet(true)) {
-      return;
-    }
-    BooleanSupplier flush = shortcut;
-    if (flush == null) {
+  }
+
+  private void flushSubmitted() {
+    BooleanSupplier own = shortcut;
+    if ((own == null || !own.getAsBoolean()) && !woken.get() && !woken.getAndSet(true)) {
       wake.run();
-    } else {
-      afterBatch.execute(() -> {
-        if (!flush.getAsBoolean()) {
-          wake.run();
-        }
-      });
     }
   }
 

@@ -95,6 +95,23 @@ public final class Fetches {
       end.unanswered();
       return;
     }
+    Runnable begin = () -> begin(object, name, selection, end);
+    List<Runnable> flushes = new ArrayList<>(selection.peers().size());
+    boolean sendsItself = false;
+    for (FetchTarget peer : selection.peers()) {
+      flushes.add(peer.flush);
+      sendsItself |= peer.hasShortcut();
+    }
+    if (sendsItself) {
+      // The deadline starts with the batch, so that a busy event loop does not use it up.
+      end.inBatch(begin, flushes);
+    } else {
+      begin.run();
+      flushes.forEach(Runnable::run);
+    }
+  }
+
+  private void begin(ObjectKey object, String name, Selection selection, FetchEnd end) {
     long nowMs = scope.clock().steadyMillis();
     Fetch fetch = new Fetch(
         object,

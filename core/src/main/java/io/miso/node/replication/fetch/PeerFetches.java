@@ -1,6 +1,7 @@
 package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.FetchAnswer;
+import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
@@ -201,16 +202,13 @@ public final class PeerFetches {
     }
   }
 
-  /** Like {@link #take}, but returns false, and does nothing, unless the frame is about names that the asked node does not have. */
-  public boolean takeStateless(PeerFrame frame, long nowMs) {
-    if (frame.hasFetchAnswer() && frame.getFetchAnswer().getUpdatesCount() == 0) {
-      answered(frame.getFetchAnswer(), nowMs);
-      return true;
-    }
-    return frame.hasFetchRequest() && responder.respondIfAbsent(frame.getFetchRequest());
+  /** Answers a request if this node certainly has none of its names, and returns true in that case. Does not read the disk. */
+  public boolean respondIfAbsent(FetchRequest request) {
+    return responder.respondIfAbsent(request);
   }
 
-  private void answered(FetchAnswer answer, long nowMs) {
+  /** Takes an answer whose states are joined. */
+  public void answered(FetchAnswer answer, long nowMs) {
     target.silent = false;
     open.answered(answer).ifPresent(atMs -> distance.add(nowMs - atMs, nowMs));
     target.near = distance.isNear();

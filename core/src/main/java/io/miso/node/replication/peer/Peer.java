@@ -197,11 +197,18 @@ public final class Peer {
 
   /** Handles a fetch frame that has no states and needs none. Returns false, and does nothing, for any other frame. Starts no timer. */
   boolean takeStateless(PeerFrame frame, long nowMs) {
-    boolean isTaken = fetches.takeStateless(frame, nowMs);
-    if (isTaken) {
+    if (frame.hasFetchAnswer() && frame.getFetchAnswer().getUpdatesCount() == 0) {
+      // First, because the answer sends further questions only to a peer that is reachable.
+      heard(frame, nowMs);
+      fetches.answered(frame.getFetchAnswer(), nowMs);
+      return true;
+    }
+    boolean isAnswered =
+        frame.hasFetchRequest() && fetches.respondIfAbsent(frame.getFetchRequest());
+    if (isAnswered) {
       heard(frame, nowMs);
     }
-    return isTaken;
+    return isAnswered;
   }
 
   void flushFetches(long nowMs) {

@@ -190,6 +190,37 @@ final class FetchesCoreTest {
   }
 
   @Test
+  void fetchThatItsAskerSends_getsItsDeadlineWithTheBatch() throws Exception {
+    Remote two = remote(2).caughtUp();
+    two.peer.target().setShortcut(() -> {
+      two.peer.flush(nowMs);
+      return true;
+    });
+    firstRound.complete(null);
+    List<Runnable> batch = new ArrayList<>();
+    fetches.fetch(OBJECT, "a", RestoreMode.NEAR, new FetchEnd() {
+      @Override
+      public void run() {
+        ended.add("a");
+      }
+
+      @Override
+      public void inBatch(Runnable start, List<Runnable> thenOnce) {
+        batch.add(start);
+        batch.addAll(thenOnce);
+      }
+    });
+
+    nowMs += 500;
+    batch.forEach(Runnable::run);
+    pass(64);
+
+    assertThat(ended).isEmpty();
+    two.answer(FetchAnswer.newBuilder());
+    assertThat(ended).containsExactly("a");
+  }
+
+  @Test
   void peerThatMissesTheDeadline_isNotAsked_untilItAnswers() throws Exception {
     Remote two = remote(2).caughtUp();
     fetch("a");
