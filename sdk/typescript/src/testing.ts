@@ -114,6 +114,8 @@ export class TestNode implements AsyncDisposable {
     const command = this.options.command ?? MISO_COMMAND ?? "miso";
     const variables = {
       MISO_GRPC_PORT: String(this.port),
+      MISO_DIRECT_PORT: "0",
+      MISO_SOCKET: "",
       MISO_MANAGEMENT_PORT: "0",
       MISO_STORAGE_MODE: "none",
       MISO_DATA_DIR: this.directory,

@@ -15,7 +15,7 @@ import { GRPC_PREFIX, LENGTH_PREFIX, MessageReader, type Prefix, prefixed } from
 import type { Stream } from "../src/session/stream";
 import { GRPC, listen, serve } from "./servers";
 
-const GREETING = Buffer.from("the greeting");
+const GREETING = Buffer.from("MISO greeting");
 const TICKET = Buffer.from("the ticket");
 const LIMITS = { unanswered: 8, frameBytes: 64 << 20, references: 1, watches: 1, resumeMs: 1 };
 const WELCOME = { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits: LIMITS, sequence: true } } as const;
@@ -127,7 +127,7 @@ test("after a Redirect the ticket and a Hello without a port go over TCP, and EO
 for (const [title, socket, expected] of [
   ["a Unix socket is preferred", (node: MockNode) => node.unix(node.direct("Unix")), "Unix"],
   ["a missing Unix socket is skipped", (node: MockNode) => node.unix(), "TCP"],
-  ["a Unix socket with another greeting is skipped", (node: MockNode) => node.unix(node.stranger("the greetinG")), "TCP"],
+  ["a Unix socket with another greeting is skipped", (node: MockNode) => node.unix(node.stranger("MISO greetinG")), "TCP"],
 ] as const) {
   test(title, async (t) => {
     const node = new MockNode(t);
@@ -150,7 +150,7 @@ for (const [title, port, greetingMs] of [
   ["has another greeting", (node: MockNode) => node.tcp(node.stranger("SSH-2.0")), 30_000],
   ["closes without a greeting", (node: MockNode) => node.tcp((socket) => socket.end()), 30_000],
   ["is silent", (node: MockNode) => node.tcp(node.stranger("")), 20],
-  ["stops within the greeting", (node: MockNode) => node.tcp(node.stranger("the gr")), 20],
+  ["stops within the greeting", (node: MockNode) => node.tcp(node.stranger("MISO gr")), 20],
 ] as const) {
   test(`if the port ${title}, the same attempt continues over gRPC`, async (t) => {
     const node = new MockNode(t);

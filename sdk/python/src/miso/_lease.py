@@ -18,6 +18,7 @@ import select
 import socket
 from collections.abc import Callable, Iterator, Sized
 from enum import Enum, auto
+from operator import length_hint
 from time import monotonic, sleep
 from typing import NamedTuple, TypeVar
 
@@ -166,7 +167,7 @@ def _run(system_call: Callable[[A], R], permit: Iterator[A], log: list[R], nothi
     try:
         log.extend(map(system_call, permit))
     except OSError as error:
-        if log or error.errno is None:
+        if log or error.errno is None or length_hint(permit):
             raise  # from a signal handler
         log.append(nothing)  # the worker repeats the system call, and handles the failure
 

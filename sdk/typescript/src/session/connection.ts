@@ -110,6 +110,10 @@ export class Connection implements Stream {
 }
 
 /** @param host the IP address that gRPC reached, because another lookup of the name could return another node */
-function directAddresses({ socket, port }: Redirect, host: string): DirectAddress[] {
+function directAddresses({ socket, port, greeting }: Redirect, host: string): DirectAddress[] {
+  // Otherwise a redirect could make this client write to a program that is not a node.
+  if (!Buffer.from(greeting).toString("latin1").startsWith("MISO")) {
+    return [];
+  }
   return [...(socket ? [{ path: socket }] : []), ...(port > 0 && port <= MAX_PORT ? [{ host, port }] : [])];
 }

@@ -27,9 +27,11 @@ import org.junit.jupiter.api.Test;
 /** A transport dials a real node, which answers its Hello with a Goodbye, because the cluster names differ. */
 final class DirectPeersTest {
 
-  private static final NodeSettings SETTINGS = TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]");
+  private static final NodeSettings SETTINGS =
+      TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]");
   private static final MisoNode NODE = MisoNode.start(SETTINGS);
-  private static final DirectServer DIALLER = new DirectServer(SETTINGS, 1, 10, NodeClock.system(), () -> true);
+  private static final DirectServer DIALLER =
+      new DirectServer(SETTINGS, 1, 10, NodeClock.system(), () -> true);
   private static final Seed ADDRESS = new Seed("127.0.0.1", NODE.port());
 
   private final DirectPeers direct =
@@ -46,23 +48,27 @@ final class DirectPeersTest {
   void stream_movesToADirectConnection_andEndsInOrder() throws Exception {
     PeerStream stream = dial();
 
-    assertThat(events.first.get(20, SECONDS).getGoodbye().getReason()).isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
+    assertThat(events.first.get(20, SECONDS).getGoodbye().getReason())
+        .isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
     assertThat(stream.hasOwnThread()).isTrue();
     assertThat(events.closed.get(20, SECONDS)).isEmpty();
   }
 
   @Test
   void afterAFailedRedirect_theNextStreamStaysOnGrpc() throws Exception {
-    assertThat(direct.follow(ADDRESS, Redirect.getDefaultInstance(), opened -> events)).isFalse();
+    assertThat(direct.follow(ADDRESS, Redirect.getDefaultInstance(), opened -> events))
+        .isFalse();
 
     PeerStream stream = dial();
 
-    assertThat(events.first.get(20, SECONDS).getGoodbye().getReason()).isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
+    assertThat(events.first.get(20, SECONDS).getGoodbye().getReason())
+        .isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
     assertThat(stream.hasOwnThread()).isFalse();
   }
 
   private PeerStream dial() {
-    GrpcPeerTransport transport = new GrpcPeerTransport(Materializer.matFromSystem(NODE.system()), SETTINGS);
+    GrpcPeerTransport transport =
+        new GrpcPeerTransport(Materializer.matFromSystem(NODE.system()), SETTINGS);
     transport.use(direct);
     transport.bound(1);
     Hello.Builder hello = Hello.newBuilder()
