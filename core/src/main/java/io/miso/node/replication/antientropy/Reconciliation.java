@@ -310,7 +310,7 @@ public final class Reconciliation {
             || entry.copies().stream().allMatch(view::isKnown));
   }
 
-  /** Returns true if the peer is told that changes are in transit. That holds only for as long as they may take. */
+  /** Returns true if the replica counts as having changes in flight. It does so only until they are overdue. */
   private boolean isOnItsWay(DigestEntry entry) {
     Long until = leftOut.get(entry.hash());
     return !entry.isEvicted()

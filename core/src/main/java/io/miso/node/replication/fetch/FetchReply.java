@@ -6,8 +6,8 @@ import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.outbox.Packing;
-import io.miso.node.replication.outbox.Packing.Outgoing;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +41,7 @@ public record FetchReply(RestoreAnswer answer, Set<CrdtKey> left) {
       }
       // A replica without an initial fetch of its own may lack what other peers have.
       answer.setComplete(answer.getComplete() || replica.latest().restored());
-      room -= Outgoing.Item.weight(key, state);
+      room -= LogRecord.weight(key, state);
       if (room < 0 || state.weight() > Packing.DIRECT_BYTES) {
         left.add(key);
       } else {

@@ -362,13 +362,8 @@ public final class Packing {
      */
     record Item(CrdtKey key, Crdt<?> state, Kind kind, Versions versions) {
 
-      /** See {@link #weight(CrdtKey, Crdt)}. */
+      /** See {@link LogRecord#weight(CrdtKey, Crdt)}. */
       public long weight() {
-        return weight(key, state);
-      }
-
-      /** About what an item takes in a batch: small states weigh less than the names that lead to them. */
-      public static long weight(CrdtKey key, Crdt<?> state) {
         return LogRecord.weight(key, state);
       }
     }

@@ -3,7 +3,7 @@ package io.miso.node.replication.outbox;
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.replication.outbox.Packing.Outgoing;
+import io.miso.node.replication.log.LogRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -167,6 +167,6 @@ final class Pending {
   }
 
   private static long weight(CrdtKey key, Optional<Changes> delta) {
-    return delta.map(changes -> Outgoing.Item.weight(key, changes.state())).orElse(0L);
+    return delta.map(changes -> LogRecord.weight(key, changes.state())).orElse(0L);
   }
 }

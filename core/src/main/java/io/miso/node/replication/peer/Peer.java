@@ -640,23 +640,25 @@ public final class Peer {
   /** What was under way goes out on the next stream, questions too. */
   private void replaced() {
     outbox.streamReplaced();
-    outbox.log().trim(copies::count);
-    incomingBulk.streamLost();
-    bulk.streamLost();
+    pauseTransfers();
     fetches.streamReplaced();
     antiEntropy.streamLost();
   }
 
   private void lost() {
     outbox.streamLost();
-    outbox.log().trim(copies::count);
-    incomingBulk.streamLost();
-    bulk.streamLost();
+    pauseTransfers();
     evicted.fail();
     antiEntropy.streamLost();
     fetches.streamLost();
     rights.streamLost();
     takeDrains().forEach(drain -> drain.drained().run());
+  }
+
+  private void pauseTransfers() {
+    outbox.log().trim(copies::count);
+    incomingBulk.streamLost();
+    bulk.streamLost();
   }
 
   private List<PeerCore.Drain> takeDrains() {

@@ -13,7 +13,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
-import io.miso.node.replication.outbox.Packing.Outgoing;
+import io.miso.node.replication.log.LogRecord;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +52,7 @@ final class FetchReplyCoreTest {
     copies.put(A, counted(1), true);
     copies.put(B, counted(1), true);
 
-    FetchReply reply = reply("", 2 * Outgoing.Item.weight(A, counted(1)));
+    FetchReply reply = reply("", 2 * LogRecord.weight(A, counted(1)));
 
     assertThat(names(reply)).containsExactly("a");
     assertThat(reply.left()).containsExactly(B);

@@ -9,6 +9,7 @@ import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
 import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** What was changed together goes to a peer in one batch, whatever else waits. */
 final class JointDeltasCoreTest {
   private static final long ROOMY = 1 << 20;
-  private static final long WEIGHT = Item.weight(key("a"), counted(1));
+  private static final long WEIGHT = LogRecord.weight(key("a"), counted(1));
 
   @Test
   void jointDeltas_goInOneBatch_thoughOthersWaitedBetweenThem() {

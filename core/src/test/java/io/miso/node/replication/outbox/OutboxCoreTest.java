@@ -15,6 +15,7 @@ import io.miso.node.engine.debounce.Versions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.log.LogRecord;
 import io.miso.node.replication.outbox.Packing.Outgoing.Item;
 import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
 import io.miso.node.replication.outbox.Packing.Outgoing.Question;
@@ -741,7 +742,7 @@ final class OutboxCoreTest {
   }
 
   private static long weight(CrdtKey key, Crdt<?> state) {
-    return Item.weight(key, state);
+    return LogRecord.weight(key, state);
   }
 
   private static CrdtKey key(String name) {
