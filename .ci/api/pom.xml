@@ -60,6 +60,8 @@
               <exclude>io.miso.node.session</exclude>
               <exclude>io.miso.node.transport</exclude>
               <exclude>io.miso.node.watch</exclude>
+              <!-- Internal, and newer than the release. japicmp reports new records that implement a new sealed interface as a break. -->
+              <exclude>io.miso.node.engine</exclude>
               <!-- The internal classes beside FunctionView, Inventory, Disk and DiskException. -->
               <exclude>io.miso.node.function.Endings</exclude>
               <exclude>io.miso.node.function.Endings$*</exclude>
