@@ -134,6 +134,11 @@ public final class CausalContext {
     return ranges;
   }
 
+  /** Returns null unless this context is exactly one run. */
+  public @Nullable DotRange onlyRange() {
+    return onlyReplica == null ? null : new DotRange(onlyReplica, onlyFirst, onlyLast);
+  }
+
   int rangeCount() {
     int count = onlyReplica == null ? 0 : 1;
     for (long[] each : runs) {

@@ -91,7 +91,7 @@ public final class Deadlines {
             List.copyOf(sorted.values()), observed == null || observed.isEmpty() ? null : observed);
   }
 
-  static Deadlines of(Lifetime only) {
+  public static Deadlines of(Lifetime only) {
     return new Deadlines(List.of(only), null);
   }
 

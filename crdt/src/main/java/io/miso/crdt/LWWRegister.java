@@ -2,6 +2,7 @@ package io.miso.crdt;
 
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A register that keeps the value with the highest timestamp (the last-writer-wins register of
@@ -38,6 +39,23 @@ public final class LWWRegister extends WritesCrdt<LWWRegister, Stamped> {
    */
   public static LWWRegister of(Map<Dot, Stamped> liveDots, CausalContext context) {
     return EMPTY.rebuilt(liveDots, context);
+  }
+
+  /**
+   * Returns the state or delta of a run of assignments, of which the last is live.
+   *
+   * @throws IllegalArgumentException if the value is null
+   */
+  public static LWWRegister ofLast(DotRange dots, Stamped write) {
+    requireNotNull(write.value());
+    return EMPTY.create(
+        Writes.of(new Dot(dots.replica(), dots.last()), write), CausalContext.of(dots));
+  }
+
+  /** Returns null unless exactly one dot is live. */
+  public @Nullable Dot onlyDot() {
+    Live<Stamped> only = store().dots().only();
+    return only == null ? null : only.dot();
   }
 
   /**

@@ -80,13 +80,44 @@ public final class Lifetime {
     return deletions;
   }
 
+  /**
+   * Returns a lifetime whose creator is its only member and the only replica that has set its deadline.
+   *
+   * @param assignments how often the deadline was set
+   * @throws IllegalArgumentException if a number is out of range
+   */
+  public static Lifetime ofOneReplica(
+      ReplicaId id,
+      long assignments,
+      long deadlineMs,
+      long keepUntilMs,
+      long startMs,
+      long deletions) {
+    if (assignments < 1 || startMs < 0 || deletions < 0) {
+      throw new IllegalArgumentException("a lifetime has a number that is out of range");
+    }
+    DeadlineRegister deadline = new DeadlineRegister(id, assignments, deadlineMs, null);
+    return new Lifetime(id, List.of(id), deadline, keepUntilMs, startMs, deletions);
+  }
+
+  /** Returns how often the deadline was set if this has the form of {@link #ofOneReplica}, and otherwise 0. */
+  public long assignmentsIfOnlyOf(ReplicaId replica) {
+    return id.equals(replica)
+            && replica.equals(deadline.setter())
+            && members.size() == 1
+            && hasMember(replica)
+            && deadline.latestMs() != Long.MIN_VALUE
+        ? deadline.assignments()
+        : 0;
+  }
+
   /** Returns a lifetime that has no members and no deadline yet. */
   static Lifetime create(ReplicaId id) {
     return new Lifetime(id, List.of(), DeadlineRegister.EMPTY, 0, 0, 0);
   }
 
   /** Returns the latest of the current deadlines. */
-  long deadlineMs() {
+  public long deadlineMs() {
     return deadline.deadlineMs();
   }
 

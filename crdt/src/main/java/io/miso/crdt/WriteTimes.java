@@ -49,11 +49,16 @@ public final class WriteTimes {
     };
   }
 
+  /** Returns the time of one replica. Ignores a time that is not positive. */
+  public static WriteTimes of(ReplicaId replica, long timeMs) {
+    return NONE.with(replica, timeMs);
+  }
+
   /** Rebuilds the times from {@link #toMap()}. Ignores times that are not positive. */
   public static WriteTimes of(Map<ReplicaId, Long> times) {
     if (times.size() == 1) {
       Map.Entry<ReplicaId, Long> only = times.entrySet().iterator().next();
-      return NONE.with(only.getKey(), only.getValue());
+      return of(only.getKey(), only.getValue());
     }
     SortedMap<ReplicaId, Long> known = new TreeMap<>(times);
     known.values().removeIf(timeMs -> timeMs <= UNKNOWN);
@@ -111,6 +116,11 @@ public final class WriteTimes {
 
   public boolean isEmpty() {
     return size() == 0;
+  }
+
+  /** Returns null unless exactly one replica has a time. */
+  public @Nullable ReplicaId onlyReplica() {
+    return onlyReplica;
   }
 
   /** Returns true if the replica has a time, and no other replica has one. */

@@ -88,7 +88,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
     return Collections.unmodifiableMap(live);
   }
 
-  private static void requireNotNull(Value value) {
+  static void requireNotNull(Value value) {
     if (value.kind() == Value.Kind.NULL) {
       throw new IllegalArgumentException("null is allowed only inside an array or an object");
     }

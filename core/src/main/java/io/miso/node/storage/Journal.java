@@ -13,20 +13,34 @@ import io.miso.node.storage.store.Batch;
  */
 public final class Journal {
 
-  /** The size of each half. Recovery decodes every record, and writes one checkpoint per replica. */
-  public record Limits(long bytes, int replicas) {
+  /**
+   * The size of each half. Recovery reads every record, and writes one checkpoint per replica.
+   *
+   * @param bytes the usual size
+   * @param maxBytes the size to which a half grows if its replicas are large
+   */
+  public record Limits(long bytes, int replicas, long maxBytes) {
+    public Limits(long bytes, int replicas) {
+      this(bytes, replicas, bytes);
+    }
+
     /** For a {@link Disk}, whose keys are all in the heap. */
     static final Limits SMALL = new Limits(64 * 1024, 1_000);
 
     /** Returns limits with which recovery takes a few seconds and at most about half of the heap. */
     static Limits forHeap(long heapBytes) {
       return new Limits(
-          Math.min(16 << 20, heapBytes / 16), (int) Math.min(120_000, heapBytes / 2_000));
+          Math.min(16 << 20, heapBytes / 16),
+          (int) Math.min(120_000, heapBytes / 2_000),
+          Math.min(128 << 20, heapBytes / 16));
     }
   }
 
   /** Charged per delta, because recovery keeps and joins each of them. */
   private static final long DELTA_BYTES = 200;
+
+  /** If a half has room for this many states of each replica, few replicas are without a record in it. */
+  private static final double STATES_PER_REPLICA = 2.5;
 
   /** Fewer entries are deleted one by one, because range deletions slow down reads. */
   private static final int MIN_RANGE_DELETION = 64;
@@ -38,6 +52,7 @@ public final class Journal {
   private long oldBytes;
   private long youngBytes;
   private int youngReplicas;
+  private long youngStateBytes;
   private volatile boolean overdue;
 
   /** Starts an empty journal. */
@@ -60,9 +75,14 @@ public final class Journal {
     return next;
   }
 
-  /** Counts a replica that has its first record in the young half. */
-  void countReplica() {
+  /**
+   * Counts a replica that has its first record in the young half.
+   *
+   * @param stateBytes the size of the record if it is a whole state, and otherwise 0
+   */
+  void countReplica(long stateBytes) {
     youngReplicas++;
+    youngStateBytes += stateBytes;
   }
 
   void appended(long bytes, int deltas) {
@@ -92,8 +112,9 @@ public final class Journal {
   }
 
   private double fill() {
-    return Math.max(
-        (double) youngBytes / limits.bytes(), (double) youngReplicas / limits.replicas());
+    double bytes =
+        Math.max(limits.bytes(), Math.min(limits.maxBytes(), STATES_PER_REPLICA * youngStateBytes));
+    return Math.max(youngBytes / bytes, (double) youngReplicas / limits.replicas());
   }
 
   /** Adds the deletion of the entries before a position to a batch. */
@@ -114,6 +135,7 @@ public final class Journal {
     youngStart = next;
     youngBytes = 0;
     youngReplicas = 0;
+    youngStateBytes = 0;
     overdue = false;
   }
 }

@@ -275,7 +275,7 @@ final class LifeStorage implements Durability {
       if (state.isDirty()) {
         dirty.remove(replica);
       } else if (state.exists()) {
-        journal.countReplica();
+        journal.countReplica(0);
       }
       state.checkpointed(0, 0, 0);
     }
@@ -296,7 +296,7 @@ final class LifeStorage implements Durability {
       dirty.add(replica);
     }
     if (state.lastEntry() < journal.youngStart()) {
-      journal.countReplica();
+      journal.countReplica(change.delta() == null ? change.published().weight() : 0);
     }
     if (change.delta() == null) {
       state.journaledState(position);

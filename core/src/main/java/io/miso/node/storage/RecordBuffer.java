@@ -25,6 +25,11 @@ final class RecordBuffer {
     return size;
   }
 
+  RecordBuffer clear() {
+    size = 0;
+    return this;
+  }
+
   RecordBuffer putByte(int value) {
     reserve(1);
     bytes[size++] = (byte) value;
@@ -102,7 +107,7 @@ final class RecordBuffer {
 
   private void reserve(int more) {
     if (bytes.length - size < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), size + size / 2));
+      bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), 32 + size + size / 2));
     }
   }
 }

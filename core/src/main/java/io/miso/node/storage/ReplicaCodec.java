@@ -25,14 +25,15 @@ import org.jspecify.annotations.Nullable;
  * decodes one sequence of replicas: a node id is written once per sequence, and a write time as the
  * difference from the previous one.
  *
- * <p>A counter without deadlines, the most common state, has a compact form. Every other state is
- * a length-prefixed {@code CrdtState}, as peers receive it.
+ * <p>A counter without deadlines, the most common state, is written inline. Other states have a length
+ * prefix, and are decoded on demand: {@link CompactStates} where possible, and otherwise a {@code CrdtState}.
  */
 final class ReplicaCodec {
   private static final int COUNTER = 1;
   private static final int MESSAGE = 2;
   private static final int WRITER = 4;
   private static final int SESSIONS = 8;
+  private static final int COMPACT = 16;
 
   /** Refers to the replica id that was written last. */
   private static final int SAME_REPLICA = 0;
@@ -51,6 +52,17 @@ final class ReplicaCodec {
   record Body(
       @Nullable LazyState state, @Nullable ReplicaId writer, List<SessionRecords.Saved> sessions) {}
 
+  private record Decoded(Crdt<?> get) implements LazyState {}
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Compact(ReplicaId writer, byte[] bytes) implements LazyState {
+    @Override
+    public Crdt<?> get() throws IOException {
+      return CompactStates.read(bytes, writer);
+    }
+  }
+
+  private final RecordBuffer scratch = new RecordBuffer(0);
   private final List<NodeId> nodes = new ArrayList<>(1);
   private final Map<NodeId, Integer> nodeIndexes = new HashMap<>();
   private @Nullable ReplicaId lastReplica;
@@ -64,7 +76,9 @@ final class ReplicaCodec {
       List<SessionRecords.Saved> sessions) {
     PNCounter counter =
         state instanceof PNCounter plain && plain.deadlines().isEmpty() ? plain : null;
-    int form = counter != null ? COUNTER : state != null ? MESSAGE : 0;
+    ReplicaId onlyWriter = counter == null && state != null ? CompactStates.writerOf(state) : null;
+    int form =
+        counter != null ? COUNTER : onlyWriter != null ? COMPACT : state != null ? MESSAGE : 0;
     out.putByte(form | (writer == null ? 0 : WRITER) | (sessions.isEmpty() ? 0 : SESSIONS));
     if (writer != null) {
       writeReplica(out, writer);
@@ -72,6 +86,10 @@ final class ReplicaCodec {
     if (counter != null) {
       writeEntries(out, counter.additions(), counter.writeTimes());
       writeEntries(out, counter.subtractions(), counter.writeTimes());
+    } else if (state != null && onlyWriter != null) {
+      writeReplica(out, onlyWriter);
+      CompactStates.write(scratch.clear(), state, onlyWriter);
+      out.putVarint(scratch.size()).putRaw(scratch);
     } else if (state != null) {
       out.putMessage(StateCodec.encode(state));
     }
@@ -86,8 +104,9 @@ final class ReplicaCodec {
     ReplicaId writer = (flags & WRITER) == 0 ? null : readReplica(in);
     LazyState state = null;
     if ((flags & COUNTER) != 0) {
-      PNCounter counter = readCounter(in);
-      state = () -> counter;
+      state = new Decoded(readCounter(in));
+    } else if ((flags & COMPACT) != 0) {
+      state = new Compact(readReplica(in), in.readByteArray());
     } else if ((flags & MESSAGE) != 0) {
       byte[] message = in.readByteArray();
       state = () -> decodeState(message);

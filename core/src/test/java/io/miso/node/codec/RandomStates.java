@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.Random;
 
 /** Deltas of random histories, of which any subset joins to a state that some node may hold. */
-final class RandomStates {
+public final class RandomStates {
 
   private static final List<ReplicaId> REPLICAS = List.of(
       new ReplicaId(-1, 5, 1),
@@ -38,7 +38,7 @@ final class RandomStates {
 
   private RandomStates() {}
 
-  static List<Crdt<?>> deltas(CrdtType type, Random random) {
+  public static List<Crdt<?>> deltas(CrdtType type, Random random) {
     List<Crdt<?>> deltas = new ArrayList<>();
     List<Crdt<?>> copies =
         new ArrayList<>(List.of(type.empty(), type.empty(), type.empty(), type.empty()));
@@ -62,7 +62,7 @@ final class RandomStates {
     return deltas;
   }
 
-  static Crdt<?> state(CrdtType type, Random random) {
+  public static Crdt<?> state(CrdtType type, Random random) {
     Crdt<?> state = type.empty();
     for (Crdt<?> delta : deltas(type, random)) {
       state = random.nextInt(4) == 0 ? state : Crdt.join(state, delta);

@@ -84,9 +84,11 @@ public final class CrdtTable {
   /** Returns the written replicas of all types under a name that are in memory. */
   public List<CrdtHandle> here(ObjectKey object, String name) {
     ObjectReplicas replicas = replicasOf(object);
-    return replicas == null
-        ? List.of()
-        : replicas.ofName(name).stream().filter(CrdtTable::isWritten).toList();
+    List<CrdtHandle> all = replicas == null ? List.of() : replicas.ofName(name);
+    if (all.size() > 1) {
+      return all.stream().filter(CrdtTable::isWritten).toList();
+    }
+    return all.isEmpty() || isWritten(all.get(0)) ? all : List.of();
   }
 
   /**
@@ -219,8 +221,16 @@ public final class CrdtTable {
 
   /** Returns false if a name has no replica in memory or on disk. Does not read the disk. */
   public boolean mayHave(ObjectKey object, String name) {
-    return !here(object, name).isEmpty()
-        || (!evictedTypes(object.function()).isEmpty() && stored.mayContain(object, name));
+    ObjectReplicas before = replicasOf(object);
+    if (!here(object, name).isEmpty()) {
+      return true;
+    }
+    // An object is closed and opened again only after its replicas have left memory.
+    boolean isAllHere =
+        before != null && !before.hasEverEvicted() && before.equals(replicasOf(object));
+    return !isAllHere
+        && !evictedTypes(object.function()).isEmpty()
+        && stored.mayContain(object, name);
   }
 
   /** Adds the numbers of a function's evicted replicas by type. */

@@ -1,0 +1,22 @@
+package io.miso.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class JournalTest {
+  @ParameterizedTest
+  @CsvSource({"0, 1000", "10, 1000", "100, 2500", "1000, 4000"})
+  void half_growsWithItsStates_withinItsLimits(long stateBytes, long fullAtBytes) {
+    Journal journal = new Journal(new Journal.Limits(1_000, 100, 4_000), 1);
+    for (int replica = 0; replica < 10; replica++) {
+      journal.countReplica(stateBytes);
+    }
+
+    journal.appended(fullAtBytes - 1, 0);
+    assertThat(journal.isFull()).isFalse();
+    journal.appended(1, 0);
+    assertThat(journal.isFull()).isTrue();
+  }
+}
