@@ -93,7 +93,8 @@ public final class WriteTimes {
     return value.create(value.store().withEntryTimes(times), value.context());
   }
 
-  private int size() {
+  /** Returns the number of replicas with a known time. */
+  public int size() {
     return onlyReplica == null ? replicas.length : 1;
   }
 

@@ -57,6 +57,22 @@ record Checkpoint(CrdtKey key, Status status, CatalogEntry entry, Parts parts, B
         ByteString.EMPTY);
   }
 
+  /** Returns what a replacement needs to know of an indexed checkpoint without parts. */
+  static Checkpoint summary(CrdtKey key, long digest, long dueMs) {
+    return new Checkpoint(
+        key, Status.INDEXED, new CatalogEntry(0, digest, dueMs), Parts.NONE, ByteString.EMPTY);
+  }
+
+  /** Returns the digest if a {@link #summary} can stand for all checkpoints of a name, and otherwise 0. */
+  static long plainDigest(List<Checkpoint> ofName) {
+    Checkpoint only = ofName.size() == 1 ? ofName.get(0) : null;
+    return only != null
+            && only.status == Status.INDEXED
+            && only.parts.positions().isEmpty()
+        ? only.entry.digest()
+        : 0;
+  }
+
   boolean isIndexed() {
     return status != Status.RESIDENT;
   }

@@ -46,6 +46,27 @@ final class CheckpointBatch {
     return Checkpoint.find(ofName(Keys.Name.of(key)), key.type());
   }
 
+  /** Saves the read of a name whose checkpoints the caller knows. {@link #put} of the same replica must follow. */
+  void assume(CrdtKey key, List<Checkpoint> summaries) throws IOException {
+    Keys.Name name = Keys.Name.of(key);
+    assert names.containsKey(name) || areStored(name, summaries) : "wrong summary of " + key;
+    names.putIfAbsent(name, summaries);
+  }
+
+  private boolean areStored(Keys.Name name, List<Checkpoint> summaries) throws IOException {
+    List<Checkpoint> stored = checkpoints.mayHave(name) ? checkpoints.ofName(name) : List.of();
+    return stored.stream()
+        .map(each -> Checkpoint.summary(
+            each.key(), Checkpoint.plainDigest(stored), each.entry().dueMs()))
+        .toList()
+        .equals(summaries);
+  }
+
+  /** See {@link Checkpoint#plainDigest}. */
+  long plainDigest(CrdtKey key) throws IOException {
+    return Checkpoint.plainDigest(ofName(Keys.Name.of(key)));
+  }
+
   /**
    * Replaces a replica's checkpoint.
    *

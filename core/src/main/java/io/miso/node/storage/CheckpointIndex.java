@@ -103,7 +103,7 @@ final class CheckpointIndex implements StoredReplicas {
         throw new DamagedReplicaException(each.key().object(), each.key().name(), null);
       }
       if (each.isIndexed()) {
-        loaded.add(load(each));
+        loaded.add(load(each, Checkpoint.plainDigest(ofName)));
       }
     }
     return loaded;
@@ -112,11 +112,11 @@ final class CheckpointIndex implements StoredReplicas {
   /** Reads the replicas that have to be in memory from the start. */
   List<SavedCrdt> loadResident() throws IOException {
     List<SavedCrdt> loaded = new ArrayList<>();
-    checkpoints.forEachResident(checkpoint -> loaded.add(load(checkpoint)));
+    checkpoints.forEachResident(checkpoint -> loaded.add(load(checkpoint, 0)));
     return loaded;
   }
 
-  private SavedCrdt load(Checkpoint checkpoint) throws IOException {
+  private SavedCrdt load(Checkpoint checkpoint, long plainDigest) throws IOException {
     StoredState stored = checkpoints.load(checkpoint);
     boolean indexed = checkpoint.isIndexed();
     int epoch = repairEpoch();
@@ -128,7 +128,7 @@ final class CheckpointIndex implements StoredReplicas {
         storage.isStrict() ? stored.sessions() : List.of(),
         replica -> replica
             .checkpointState()
-            .loaded(indexed ? replica.durable().version() : 0, dueMs, epoch));
+            .loaded(indexed ? replica.durable().version() : 0, dueMs, epoch, plainDigest));
   }
 
   @Override
@@ -211,6 +211,24 @@ final class CheckpointIndex implements StoredReplicas {
     return state.isCurrent(replica.durable())
         && epoch % 2 == 0
         && (damagedCount == 0 || state.repairEpoch() == epoch);
+  }
+
+  /**
+   * Returns summaries of the checkpoints under a replica's name without reading the store, or null if they have to be read. Only a
+   * replica of another type, or a repair, can change them without this replica's knowledge.
+   */
+  @Nullable
+  List<Checkpoint> summaries(CrdtHandle replica) {
+    CheckpointState state = replica.checkpointState();
+    if (repairEpoch() != 0 || damagedCount > 0 || replica.hasEverHadNamesakes()) {
+      return null;
+    }
+    if (!state.exists()) {
+      return List.of();
+    }
+    return state.plainDigest() == 0
+        ? null
+        : List.of(Checkpoint.summary(replica.key(), state.plainDigest(), state.dueMs()));
   }
 
   int repairEpoch() {

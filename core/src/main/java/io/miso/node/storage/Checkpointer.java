@@ -4,9 +4,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * need not wait long. Only {@link #request} is thread-safe.
  */
 final class Checkpointer {
-  private static final int MAX_REPLICAS_PER_STEP = 1_000;
+  private static final int MAX_REPLICAS_PER_STEP = 2_000;
   private static final long MAX_WEIGHT_PER_STEP = 2 << 20;
 
   private record Request(Iterator<? extends CrdtHandle> replicas, Runnable done) {}
@@ -29,7 +27,6 @@ final class Checkpointer {
   private final DirtyReplicas dirty;
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
   private final List<Runnable> completed = new ArrayList<>();
-  private Deque<CrdtHandle> backlog = new ArrayDeque<>();
 
   Checkpointer(LifeStorage life, DirtyReplicas dirty) {
     this.life = life;
@@ -97,24 +94,20 @@ final class Checkpointer {
   }
 
   private boolean takeDue(Step step, long neededBefore) {
-    if (backlog.isEmpty()) {
-      backlog = dirty.needingEntriesBefore(neededBefore);
-    }
-    boolean any = !backlog.isEmpty();
-    while (!backlog.isEmpty() && step.hasRoom(MAX_REPLICAS_PER_STEP)) {
-      CrdtHandle replica = backlog.remove();
-      CheckpointState state = replica.checkpointState();
-      if (state.isDirty() && state.neededEntry() < neededBefore) {
-        step.add(replica);
-      }
-    }
-    return any;
+    return dirty.visitNeedingEntriesBefore(neededBefore, replica -> {
+      step.add(replica);
+      return step.hasRoom(MAX_REPLICAS_PER_STEP);
+    });
   }
 
   private void stage(CrdtHandle replica, long position, CheckpointBatch batch, PendingWrite write)
       throws IOException {
     CheckpointState state = replica.checkpointState();
     Published durable = replica.durable();
+    List<Checkpoint> summaries = life.index.summaries(replica);
+    if (summaries != null) {
+      batch.assume(replica.key(), summaries);
+    }
     state.beginCheckpoint();
     Checkpoint written = batch.put(
         replica.key(),
@@ -122,6 +115,7 @@ final class Checkpointer {
         life.sessionsOf(replica, durable),
         state.delta(replica.key().type().empty()),
         position);
+    long plainDigest = batch.plainDigest(replica.key());
     write.whenWritten(() -> {
       if (state.isDirty()) {
         dirty.remove(replica);
@@ -129,7 +123,8 @@ final class Checkpointer {
       state.checkpointed(
           written.isIndexed() ? durable.version() : 0,
           written.entry().dueMs(),
-          life.index.repairEpoch());
+          life.index.repairEpoch(),
+          plainDigest);
     });
   }
 

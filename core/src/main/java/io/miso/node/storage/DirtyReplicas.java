@@ -1,9 +1,8 @@
 package io.miso.node.storage;
 
 import io.miso.node.engine.table.CrdtHandle;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.function.Predicate;
 
 /** The replicas whose checkpoints lack journal entries. Adding and removing take constant time. Not thread-safe. */
 final class DirtyReplicas {
@@ -11,9 +10,10 @@ final class DirtyReplicas {
 
   private final ArrayList<CrdtHandle> replicas = new ArrayList<>();
   private int peak;
+  private int cursor;
 
-  boolean isEmpty() {
-    return replicas.isEmpty();
+  int size() {
+    return replicas.size();
   }
 
   void add(CrdtHandle replica) {
@@ -35,14 +35,22 @@ final class DirtyReplicas {
     }
   }
 
-  /** Returns the replicas that need an entry before the given position. */
-  Deque<CrdtHandle> needingEntriesBefore(long position) {
-    Deque<CrdtHandle> found = new ArrayDeque<>();
-    for (CrdtHandle replica : replicas) {
+  /**
+   * Visits the replicas that need an entry before a position, until the visitor returns false. The
+   * next call continues there. Returns false if there is no such replica.
+   */
+  boolean visitNeedingEntriesBefore(long position, Predicate<CrdtHandle> visitor) {
+    boolean any = false;
+    for (int left = replicas.size(); left > 0; left--) {
+      cursor = cursor < replicas.size() ? cursor : 0;
+      CrdtHandle replica = replicas.get(cursor++);
       if (replica.checkpointState().neededEntry() < position) {
-        found.add(replica);
+        any = true;
+        if (!visitor.test(replica)) {
+          break;
+        }
       }
     }
-    return found;
+    return any;
   }
 }

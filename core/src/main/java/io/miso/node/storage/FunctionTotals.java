@@ -1,5 +1,7 @@
 package io.miso.node.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.CodedInputStream;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.table.StoredReplicas;
@@ -7,9 +9,9 @@ import io.miso.node.operation.KeyHash;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The counts and digest sums of a function's indexed replicas, or a change to them. Not thread-safe. */
 final class FunctionTotals {
@@ -19,7 +21,7 @@ final class FunctionTotals {
   }
 
   private final Map<CrdtType, Integer> types = new EnumMap<>(CrdtType.class);
-  private final Map<Integer, Range> ranges = new TreeMap<>();
+  private final Map<Integer, Range> ranges = new HashMap<>();
   private int objects;
 
   /** @param sign 1 to add the replica, -1 to remove it */
@@ -62,15 +64,18 @@ final class FunctionTotals {
     return types.values().stream().mapToInt(Integer::intValue).sum();
   }
 
+  private int[] rangeNumbers() {
+    return ranges.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
+  }
+
   byte[] encode() {
     RecordBuffer out = new RecordBuffer(64).putSigned(objects).putVarint(types.size());
     types.forEach((type, count) -> out.putByte(type.number()).putSigned(count));
     int previous = 0;
-    for (Map.Entry<Integer, Range> range : ranges.entrySet()) {
-      out.putVarint((long) range.getKey() - previous)
-          .putSigned(range.getValue().count)
-          .putFixed(range.getValue().sum);
-      previous = range.getKey();
+    for (int number : rangeNumbers()) {
+      Range range = requireNonNull(ranges.get(number));
+      out.putVarint((long) number - previous).putSigned(range.count).putFixed(range.sum);
+      previous = number;
     }
     return out.toArray();
   }
@@ -79,8 +84,10 @@ final class FunctionTotals {
     Map<CrdtType, Integer> present = new EnumMap<>(types);
     present.values().removeIf(count -> count == 0);
     List<StoredReplicas.RangeSum> sums = new ArrayList<>(ranges.size());
-    ranges.forEach(
-        (number, range) -> sums.add(new StoredReplicas.RangeSum(number, range.count, range.sum)));
+    for (int number : rangeNumbers()) {
+      Range range = requireNonNull(ranges.get(number));
+      sums.add(new StoredReplicas.RangeSum(number, range.count, range.sum));
+    }
     return new StoredReplicas.Totals(objects, present, sums);
   }
 }

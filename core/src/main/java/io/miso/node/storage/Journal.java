@@ -18,10 +18,11 @@ public final class Journal {
    *
    * @param bytes the usual size
    * @param maxBytes the size to which a half grows if its replicas are large
+   * @param burstReplicas replaces {@code replicas} when deciding whether writes wait for checkpoints
    */
-  public record Limits(long bytes, int replicas, long maxBytes) {
+  public record Limits(long bytes, int replicas, long maxBytes, int burstReplicas) {
     public Limits(long bytes, int replicas) {
-      this(bytes, replicas, bytes);
+      this(bytes, replicas, bytes, replicas);
     }
 
     /** For a {@link Disk}, whose keys are all in the heap. */
@@ -31,8 +32,9 @@ public final class Journal {
     static Limits forHeap(long heapBytes) {
       return new Limits(
           Math.min(16 << 20, heapBytes / 16),
-          (int) Math.min(120_000, heapBytes / 2_000),
-          Math.min(128 << 20, heapBytes / 16));
+          (int) Math.min(250_000, heapBytes / 2_100),
+          Math.min(128 << 20, heapBytes / 16),
+          (int) Math.min(600_000, heapBytes / 2_100));
     }
   }
 
@@ -88,12 +90,17 @@ public final class Journal {
   void appended(long bytes, int deltas) {
     next++;
     youngBytes += bytes + DELTA_BYTES * deltas;
-    overdue = fill() > 1.25;
+    overdue = fill(limits.burstReplicas()) > 1.25;
   }
 
   /** Returns true if the old half has to be deleted. */
   boolean isFull() {
-    return fill() >= 1;
+    return fill(limits.replicas()) >= 1;
+  }
+
+  /** Returns true if so many replicas lack a checkpoint that the work should start before the young half is full. */
+  boolean isCrowded(int dirtyReplicas) {
+    return dirtyReplicas > 1.25 * limits.replicas();
   }
 
   /** Returns true if checkpoints lag behind, so that writes to further replicas should wait. */
@@ -103,7 +110,7 @@ public final class Journal {
 
   /** Returns true if commits have to wait for checkpoints. */
   boolean isOverfull() {
-    return fill() > 1.5;
+    return fill(limits.burstReplicas()) > 1.5;
   }
 
   /** Returns true if deleting all entries would free enough space to justify a write. */
@@ -111,10 +118,10 @@ public final class Journal {
     return oldBytes + youngBytes > limits.bytes() / 16;
   }
 
-  private double fill() {
-    double bytes =
-        Math.max(limits.bytes(), Math.min(limits.maxBytes(), STATES_PER_REPLICA * youngStateBytes));
-    return Math.max(youngBytes / bytes, (double) youngReplicas / limits.replicas());
+  private double fill(int replicas) {
+    long grown = Math.min(limits.maxBytes(), (long) (STATES_PER_REPLICA * youngStateBytes));
+    return Math.max(
+        (double) youngBytes / Math.max(limits.bytes(), grown), (double) youngReplicas / replicas);
   }
 
   /** Adds the deletion of the entries before a position to a batch. */

@@ -190,8 +190,8 @@ final class LifeStorage implements Durability {
     }
   }
 
-  boolean hasDirtyReplicas() {
-    return !dirty.isEmpty();
+  int dirtyReplicas() {
+    return dirty.size();
   }
 
   /** Takes the changes for the next commit. No transaction may commit meanwhile. */
@@ -277,7 +277,7 @@ final class LifeStorage implements Durability {
       } else if (state.exists()) {
         journal.countReplica(0);
       }
-      state.checkpointed(0, 0, 0);
+      state.checkpointed(0, 0, 0, 0);
     }
     for (int i = 0; i < changes.size(); i++) {
       CrdtHandle replica = taken.changed.get(i);

@@ -15,8 +15,10 @@ import io.miso.node.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +76,12 @@ final class ReplicaCodec {
       @Nullable Crdt<?> state,
       @Nullable ReplicaId writer,
       List<SessionRecords.Saved> sessions) {
-    PNCounter counter =
-        state instanceof PNCounter plain && plain.deadlines().isEmpty() ? plain : null;
+    List<CounterEntry> additions = state instanceof PNCounter any ? any.additions() : List.of();
+    PNCounter counter = state instanceof PNCounter plain
+            && plain.deadlines().isEmpty()
+            && entriesHaveAllTimes(plain, additions)
+        ? plain
+        : null;
     ReplicaId onlyWriter = counter == null && state != null ? CompactStates.writerOf(state) : null;
     int form =
         counter != null ? COUNTER : onlyWriter != null ? COMPACT : state != null ? MESSAGE : 0;
@@ -84,7 +90,7 @@ final class ReplicaCodec {
       writeReplica(out, writer);
     }
     if (counter != null) {
-      writeEntries(out, counter.additions(), counter.writeTimes());
+      writeEntries(out, additions, counter.writeTimes());
       writeEntries(out, counter.subtractions(), counter.writeTimes());
     } else if (state != null && onlyWriter != null) {
       writeReplica(out, onlyWriter);
@@ -124,6 +130,22 @@ final class ReplicaCodec {
     } catch (MalformedStateException e) {
       throw new IOException("cannot decode a stored state: " + e.getMessage(), e);
     }
+  }
+
+  /** The form of a counter stores write times with the entries, so it cannot hold the time of a replica without one. */
+  private static boolean entriesHaveAllTimes(PNCounter counter, List<CounterEntry> additions) {
+    WriteTimes times = counter.writeTimes();
+    int found = 0;
+    for (int i = 0; i < additions.size(); i++) {
+      found += times.get(additions.get(i).replica()) == WriteTimes.UNKNOWN ? 0 : 1;
+    }
+    if (found == times.size()) {
+      return true;
+    }
+    Set<ReplicaId> others = new HashSet<>(times.toMap().keySet());
+    additions.forEach(entry -> others.remove(entry.replica()));
+    counter.subtractions().forEach(entry -> others.remove(entry.replica()));
+    return others.isEmpty();
   }
 
   private void writeEntries(RecordBuffer out, List<CounterEntry> entries, WriteTimes times) {

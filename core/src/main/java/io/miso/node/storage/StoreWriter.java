@@ -131,12 +131,14 @@ final class StoreWriter {
       for (LifeStorage life : lives) {
         life.index.refillDamageExamples();
       }
+      int dirty = lives.stream().mapToInt(LifeStorage::dirtyReplicas).sum();
       if (journal.isFull()) {
         shorten(journal.youngStart());
+      } else if (journal.isCrowded(dirty)) {
+        return checkpoint(journal.youngStart());
       } else if (lives.stream().anyMatch(life -> life.checkpointer.hasRequests())) {
         checkpoint(0);
-      } else if (journal.isWorthClearing()
-          && lives.stream().noneMatch(LifeStorage::hasDirtyReplicas)) {
+      } else if (journal.isWorthClearing() && dirty == 0) {
         deleteEntriesBefore(journal.next());
       } else {
         return false;

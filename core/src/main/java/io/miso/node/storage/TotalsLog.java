@@ -59,7 +59,7 @@ final class TotalsLog {
     Records before = records(function);
     byte[] encoded = change.encode();
     Records after = before.plus(encoded.length, change.replicas());
-    if (after.replicas() > 0 && after.bytes() <= MAX_BYTES) {
+    if (after.replicas() > 0 && after.bytes() <= maxBytes(after.replicas())) {
       batch.put(keys.totals(function, before.next()), encoded);
       return () -> functions.put(function, after);
     }
@@ -76,6 +76,11 @@ final class TotalsLog {
       batch.put(keys.totals(function, before.next()), merged.encode());
     }
     return () -> functions.remove(function);
+  }
+
+  /** A large function merges less often, because each merge rewrites all ranges. */
+  private static long maxBytes(int replicas) {
+    return Math.max(MAX_BYTES, Math.min(4 * MAX_BYTES, replicas));
   }
 
   private Records records(String function) throws IOException {

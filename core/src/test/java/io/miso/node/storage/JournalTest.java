@@ -2,14 +2,29 @@ package io.miso.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class JournalTest {
+  @Test
+  void burst_startsCheckpoints_butDelaysWritesOnlyAboveItsOwnLimit() {
+    Journal journal = new Journal(new Journal.Limits(1_000, 10, 1_000, 40), 1);
+    IntStream.range(0, 50).forEach(replica -> journal.countReplica(0));
+    journal.appended(1, 0);
+    assertThat(journal.isFull()).isTrue();
+    assertThat(journal.isOverdue()).isFalse();
+
+    journal.countReplica(0);
+    journal.appended(1, 0);
+    assertThat(journal.isOverdue()).isTrue();
+  }
+
   @ParameterizedTest
   @CsvSource({"0, 1000", "10, 1000", "100, 2500", "1000, 4000"})
   void half_growsWithItsStates_withinItsLimits(long stateBytes, long fullAtBytes) {
-    Journal journal = new Journal(new Journal.Limits(1_000, 100, 4_000), 1);
+    Journal journal = new Journal(new Journal.Limits(1_000, 100, 4_000, 100), 1);
     for (int replica = 0; replica < 10; replica++) {
       journal.countReplica(stateBytes);
     }

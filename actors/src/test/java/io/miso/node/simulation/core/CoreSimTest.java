@@ -60,8 +60,8 @@ final class CoreSimTest {
       Map.entry("into a batch", 10),
       Map.entry("is run or kept by", 20),
       Map.entry("ReusedReplicaId", 9),
-      Map.entry("HastyCore", 23),
-      Map.entry("SkippedEntries", 11),
+      Map.entry("HastyCore", 32),
+      Map.entry("SkippedEntries", 18),
       Map.entry("SkippedRanges", 24));
 
   /** A search that takes more runs prints the seed that it found. */
@@ -542,6 +542,9 @@ final class CoreSimTest {
           return;
         }
         others.add(String.valueOf(caught.getMessage()));
+      } catch (AssertionError internal) {
+        // A broken core may also trip an assertion of the production code.
+        others.add(String.valueOf(internal.getMessage()));
       }
     }
     fail("not caught as '%s', only as %s", broken, others);

@@ -25,6 +25,10 @@ public abstract class CheckpointState {
   private boolean replaced;
 
   private boolean exists;
+
+  /** The digest of the checkpoint if {@link #plainDigest} can tell it; otherwise 0. */
+  private long plainDigest;
+
   private volatile boolean released;
 
   /** The version of the checkpoint if it is indexed and not being written; otherwise 0. */
@@ -41,8 +45,10 @@ public abstract class CheckpointState {
    * Notes that the replica was read from its checkpoint. Call this before the replica changes.
    *
    * @param version the replica's version if the checkpoint is indexed; otherwise 0
+   * @param digest see {@link #plainDigest}
    */
-  public final void loaded(long version, long dueMs, int epoch) {
+  public final void loaded(long version, long dueMs, int epoch, long digest) {
+    plainDigest = digest;
     repairEpoch = epoch;
     exists = true;
     indexedDueMs = dueMs;
@@ -72,14 +78,16 @@ public abstract class CheckpointState {
   /** Notes that a new checkpoint is about to be written. */
   public final void beginCheckpoint() {
     indexedVersion = 0;
+    plainDigest = 0;
+    exists = true;
   }
 
   /** Notes that a checkpoint of the durable state is on disk. The parameters are those of {@link #loaded}. */
-  public final void checkpointed(long version, long dueMs, int epoch) {
+  public final void checkpointed(long version, long dueMs, int epoch, long digest) {
     neededEntry = 0;
     delta = null;
     replaced = false;
-    loaded(version, dueMs, epoch);
+    loaded(version, dueMs, epoch, digest);
   }
 
   /** Returns true if an indexed checkpoint has this state. */
@@ -103,6 +111,17 @@ public abstract class CheckpointState {
     return repairEpoch;
   }
 
+  /** Returns the digest of the checkpoint if that is indexed, has no parts, and is the only one of its name. Otherwise returns 0. */
+  public final long plainDigest() {
+    return plainDigest;
+  }
+
+  /** Returns the next expiry time in the checkpoint. */
+  public final long dueMs() {
+    return indexedDueMs;
+  }
+
+  /** Returns false if the replica has no checkpoint, and no write of one was attempted. */
   public final boolean exists() {
     return exists;
   }

@@ -45,6 +45,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     private volatile @Nullable SessionRecords sessions;
     private volatile @Nullable Marks marks;
     private volatile Acknowledged acknowledged = Acknowledged.NONE;
+    private volatile boolean hadNamesakes;
     private volatile boolean withheld;
 
     /** Set while the node asks peers whether it may drop this replica. */
@@ -225,7 +226,12 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     return extras.namesakes;
   }
 
+  public final boolean hasEverHadNamesakes() {
+    return extras.hadNamesakes;
+  }
+
   final void setNamesakes(List<CrdtHandle> all) {
+    extras().hadNamesakes = true;
     extras().namesakes = all.size() > 1 ? all : List.of();
   }
 

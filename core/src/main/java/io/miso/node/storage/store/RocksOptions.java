@@ -88,6 +88,8 @@ final class RocksOptions implements AutoCloseable {
         // Small files keep a damaged index local, and a compaction's need for space low.
         .setTargetFileSizeBase(8 * MIB)
         .setMaxBytesForLevelBase(64 * MIB)
+        // Each compaction of level 0 rewrites the whole next level, because key hashes are random.
+        .setLevel0FileNumCompactionTrigger(10)
         .setMaxBackgroundJobs(2);
     options.setTablePropertiesCollectorFactory(List.of(
         own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, 0.5))));
