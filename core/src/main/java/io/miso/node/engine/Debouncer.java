@@ -76,6 +76,9 @@ final class Debouncer {
     }
   }
 
+  /** Deltas are built and encoded in groups of about this size, so that they are garbage before a collection has to copy them. */
+  private static final int MAX_PUBLISHED = 1_000;
+
   /** Receives the prefetched values, so that the compiler cannot remove the loads. */
   @SuppressWarnings("UnusedVariable")
   private static long sink;
@@ -164,13 +167,17 @@ final class Debouncer {
 
   /** Runs on any thread. Building the deltas only now spares the event loop, and they become garbage at once. */
   private static void publish(Replication replication, List<Pending> changes) {
-    List<LocalChange> needed = new ArrayList<>(changes.size());
+    List<LocalChange> needed = new ArrayList<>();
     boolean hasPrevious = false;
     for (int i = 0; i < changes.size(); i++) {
       if (i % Prefetcher.MAX_BATCH == 0) {
         prefetch(changes.subList(i, Math.min(changes.size(), i + Prefetcher.MAX_BATCH)));
       }
       Pending change = changes.get(i);
+      if (needed.size() >= MAX_PUBLISHED && !change.joinsPrevious) {
+        replication.publish(needed);
+        needed = new ArrayList<>();
+      }
       hasPrevious &= change.joinsPrevious;
       if (!change.replica.withholdIfOnlyHere()) {
         needed.add(new LocalChange(change.replica, change.toDelta(), hasPrevious));

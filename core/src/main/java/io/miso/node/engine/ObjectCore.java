@@ -192,9 +192,11 @@ final class ObjectCore {
       }
     };
     prefetch(states);
-    whenLoaded(
-        states.stream().map(state -> state.key().name()).toList(),
-        () -> LargeJoin.prepare(this, states, joinAll));
+    List<String> names = new ArrayList<>(states.size());
+    for (Incoming state : states) {
+      names.add(state.key().name());
+    }
+    whenLoaded(names, () -> LargeJoin.prepare(this, states, joinAll));
   }
 
   private void prefetch(List<Incoming> states) {
@@ -262,7 +264,9 @@ final class ObjectCore {
     Replica replica = known == null ? obtain(crdt, isFetched(crdt.name())) : known;
     replica.enterCurrentEra();
     try {
-      replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
+      if (!replica.updater().tryJoinAdditions(theirs.state())) {
+        replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
+      }
       if (replica.isTombstone()) {
         report.tombstone().accept(theirs);
       }
@@ -284,12 +288,21 @@ final class ObjectCore {
 
   /** Runs an action once the replicas of the names are in memory. */
   void whenLoaded(List<String> names, Runnable action) {
-    if (names.stream().noneMatch(name -> isPinned(name) || Backlog.isOffHeap(this, name))) {
+    if (areLoaded(names)) {
       action.run();
     } else {
       backlog().whenLoaded(names, action);
     }
     release();
+  }
+
+  private boolean areLoaded(List<String> names) {
+    for (String name : names) {
+      if (isPinned(name) || Backlog.isOffHeap(this, name)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Sets the number of evicted replicas that was read from disk, unless it is known already. */
@@ -499,6 +512,11 @@ final class ObjectCore {
       Debouncer.send(shard(), Optional.ofNullable(find(crdt)).stream().toList());
       done.run();
     }
+  }
+
+  /** Returns true if the object has no tombstones and no absent replicas. A name with two live types can hide one. */
+  boolean hasOnlyLiveReplicas() {
+    return replicas.names() == crdts - Math.max(0, replicas.evicted());
   }
 
   boolean hasUnsent() {

@@ -56,7 +56,7 @@ final class Prefetcher {
     }
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();
-      ReplicaId writer = latest.replica();
+      ReplicaId writer = latest.likelyWriter();
       sum += latest.nextMs() + (writer == null ? 0 : writer.birth()) + (latest.isPacked() ? 0 : 1);
     }
     for (int i = 0; i < count; i++) {

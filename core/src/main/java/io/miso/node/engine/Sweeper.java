@@ -48,6 +48,11 @@ final class Sweeper {
   private final Map<String, Integer> offered = new HashMap<>();
 
   private int visitsLeft;
+
+  /** True if this pass leaves idle replicas alone, and so needs to visit few objects. */
+  private boolean skipsIdle;
+
+  private long lastFullPassMs;
   private boolean running;
   private boolean startRequested;
 
@@ -57,6 +62,7 @@ final class Sweeper {
   Sweeper(Shard shard) {
     this.shard = shard;
     this.scope = shard.scope;
+    this.lastFullPassMs = shard.clock.steadyMillis();
     this.unwanted = new Unwanted(scope.settings().functions().dropAfter());
   }
 
@@ -85,6 +91,11 @@ final class Sweeper {
       return;
     }
     running = true;
+    long nowMs = shard.clock.steadyMillis();
+    skipsIdle = nowMs - lastFullPassMs < (idleAfterMs() - shortestIdleAfterMs()) / 2;
+    if (!skipsIdle) {
+      lastFullPassMs = nowMs;
+    }
     Set<String> all = scope.table().functions();
     dueFunctions = new HashSet<>();
     for (String function : all) {
@@ -126,7 +137,9 @@ final class Sweeper {
       } else if (objects.hasNext()) {
         object = objects.next();
         object.forgetObjectFetch();
-        names = object.replicas.onePerName();
+        names = skipsIdle && !isOffered(holders) && object.hasOnlyLiveReplicas()
+            ? Collections.emptyIterator()
+            : object.replicas.onePerName();
       } else if (functions.hasNext()) {
         Shard.Function function = functions.next();
         functionName = function.name;
@@ -188,12 +201,22 @@ final class Sweeper {
     }
   }
 
+  private long idleAfterMs() {
+    return scope.heap().isAmple()
+        ? scope.settings().functions().idleAfterWithFreeHeap().toMillis()
+        : shortestIdleAfterMs();
+  }
+
+  private long shortestIdleAfterMs() {
+    return scope.settings().functions().idleAfter().toMillis();
+  }
+
   private void visitPassivated(Replica replica) {
     if (replica.pending != null || replica.object.isPinned(replica.key().name())) {
       return;
     }
     boolean tight = scope.heap().isTight();
-    long idleMs = tight ? 0 : scope.settings().functions().idleAfter().toMillis();
+    long idleMs = tight ? 0 : idleAfterMs();
     boolean unchanged = shard.clock.steadyMillis() >= replica.quietAtMs() + idleMs;
     if (unchanged && !replica.hasUnconfirmedResults()) {
       shard.sessions.forget(replica);

@@ -426,6 +426,7 @@ public record NodeSettings(
    * Leases of functions, and the placement and eviction of their replicas.
    *
    * @param idleAfter time without reads or writes after which a CRDT is evicted to disk
+   * @param idleAfterWithFreeHeap replaces {@code idleAfter} while most of a large heap is free
    */
   public record Functions(
       Duration lease,
@@ -434,9 +435,31 @@ public record NodeSettings(
       int minCopies,
       Duration awayAfter,
       Duration dropAfter,
-      Duration idleAfter) {
+      Duration idleAfter,
+      Duration idleAfterWithFreeHeap) {
 
-    private static final Duration USUALLY_IDLE_AFTER = Duration.ofSeconds(30);
+    static final Duration AUTO_IDLE_AFTER = Duration.ofSeconds(30);
+    static final Duration AUTO_IDLE_AFTER_WITH_FREE_HEAP = Duration.ofMinutes(10);
+
+    /** With an eviction time that does not depend on the heap. */
+    public Functions(
+        Duration lease,
+        Duration checkInterval,
+        Duration handoverTimeout,
+        int minCopies,
+        Duration awayAfter,
+        Duration dropAfter,
+        Duration idleAfter) {
+      this(
+          lease,
+          checkInterval,
+          handoverTimeout,
+          minCopies,
+          awayAfter,
+          dropAfter,
+          idleAfter,
+          idleAfter);
+    }
 
     /** With the default eviction time. */
     public Functions(
@@ -453,7 +476,8 @@ public record NodeSettings(
           minCopies,
           awayAfter,
           dropAfter,
-          USUALLY_IDLE_AFTER);
+          AUTO_IDLE_AFTER,
+          AUTO_IDLE_AFTER_WITH_FREE_HEAP);
     }
   }
 

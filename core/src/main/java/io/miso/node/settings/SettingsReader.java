@@ -213,6 +213,9 @@ final class SettingsReader extends SectionReader {
   }
 
   private Functions functions() {
+    String evictAfter = "functions.evict-after";
+    boolean isAuto =
+        miso.getString(RenamedSettings.keyInUse(miso, evictAfter)).strip().equalsIgnoreCase("auto");
     return new Functions(
         positive("functions.lease"),
         positive("functions.check-interval"),
@@ -220,7 +223,8 @@ final class SettingsReader extends SectionReader {
         count("functions.min-replicas"),
         positive("functions.away-after"),
         positive("functions.drop-after"),
-        positive("functions.evict-after"));
+        isAuto ? Functions.AUTO_IDLE_AFTER : positive(evictAfter),
+        isAuto ? Functions.AUTO_IDLE_AFTER_WITH_FREE_HEAP : positive(evictAfter));
   }
 
   private Sessions sessions() {

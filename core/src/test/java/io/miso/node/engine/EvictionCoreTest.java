@@ -80,6 +80,27 @@ final class EvictionCoreTest {
   }
 
   @Test
+  void withAnAmpleHeap_anIdleReplicaStaysForTenMinutes() throws IOException {
+    heap.setAmple(true);
+    update(COUNTER, new Update.CounterAdd(5));
+
+    passes(590);
+    assertThat(objects.table().here(COUNTER)).isNotNull();
+    passes(700);
+    assertThat(objects.table().here(COUNTER)).isNull();
+  }
+
+  @Test
+  void explicitEvictionTime_alsoAppliesWithAnAmpleHeap() throws IOException {
+    start("functions.evict-after = 30 s");
+    heap.setAmple(true);
+    update(COUNTER, new Update.CounterAdd(5));
+
+    passes(90);
+    assertThat(objects.table().here(COUNTER)).isNull();
+  }
+
+  @Test
   void whereTheFunctionEnded_peersAreAskedBeforeTheNextOperation() throws IOException {
     update(COUNTER, new Update.CounterAdd(5));
     passes(90);

@@ -22,6 +22,7 @@ public final class HeapRoom {
 
   private volatile boolean full;
   private volatile boolean tight;
+  private volatile boolean ample;
   private volatile boolean emptying;
   private final LongAdder left = new LongAdder();
 
@@ -63,6 +64,15 @@ public final class HeapRoom {
   /** Whether what nobody uses is to leave memory at once. */
   public boolean isTight() {
     return tight;
+  }
+
+  /** Returns true if so much of the heap is free that evicting an idle replica gains nothing. */
+  public boolean isAmple() {
+    return ample;
+  }
+
+  public void setAmple(boolean isAmple) {
+    ample = isAmple;
   }
 
   public void tighten(boolean isTight) {

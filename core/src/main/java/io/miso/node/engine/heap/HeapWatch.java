@@ -88,6 +88,7 @@ public final class HeapWatch implements Runnable {
     }
     room.see(use, gauge.isFull());
     room.tighten(use.used() > (budget > 0 ? budget : allowed - Math.min(allowed / 2, SPARE_BYTES)));
+    room.setAmple(budget == 0 && allowed - use.used() > Math.max(allowed / 2, 2 * SPARE_BYTES));
     if (gauge.isFull() && !wasFull) {
       LOG.warn(
           "heap limit exceeded: {} MB live after GC, limit is {}% of {} MB (miso.limits.heap). Rejecting writes that need more memory;"

@@ -24,7 +24,7 @@ public final class Additions extends Published {
   private static final long MAX_VALUE = 1L << 60;
 
   /** Storage writes the whole state after a run, which must be about as cheap as writing a delta. */
-  private static final long MAX_WEIGHT = 512;
+  static final long MAX_WEIGHT = 512;
 
   private final long value;
   private final long writtenAtMs;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One version of a replica's state, with its metadata. Immutable to its readers, and thread-safe.
  * An idle state can be {@link #pack packed} into its encoding, which the next reader decodes.
  */
-public sealed class Published permits Additions, Assignments {
+public sealed class Published permits Additions, Assignments, PeerAdditions {
   private static final VarHandle STATE = handle("state", Object.class);
   private static final VarHandle INCOMPLETE = handle("incomplete", boolean.class);
 
@@ -91,13 +91,18 @@ public sealed class Published permits Additions, Assignments {
    * @param base the state to complete; null for the one that {@code before} holds
    */
   Published(Published before, @Nullable Crdt<?> base, long quietAtMs) {
+    this(before, base, before.joinedVersion, quietAtMs);
+  }
+
+  /** Like the constructor above, for a change that may have come from a peer. */
+  Published(Published before, @Nullable Crdt<?> base, long joinedVersion, long quietAtMs) {
     this.state = base == null ? (Object) STATE.getAcquire(before) : base;
     this.incomplete = true;
     this.expiring = null;
     this.live = true;
     this.restored = before.restored;
     this.version = before.version + 1;
-    this.joinedVersion = before.joinedVersion;
+    this.joinedVersion = joinedVersion;
     this.replica = before.replica;
     this.quietAtMs = quietAtMs;
   }
@@ -315,6 +320,11 @@ public sealed class Published permits Additions, Assignments {
   }
 
   public @Nullable ReplicaId replica() {
+    return replica;
+  }
+
+  /** Returns the writer whose next change this version expects, for prefetching. */
+  public @Nullable ReplicaId likelyWriter() {
     return replica;
   }
 

@@ -268,6 +268,18 @@ public final class ReplicaUpdater {
     join(theirs, Crdt.join(state(), theirs));
   }
 
+  /** Joins a peer's delta without building the result, if it only adds to a counter. Otherwise returns false, and changes nothing. */
+  public boolean tryJoinAdditions(Crdt<?> theirs) {
+    Published before = target.published();
+    Published next = before.replica() == null && scope.births().knowsDropped()
+        ? null
+        : PeerAdditions.after(before, theirs, quietAtMs());
+    if (next != null) {
+      target.publish(next, theirs);
+    }
+    return next != null;
+  }
+
   /** Like {@link #join(Crdt)}, for a caller that has computed the join with the latest state. */
   public void join(Crdt<?> theirs, Crdt<?> all) {
     Published before = target.published();

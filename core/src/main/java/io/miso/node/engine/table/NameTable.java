@@ -33,6 +33,10 @@ final class NameTable {
     return (int) HASHER.hashCharsToLong(name) + object.objectId().hashCode();
   }
 
+  int size() {
+    return size;
+  }
+
   boolean isEmpty() {
     return size == 0;
   }

@@ -96,6 +96,11 @@ public final class ObjectReplicas {
     return byName.isEmpty();
   }
 
+  /** Returns the number of names in memory. Only the object's event loop may call this. */
+  public int names() {
+    return byName.size();
+  }
+
   /** Returns a replica of any type under the name. */
   public @Nullable CrdtHandle any(String name) {
     return byName.get(name, NameTable.hash(key, name));
