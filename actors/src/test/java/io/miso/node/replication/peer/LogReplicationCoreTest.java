@@ -8,10 +8,12 @@ import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.CatchUp;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.DigestRange;
 import io.miso.grpc.replication.v1.Digests;
 import io.miso.grpc.replication.v1.Fingerprint;
+import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
@@ -216,6 +218,27 @@ final class LogReplicationCoreTest {
   }
 
   @Test
+  void peerThatHoldsNothing_getsABulkTransferWithoutAComparison_andCatchesUpAtItsEnd()
+      throws Exception {
+    IntStream.range(0, 2_000).forEach(i -> copies.put(key(i), counted(1), true));
+    attach(TestNodes.peer(2));
+    FunctionRow.Builder row = KnownRows.row(TestNodes.id(2), 1, "f", true).toBuilder();
+    row.getFunctionsBuilder(0).setHolds(false);
+    peer.take(PeerFrame.newBuilder().setFunctionRow(row).build(), nowMs);
+    peerHasNothing();
+    CatchUp request = CatchUp.newBuilder().putFunctions("f", 1).build();
+    peer.take(PeerFrame.newBuilder().setCatchUpRequest(request).build(), nowMs);
+
+    List<CrdtUpdate> received = new ArrayList<>(acknowledge(10));
+    assertThat(wire.frames(FrameCase.CAUGHT_UP)).isEmpty();
+    received.addAll(acknowledgeAll());
+
+    assertThat(names(received).stream().distinct()).hasSize(2_000);
+    assertThat(wire.frames(FrameCase.CAUGHT_UP)).hasSize(1);
+    assertThat(wire.frames(FrameCase.DIGESTS)).isEmpty();
+  }
+
+  @Test
   void overflow_dropsTheEntries_butNeitherSyncNorThePeerMissesTheirChanges() throws Exception {
     connect(TestNodes.peer(2));
     write(0, 1);
@@ -329,12 +352,16 @@ final class LogReplicationCoreTest {
   }
 
   private void connect(PeerIdentity who) throws MalformedStateException {
+    attach(who);
+    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), nowMs);
+  }
+
+  private void attach(PeerIdentity who) {
     wire = new RecordedStream();
     acknowledged = 0;
     StreamLink link = new StreamLink(true, new Ignored());
     link.bind(wire);
     peer.attached(who, link, nowMs);
-    peer.take(KnownRows.frame(TestNodes.id(2), 1, "f", true), nowMs);
   }
 
   private List<CrdtUpdate> acknowledgeAll() throws MalformedStateException {

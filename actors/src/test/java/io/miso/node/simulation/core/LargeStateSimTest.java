@@ -65,7 +65,8 @@ final class LargeStateSimTest {
     run(90);
 
     assertThat(sums(other)).containsOnly(1L);
-    assertQueuesWereBounded();
+    assertThat(world.report().bulkRanges).isGreaterThan(1);
+    assertThat(mostWaiting + mostBytes).as("queued outside the bulk transfer").isZero();
   }
 
   @Test

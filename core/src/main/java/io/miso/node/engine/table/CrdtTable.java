@@ -292,6 +292,17 @@ public final class CrdtTable {
     return replicas == null ? 0 : replicas.digests.changes();
   }
 
+  /** Returns a function's digests if they need no update, and otherwise null. */
+  public @Nullable FunctionDigests digestsIfCurrent(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    if (replicas == null) {
+      return null;
+    }
+    // A load makes its replica visible before it notes the change, so wait for one in progress.
+    var unused = evictedRanges(function);
+    return replicas.digests.ifCurrent();
+  }
+
   /** Applies the changes that digests have queued while no peer asked for them. */
   public void trimDigests() {
     functions.values().forEach(function -> function.digests.trim());

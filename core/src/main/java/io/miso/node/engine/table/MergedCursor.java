@@ -37,6 +37,8 @@ final class MergedCursor implements Iterator<String> {
       String from, Collection<String> inMemory, BiFunction<String, Integer, List<String>> disk) {
     this.inMemory = inMemory.stream()
         .filter(name -> ORDER.compare(name, from) >= 0)
+        // The natural order is much faster, and differs only for surrogates.
+        .sorted()
         .sorted(ORDER)
         .distinct()
         .toList();

@@ -21,6 +21,7 @@ import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what deltas did not bring to one peer, and has it sent: pure. Copies of functions that both nodes want are compared when the
@@ -47,6 +49,9 @@ public final class AntiEntropy {
 
   /** The other functions need their rounds during a long bulk transfer, too. */
   private static final int MAX_POSTPONED_ROUNDS = 5;
+
+  /** Comparing a function with fewer replicas than this many minimal bulk transfers takes no noticeable time. */
+  private static final int MIN_FILL_FACTOR = 16;
 
   private final NodeSettings.Replication settings;
   private final Outbox outbox;
@@ -66,12 +71,17 @@ public final class AntiEntropy {
   /** What of the copies that are compared the peer was not seen to have. */
   private final Unsettled differing = new Unsettled();
 
-  private final Map<String, Progress> catchingUp = new HashMap<>();
+  private final Map<String, CatchUp> catchingUp = new HashMap<>();
+
+  /** The functions whose bulk transfers started without a comparison, because the peer had nothing. */
+  private final Set<String> filling = new HashSet<>();
+
   private final SettledRanges settled = new SettledRanges();
 
   private Set<CrdtKey> onTheirWay = Set.of();
   private boolean takesLeftovers;
   private boolean takesBulk;
+  private boolean verifiesAfterIncomingBulk;
   private long nowMs;
   private long nextRoundMs;
 
@@ -168,6 +178,13 @@ public final class AntiEntropy {
       }
     }
 
+    @Override
+    public boolean getsEverythingInBulk() {
+      return takesBulk
+          && !withheld.isFull()
+          && outbox.log().gaps().functions().containsAll(sharing.compared());
+    }
+
     private boolean leavesToBulk(CopyDigest copy) {
       String function = copy.key().object().function();
       if (!takesBulk || withheld.isFull()) {
@@ -217,7 +234,9 @@ public final class AntiEntropy {
     }
 
     private boolean settled(DigestEntry entry) {
-      entry.copies().forEach(copy -> outbox.known().compared(copy.key(), copy.version()));
+      if (outbox.known().size() > 0) {
+        entry.copies().forEach(copy -> outbox.known().compared(copy.key(), copy.version()));
+      }
       return true;
     }
   }
@@ -246,7 +265,31 @@ public final class AntiEntropy {
     sharing.peer(row);
     outbox.dropFunctions(function -> !sharing.wantedThere(function));
     outbox.known().forgetIf(key -> !isFor(key));
+    sharing.compared().stream()
+        .filter(each -> !before.contains(each))
+        .forEach(each -> fillIfEmpty(each, now));
     changed(before, now);
+  }
+
+  private void fillIfEmpty(String function, long now) {
+    Gaps gaps = outbox.log().gaps();
+    if (takesBulk
+        && sharing.isEmptyThere(function)
+        && !gaps.has(function)
+        && copies.count(function) >= MIN_FILL_FACTOR * outbox.bounds().minBulk()) {
+      gaps.open(function);
+      filling.add(function);
+      nextOffersMs = Math.max(nextOffersMs, now);
+    }
+  }
+
+  /** Returns true if the function's bulk transfer started because the peer had none of its replicas. */
+  public boolean isFilling(String function) {
+    return filling.contains(function);
+  }
+
+  private boolean fillsEverything() {
+    return !filling.isEmpty() && filling.containsAll(sharing.compared());
   }
 
   /** Whether the peer is told of a CRDT. */
@@ -263,7 +306,9 @@ public final class AntiEntropy {
 
   private void changed(Set<String> before, long now) {
     if (!before.containsAll(sharing.compared())) {
-      startRound(now);
+      if (!fillsEverything()) {
+        startRound(now);
+      }
       followUp(now);
     }
     // Offers need by key what comparisons no longer keep.
@@ -279,6 +324,7 @@ public final class AntiEntropy {
     differing.retain(sharing.compared());
     settled.retain(sharing.compared());
     divergence.retain(sharing.compared());
+    filling.retainAll(sharing.compared());
     catchingUp.keySet().removeIf(function -> !sharing.wantedThere(function));
     outbox.known().setTracking(!catchingUp.isEmpty());
     leftovers.retain(union(sharing.compared(), broughtTo()));
@@ -307,11 +353,30 @@ public final class AntiEntropy {
     postponedUntilMs = now + FOLLOW_UP_MS;
   }
 
-  /** Verifies the result of a bulk transfer. */
-  public void bulkCompleted(long now) {
+  /**
+   * Verifies the result of a bulk transfer. If the peer was empty, the next regular round suffices.
+   *
+   * @param isReceiving true if a transfer in the other direction is still running, so that the nodes cannot be equal yet
+   */
+  public void bulkCompleted(boolean isReceiving, long now) {
     postponedUntilMs = Long.MIN_VALUE;
     divergence.transferred(outbox.log().gaps()::has, now);
-    startRound(now);
+    if (filling.removeIf(function -> !outbox.log().gaps().has(function))) {
+      schedule(now);
+      nextOffersMs = nextRoundMs;
+    } else if (isReceiving) {
+      schedule(now);
+      verifiesAfterIncomingBulk = true;
+    } else {
+      startRound(now);
+    }
+  }
+
+  /** Starts the round that {@link #bulkCompleted} deferred. Both nodes then update their digests at the same time. */
+  public void incomingBulkCompleted(long now) {
+    if (verifiesAfterIncomingBulk) {
+      startRound(now);
+    }
   }
 
   /** As below, on a node that has room. */
@@ -354,7 +419,9 @@ public final class AntiEntropy {
       forgetDropped();
     }
     // Rounds that the peer begins put off those of this node, for ever where it is always first.
-    if (now >= nextOffersMs + extraMs || nextOffersMs - now > interval) {
+    boolean offersWait =
+        now < postponedUntilMs && now - nextOffersMs < MAX_POSTPONED_ROUNDS * interval;
+    if (!offersWait && (now >= nextOffersMs + extraMs || nextOffersMs - now > interval)) {
       nextOffersMs = now + interval;
       offers.offer();
       leftovers.bring(broughtTo());
@@ -372,6 +439,12 @@ public final class AntiEntropy {
         || settled
             .unsettled(function, copies.digests(function).evicted().ranges())
             .isEmpty();
+  }
+
+  /** Returns true if the peer was found to have every live replica of the function that is in memory, and none has changed since. */
+  public boolean hasAllLive(String function) {
+    FunctionDigests current = copies.digestsIfCurrent(function);
+    return current != null && differing.isSettled(function, current.live());
   }
 
   /** Returns a test for the key hashes of the evicted replicas that the peer may lack; empty if it has all of the object's. */
@@ -401,20 +474,50 @@ public final class AntiEntropy {
    * @param transferred true once a bulk transfer that starts later is complete
    */
   public BooleanSupplier progress(String function, BooleanSupplier transferred) {
-    Progress progress = new Progress(function, copies, outbox.known(), settled);
-    catchingUp.put(function, progress);
+    CatchUp catchUp = new CatchUp(function, transferred);
+    catchingUp.put(function, catchUp);
     outbox.known().setTracking(true);
-    Runnable covered = outbox.known().coverage().catchingUp(function);
-    return () -> {
-      boolean isDone = transferred.getAsBoolean() || progress.getAsBoolean();
+    return catchUp;
+  }
+
+  private final class CatchUp implements BooleanSupplier {
+    private final String function;
+    private final BooleanSupplier transferred;
+    private final Runnable covered;
+
+    /** Null while a bulk transfer fills an empty peer, which needs no digests. */
+    private @Nullable Progress byKey;
+
+    private CatchUp(String function, BooleanSupplier transferred) {
+      this.function = function;
+      this.transferred = transferred;
+      this.byKey = filling.contains(function) ? null : snapshot();
+      this.covered = outbox.known().coverage().catchingUp(function);
+    }
+
+    private Progress snapshot() {
+      return new Progress(function, copies, outbox.known(), differing, settled);
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+      boolean isDone = transferred.getAsBoolean() || hasArrivedByKey();
       if (isDone) {
         covered.run();
-      }
-      if (isDone && catchingUp.remove(function, progress)) {
-        outbox.known().setTracking(!catchingUp.isEmpty());
+        if (catchingUp.remove(function, this)) {
+          outbox.known().setTracking(!catchingUp.isEmpty());
+        }
       }
       return isDone;
-    };
+    }
+
+    private boolean hasArrivedByKey() {
+      if (byKey == null && !filling.contains(function)) {
+        byKey = snapshot();
+        followUp(nowMs);
+      }
+      return byKey != null && byKey.getAsBoolean();
+    }
   }
 
   /** Whether the peer's row came on this stream. */
@@ -429,6 +532,9 @@ public final class AntiEntropy {
 
   public void take(Digests frame, long now) {
     if (Reconciliation.isStart(frame)) {
+      if (fillsEverything() && frame.getRanges(0).getFingerprint().getCount() == 0) {
+        return;
+      }
       beginRound(now);
       schedule(now);
     }
@@ -520,6 +626,7 @@ public final class AntiEntropy {
 
   private void beginRound(long now) {
     roundBeganMs = now;
+    verifiesAfterIncomingBulk = false;
     divergence.beginRound();
     churn.roundBegan(sharing.compared());
   }

@@ -40,12 +40,14 @@ final class Progress implements BooleanSupplier {
   private final String function;
   private final Copies copies;
   private final Known known;
+  private final Unsettled compared;
   private final SettledRanges settled;
   private final Cursor<DigestEntry> live;
   private final Cursor<DigestEntry> tombstones;
   private final Cursor<Range> evicted;
 
-  Progress(String function, Copies copies, Known known, SettledRanges settled) {
+  Progress(String function, Copies copies, Known known, Unsettled compared, SettledRanges settled) {
+    this.compared = compared;
     this.function = function;
     this.copies = copies;
     this.known = known;
@@ -58,13 +60,24 @@ final class Progress implements BooleanSupplier {
 
   @Override
   public boolean getAsBoolean() {
-    return live.allMatch(entry -> entry.copies().stream().allMatch(this::hasArrived))
-        && tombstones.allMatch(entry -> entry.copies().stream().allMatch(this::hasArrived))
+    return live.allMatch(this::hasArrived)
+        && tombstones.allMatch(this::hasArrived)
         && evicted.allMatch(range -> range.count() == 0 || settled.wasEqualSince(function, range));
   }
 
+  private boolean hasArrived(DigestEntry entry) {
+    for (CopyDigest replica : entry.copies()) {
+      if (!hasArrived(replica)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private boolean hasArrived(CopyDigest replica) {
-    if (known.has(replica.key(), replica.version())) {
+    // The first test is part of the second, but does not read the key from memory.
+    if (compared.settledVersion(function, replica.key(), replica.hash()) >= replica.version()
+        || known.has(replica.key(), replica.version())) {
       return true;
     }
     if (copies.isHere(replica.key())) {

@@ -50,6 +50,11 @@ public final class Reconciliation {
       repair(copy);
     }
 
+    /** Returns true if bulk transfers will send all compared functions, so that repairs are unnecessary. */
+    default boolean getsEverythingInBulk() {
+      return false;
+    }
+
     /** The peer has the same. */
     void same(CopyDigest copy);
 
@@ -274,7 +279,7 @@ public final class Reconciliation {
   /** Where the peer has nothing at all, no change that is on its way is enough. */
   private void lacking(DigestEntry entry) {
     leftOut.remove(entry.hash());
-    if (entry.isEvicted() ? evictedLeft > 0 : !isStreaming(entry)) {
+    if (entry.isEvicted() ? evictedLeft > 0 : !view.getsEverythingInBulk() && !isStreaming(entry)) {
       toRepair(entry).forEach(view::repairAll);
     }
   }

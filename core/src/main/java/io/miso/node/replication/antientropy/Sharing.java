@@ -16,6 +16,7 @@ final class Sharing {
   private Set<String> wantedHere;
   private Set<String> wantedThere = Set.of();
   private Set<String> onlyHeldThere = Set.of();
+  private Set<String> emptyThere = Set.of();
   private boolean peerKnown;
 
   Sharing(FunctionRow own) {
@@ -31,6 +32,10 @@ final class Sharing {
   void peer(FunctionRow row) {
     peerKnown = true;
     wantedThere = FunctionView.wantedIn(row);
+    emptyThere = row.getFunctionsList().stream()
+        .filter(entry -> !entry.getHolds())
+        .map(FunctionEntry::getFunction)
+        .collect(Collectors.toSet());
     onlyHeldThere = row.getFunctionsList().stream()
         .filter(entry -> entry.getHolds() && !FunctionView.wants(entry))
         .map(FunctionEntry::getFunction)
@@ -42,6 +47,12 @@ final class Sharing {
     peerKnown = false;
     wantedThere = Set.of();
     onlyHeldThere = Set.of();
+    emptyThere = Set.of();
+  }
+
+  /** Returns true if the peer reports that it has no replica of the function. */
+  boolean isEmptyThere(String function) {
+    return emptyThere.contains(function);
   }
 
   /** Whether it is known what the peer wants. */

@@ -89,20 +89,29 @@ final class Unsettled {
 
   /** Returns the version in which a replica was settled, or 0 if it is not settled. It may have changed since. */
   long settledVersion(CrdtKey key) {
-    Copies copies = functions.get(key.object().function());
-    if (copies == null) {
-      return 0;
+    String function = key.object().function();
+    return functions.containsKey(function) ? settledVersion(function, key, KeyHash.of(key)) : 0;
+  }
+
+  /** Like {@link #settledVersion(CrdtKey)}, for a caller that has the key's function and hash. */
+  long settledVersion(String function, CrdtKey key, long hash) {
+    Copies copies = functions.get(function);
+    DigestEntry entry = copies == null ? null : copies.looked.get(hash);
+    if (copies != null && entry != null && copies.open.get(hash) == null) {
+      for (CopyDigest copy : entry.copies()) {
+        if (copy.key().equals(key)) {
+          return copy.version();
+        }
+      }
     }
-    long hash = KeyHash.of(key);
-    DigestEntry entry = copies.looked.get(hash);
-    if (entry == null || copies.open.get(hash) != null) {
-      return 0;
-    }
-    return entry.copies().stream()
-        .filter(copy -> copy.key().equals(key))
-        .mapToLong(CopyDigest::version)
-        .findAny()
-        .orElse(0);
+    return 0;
+  }
+
+  /** Returns true if exactly these replicas were looked at last, and all of them are settled. */
+  @SuppressWarnings("ReferenceEquality") // the same instance if nothing changed
+  boolean isSettled(String function, Trie<DigestEntry> now) {
+    Copies copies = functions.get(function);
+    return copies != null && copies.looked == now && copies.open.isEmpty();
   }
 
   long countSettled() {

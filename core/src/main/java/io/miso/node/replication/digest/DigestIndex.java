@@ -112,6 +112,16 @@ public final class DigestIndex {
     return latest;
   }
 
+  /** Returns the result of the latest {@link #look} if nothing has changed since, and otherwise null. */
+  public @Nullable FunctionDigests ifCurrent() {
+    if (!looked || noted.get() > 0) {
+      return null;
+    }
+    synchronized (this) {
+      return noted.get() == 0 ? latest : null;
+    }
+  }
+
   /** Returns the number of changes that looks have applied or will apply. A replica counts once between two looks. */
   public long changes() {
     return taken + noted.get();

@@ -3,6 +3,7 @@ package io.miso.node.replication.digest;
 import io.miso.crdt.Trie;
 import io.miso.node.operation.CrdtKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +38,40 @@ public record FunctionDigests(
     return new FunctionDigests(trie(live), trie(leftovers));
   }
 
-  private static Trie<DigestEntry> trie(List<CopyDigest> copies) {
-    copies.sort((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
+  private static Trie<DigestEntry> trie(List<CopyDigest> unsorted) {
+    List<CopyDigest> copies = sortedByHash(unsorted);
     List<DigestEntry> entries = new ArrayList<>(copies.size());
     for (int from = 0, to = 0; from < copies.size(); from = to) {
       long hash = copies.get(from).hash();
       while (to < copies.size() && copies.get(to).hash() == hash) {
         to++;
       }
-      entries.add(DigestEntry.of(copies.subList(from, to)));
+      entries.add(
+          DigestEntry.of(to - from == 1 ? List.of(copies.get(from)) : copies.subList(from, to)));
     }
     return Trie.ofAscending(entries);
+  }
+
+  /** Sorts by the high bits in an array of numbers first, because each comparison of two objects misses the CPU's cache. */
+  private static List<CopyDigest> sortedByHash(List<CopyDigest> copies) {
+    long indexMask = 2L * Integer.highestOneBit(copies.size() + 1) - 1;
+    long[] order = new long[copies.size()];
+    for (int i = 0; i < order.length; i++) {
+      order[i] = ((copies.get(i).hash() ^ Long.MIN_VALUE) & ~indexMask) | i;
+    }
+    Arrays.sort(order);
+    List<CopyDigest> sorted = new ArrayList<>(order.length);
+    for (int from = 0, to = 0; from < order.length; from = to) {
+      while (to < order.length && (order[to] & ~indexMask) == (order[from] & ~indexMask)) {
+        sorted.add(copies.get((int) (order[to++] & indexMask)));
+      }
+      if (to - from > 1) {
+        sorted
+            .subList(from, to)
+            .sort((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
+      }
+    }
+    return sorted;
   }
 
   int count() {

@@ -103,6 +103,11 @@ public interface Copies extends LogReview.Replicas {
     return digests(function);
   }
 
+  /** Returns the result of {@link #lastDigests} if it is known to be up to date, and otherwise null. */
+  default @Nullable FunctionDigests digestsIfCurrent(String function) {
+    return null;
+  }
+
   /** Returns a counter that grows by about the number of the function's replicas that change between two calls of {@link #digests}. */
   default long changes(String function) {
     return 0;

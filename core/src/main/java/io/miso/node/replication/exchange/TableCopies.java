@@ -138,6 +138,11 @@ record TableCopies(CrdtTable table) implements Copies {
   }
 
   @Override
+  public @Nullable FunctionDigests digestsIfCurrent(String function) {
+    return table.digestsIfCurrent(function);
+  }
+
+  @Override
   public long changes(String function) {
     return table.digestChanges(function);
   }

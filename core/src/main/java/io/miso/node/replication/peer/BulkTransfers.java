@@ -212,6 +212,14 @@ final class BulkTransfers {
     return () -> lastCompleted.getOrDefault(function, 0L) > before;
   }
 
+  /** Restarts a function's transfer if it has sent only its first window, so that it counts for a catch-up that begins now. */
+  void restartIfYoung(String function) {
+    long firstWindow = (long) outbox.bounds().window() * RANGES_PER_SLICE * LogEntry.MAX_RECORDS;
+    if (running != null && running.function.equals(function) && running.read <= firstWindow) {
+      cancel();
+    }
+  }
+
   /** Forgets the catch-ups of a stream. The transfer continues on the next one. */
   void streamLost() {
     lastCompleted.clear();

@@ -16,13 +16,17 @@ final class IncomingBulk {
   private @Nullable BulkProgress latest;
   private long receivedAtMs;
 
-  void received(Batch batch, long nowMs) {
+  /** Returns true if the batch has the last range of a transfer. */
+  boolean received(Batch batch, long nowMs) {
+    boolean isLast = false;
     for (EncodedStates range : batch.getEncodedList()) {
       if (range.hasBulk()) {
         latest = range.getBulk().getLast() ? null : range.getBulk();
         receivedAtMs = nowMs;
+        isLast |= range.getBulk().getLast();
       }
     }
+    return isLast;
   }
 
   void streamLost() {

@@ -11,6 +11,7 @@ import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.RightsRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Intake;
@@ -187,6 +188,9 @@ public final class Peer {
 
     @Override
     public BooleanSupplier progress(String function) {
+      if (antiEntropy.isFilling(function)) {
+        bulk.restartIfYoung(function);
+      }
       return antiEntropy.progress(function, bulk.nextCompleted(function));
     }
   }
@@ -339,7 +343,12 @@ public final class Peer {
     boolean isCovered =
         !hasGap && outbox.known().coverage().covers(covered.object().function());
     Map<CrdtKey, Long> joined = new LinkedHashMap<>();
-    for (Copies.Copy copy : copies.covered(covered)) {
+    List<Copies.Copy> replicas = copies.covered(covered);
+    boolean hasAllLive = !hasGap && antiEntropy.hasAllLive(covered.object().function());
+    for (Copies.Copy copy : replicas) {
+      if (hasAllLive && copy.latest().isLive() && copy.latest().version() != Versions.EVICTED) {
+        continue;
+      }
       if (antiEntropy.isInVain(copy, nowMs)) {
         inVain = true;
       } else if (!isCovered || !copy.latest().isLive() || copy.latest().joinedVersion() > 0) {
@@ -438,7 +447,7 @@ public final class Peer {
     if (Intake.count(untaken) > 0) {
       fetches.fellBehind();
     }
-    incomingBulk.received(batch, nowMs);
+    boolean endsBulk = incomingBulk.received(batch, nowMs);
     Map<CrdtKey, Long> left = antiEntropy.leftovers().received(ofTombstones);
     long sequence = batch.getSequence();
     whenSafe(isSaved -> {
@@ -447,6 +456,9 @@ public final class Peer {
           Intake.count(untaken) == 0
               ? Frames.acknowledgement(sequence, isSaved)
               : Frames.refusal(sequence, isSaved, untaken));
+      if (endsBulk) {
+        antiEntropy.incomingBulkCompleted(nowMs);
+      }
     });
     ship(nowMs);
   }
@@ -630,7 +642,7 @@ public final class Peer {
   private boolean advanceBulk(long nowMs) {
     if (bulkCompleted) {
       bulkCompleted = false;
-      antiEntropy.bulkCompleted(nowMs);
+      antiEntropy.bulkCompleted(incomingBulk.status(nowMs).isPresent(), nowMs);
       fetches.progressed();
       takeDrains().forEach(this::awaitDrain);
     }
