@@ -106,9 +106,13 @@ choose_flags() {
     # NewRatio, MarkSweepDeadRatio: state is long-lived, so the old generation gets 80% of the heap. Garbage left there would count as state.
     # MetaspaceSize: class loading would otherwise trigger two full collections during startup.
     # MALLOC_ARENA_MAX: glibc creates eight arenas per core, and each keeps the memory that it once used.
+    # The inlining, trap and loop limits: the optimizing compiler would otherwise take half of a small machine for minutes.
+    # UseTransparentHugePages: lookups among many CRDTs miss the TLB. The JVM warns if the kernel has them turned off.
     node)
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
       flags+=(-XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=128m)
+      flags+=(-XX:MaxInlineLevel=5 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0 -XX:LoopOptsCount=5)
+      if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then flags+=(-XX:+UseTransparentHugePages); fi
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;
     # Short commands: start quickly, and leave no file in the temporary directory if killed.
