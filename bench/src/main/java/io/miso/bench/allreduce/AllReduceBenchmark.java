@@ -118,12 +118,12 @@ public final class AllReduceBenchmark {
         "added round trip, ms",
         "ping from function to Redis under load, ms",
         "ping between nodes under load, ms");
-    measure(0, 0.85, trips);
+    measure(0, trips);
     stores.slow(SLOW_MS);
     for (Machine machine : machines) {
       machine.slow(SLOW_MS);
     }
-    measure(SLOW_MS, 0.7, trips);
+    measure(SLOW_MS, trips);
   }
 
   /** A job has 200 writes for each machine, so jobs alone would take hundreds of rounds until ten JVMs have compiled them. */
@@ -220,7 +220,7 @@ public final class AllReduceBenchmark {
   }
 
   /** @param trips gets those between machines meanwhile */
-  private void measure(int addedMs, double mostOfRedis, Table trips) throws Exception {
+  private void measure(int addedMs, Table trips) throws Exception {
     Table table = report.table(
         "nodes, " + addedMs + " ms added",
         "store",
@@ -248,11 +248,14 @@ public final class AllReduceBenchmark {
               store.toString(),
               Integer.toString(nodes),
               turns.of(store, Job::totalMs).median());
-          if (nodes == MACHINES && isMiso(store)) {
+          if (nodes == MACHINES
+              ? isMiso(store)
+              : nodes == 1 && addedMs == 0 && store == Store.DAEMON) {
             report.atMost(
-                "AllReduce time, 5 nodes, %d ms added: %s / Redis".formatted(addedMs, store),
+                "AllReduce time, %s, %d ms added: %s / Redis"
+                    .formatted(nodes == 1 ? "1 node" : nodes + " nodes", addedMs, store),
                 turns.ratio(store, Store.INCRBY, Job::totalMs),
-                mostOfRedis);
+                target(store, nodes, addedMs));
             report.headline(turns.medians(store, Store.INCRBY, Job::totalMs) + " ms");
           }
         }
@@ -269,6 +272,14 @@ public final class AllReduceBenchmark {
           report.samples(name + "Redis", Series.of(toStores, Double::doubleValue)),
           report.samples(name + "a node", Series.of(toNode, Double::doubleValue)));
     }
+  }
+
+  /** Returns the longest acceptable time, relative to Redis. */
+  private static double target(Store store, int nodes, int addedMs) {
+    if (addedMs > 0) {
+      return 0.7;
+    }
+    return store == Store.EMBEDDED ? 0.85 : nodes == 1 ? 1.0 : 1.3;
   }
 
   /** From the first machine, until it is closed. */

@@ -78,7 +78,8 @@ public final class EverydayBenchmark {
             what,
             warmedUp(SUBJECT, setup, workload, subject),
             warmedUp(BASELINE, setup, workload, baseline),
-            target.getValue());
+            target.getValue(),
+            Setup.DEFAULT.contains(setup));
       } catch (Client.Refused e) {
         report.progress("refused: " + e.getMessage());
         report.refused(what, target.getValue(), String.valueOf(e.getMessage()));
@@ -100,7 +101,8 @@ public final class EverydayBenchmark {
     return contender;
   }
 
-  private void compare(String what, Contender subject, Contender baseline, double target)
+  private void compare(
+      String what, Contender subject, Contender baseline, double target, boolean isInSummary)
       throws Exception {
     Turns<String, Result> turns = new Turns<String, Result>()
         .add(SUBJECT, () -> subject.runTurn(turnLength))
@@ -111,7 +113,9 @@ public final class EverydayBenchmark {
     report.progress(
         "ratio " + Table.text(ratio) + "; the values of " + checked + " keys are right");
     report.atLeast(what, ratio, target);
-    report.headline(turns.medians(SUBJECT, BASELINE, Result::perSecond) + " ops/s");
+    if (isInSummary) {
+      report.headline(turns.medians(SUBJECT, BASELINE, Result::perSecond) + " ops/s");
+    }
     details.row(
         what,
         report.samples(what + "; MISO, ops/s", turns.of(SUBJECT, Result::perSecond)),
