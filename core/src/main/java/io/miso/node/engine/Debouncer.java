@@ -116,7 +116,11 @@ final class Debouncer {
   static void send(Shard shard, List<Replica> replicas) {
     List<Pending> changes = new ArrayList<>(replicas.size());
     List<Replica> tombstones = new ArrayList<>();
-    for (Replica replica : replicas) {
+    for (int i = 0; i < replicas.size(); i++) {
+      if (i % Prefetcher.MAX_BATCH == 0) {
+        prefetchPending(replicas.subList(i, Math.min(replicas.size(), i + Prefetcher.MAX_BATCH)));
+      }
+      Replica replica = replicas.get(i);
       if (replica.pending != null) {
         boolean joinsPrevious = false;
         for (Replica each : replica.object.takeJointChanges(replica)) {
@@ -139,6 +143,15 @@ final class Debouncer {
         shard.tell(() -> tombstones.forEach(each -> each.object.reconsider(each)));
       }
     });
+  }
+
+  private static void prefetchPending(List<Replica> group) {
+    long sum = 0;
+    for (Replica each : group) {
+      Pending pending = each.pending;
+      sum += pending == null ? 0 : pending.index;
+    }
+    sink = sum;
   }
 
   private void expire() {

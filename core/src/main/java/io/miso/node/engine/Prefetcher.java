@@ -52,7 +52,9 @@ final class Prefetcher {
   private void load(Replica[] replicas, int count) {
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      sum += replicas[i].key().type().number() + replicas[i].published().version();
+      sum += replicas[i].key().type().number()
+          + replicas[i].published().version()
+          + (replicas[i].isQueued() ? 1 : 0);
     }
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();

@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Unsaved;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.List;
  */
 final class CommitPrefetcher {
   private static final int GROUP = 64;
+  private static final long SMALL_WEIGHT = 512;
 
   /** Receives the loaded values, so that the compiler cannot remove the loads. */
   @SuppressWarnings("UnusedVariable")
@@ -28,7 +30,20 @@ final class CommitPrefetcher {
           + replicas.get(i).published().version();
     }
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).published().weight();
+      sum += replicas.get(i).published().isHeavierThan(SMALL_WEIGHT) ? 1 : 0;
+    }
+    sink = sum;
+  }
+
+  /** Prefetches what is updated after the write, if a group begins at the index. */
+  void beforeCompleting(List<CrdtHandle> replicas, int index) {
+    if (index % GROUP != 0) {
+      return;
+    }
+    long sum = 0;
+    for (int i = index; i < Math.min(replicas.size(), index + GROUP); i++) {
+      CheckpointState state = replicas.get(i).checkpointState();
+      sum += state.lastEntry() + (state.isReleased() ? 1 : 0);
     }
     sink = sum;
   }
@@ -41,8 +56,8 @@ final class CommitPrefetcher {
     int end = Math.min(replicas.size(), index + GROUP);
     long sum = 0;
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).checkpointState().lastEntry()
-          + replicas.get(i).key().type().number();
+      sum += replicas.get(i).key().type().number()
+          + (replicas.get(i).checkpointState().isReleased() ? 1 : 0);
     }
     for (int i = index; i < end; i++) {
       sum += replicas.get(i).key().name().length();

@@ -280,6 +280,7 @@ final class LifeStorage implements Durability {
       state.checkpointed(0, 0, 0, 0);
     }
     for (int i = 0; i < changes.size(); i++) {
+      prefetcher.beforeCompleting(taken.changed, i);
       CrdtHandle replica = taken.changed.get(i);
       Unsaved.Change change = changes.get(i);
       if (isRecorded(replica, change)) {

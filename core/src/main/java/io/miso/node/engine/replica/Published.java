@@ -159,6 +159,12 @@ public sealed class Published permits Additions, Assignments, PeerAdditions {
     return now instanceof byte[] packed ? packed.length : ((Crdt<?>) now).weight();
   }
 
+  /** Returns true if the weight is above the limit. A run of additions can often answer without reading the state. */
+  public boolean isHeavierThan(long limit) {
+    boolean isSmallRun = this instanceof Additions || this instanceof PeerAdditions;
+    return !(isSmallRun && limit >= Additions.MAX_WEIGHT) && weight() > limit;
+  }
+
   /** Returns the same state with {@link #shown} computed for the given time, or this instance if that changes nothing. */
   public Published asOf(long timeMs) {
     if (expiring == null || expiring.isAt(timeMs)) {

@@ -183,6 +183,11 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     return requireNonNull(unsaved).take(this);
   }
 
+  /** Returns true if the next commit will include this replica. */
+  public final boolean isQueued() {
+    return unsaved != null && unsaved.isQueued();
+  }
+
   public final CheckpointState checkpointState() {
     return requireNonNull(unsaved);
   }

@@ -93,6 +93,10 @@ public final class Unsaved extends CheckpointState {
     return queued == 0 && QUEUED.compareAndSet(this, 0, 1);
   }
 
+  boolean isQueued() {
+    return queued != 0;
+  }
+
   /** Returns true if no commit has ever had to look at this replica. */
   boolean isUnchanged() {
     return !changed;
@@ -103,9 +107,8 @@ public final class Unsaved extends CheckpointState {
     queued = 0;
     Collected changes = collected == null ? null : COLLECTED.getAndSet(this, null);
     Published latest = replica.published();
-    long weight = latest.weight();
     boolean wasCollecting = collects;
-    if (wasCollecting != (weight > MAX_SMALL_WEIGHT)) {
+    if (wasCollecting != latest.isHeavierThan(MAX_SMALL_WEIGHT)) {
       collects = !wasCollecting;
     }
     if (wasCollecting && changes != null && changes.versions().isKnown()) {
@@ -114,7 +117,7 @@ public final class Unsaved extends CheckpointState {
           changes.latest().version() == latest.version() ? latest : changes.latest();
       if (changes.versions().from() <= savedVersion && reached.version() > savedVersion) {
         Crdt<?> delta = changes.joined();
-        if (2 * delta.weight() < weight) {
+        if (2 * delta.weight() < latest.weight()) {
           return new Change(reached, delta, true);
         }
       }

@@ -74,6 +74,6 @@ public final class Collected {
     if (left != null && nowMs < left.untilMs()) {
       return Crdt.join(left.state(), theirs).equals(left.state());
     }
-    return digests.contains(KeyHash.of(key), theirs.digest(), nowMs);
+    return digests.count() > 0 && digests.contains(KeyHash.of(key), theirs.digest(), nowMs);
   }
 }

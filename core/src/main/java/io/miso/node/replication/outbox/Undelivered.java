@@ -20,7 +20,11 @@ import java.util.stream.Stream;
 public final class Undelivered {
 
   /** A change that the peer acknowledged, and when its first local update was. */
-  public record Delivered(CrdtKey key, long sinceMs) {}
+  public record Delivered(String function, CrdtKey key, long sinceMs) {
+    public Delivered(CrdtKey key, long sinceMs) {
+      this(key.object().function(), key, sinceMs);
+    }
+  }
 
   /**
    * What is known of something on its way.
@@ -59,7 +63,7 @@ public final class Undelivered {
   /** Notes that the peer acknowledged a log entry, except for some records. */
   void delivered(LogEntry entry, BitSet refused) {
     for (int i = refused.nextClearBit(0); i < entry.size(); i = refused.nextClearBit(i + 1)) {
-      delivered.add(new Delivered(entry.key(i), entry.sinceMs(i)));
+      delivered.add(new Delivered(entry.function(), entry.key(i), entry.sinceMs(i)));
     }
   }
 

@@ -227,7 +227,7 @@ final class Shipping {
 
   private void countDelivered(long nowMs) {
     for (Undelivered.Delivered change : outbox.undelivered().takeDelivered()) {
-      traffic.delivered(change.key().object().function(), nowMs - change.sinceMs());
+      traffic.delivered(change.function(), nowMs - change.sinceMs());
     }
   }
 
