@@ -78,9 +78,9 @@ final class Inbox {
     }
     for (Object entry : batch) {
       if (entry instanceof Request.OnCrdt request) {
-        shard.run(request.key().object(), request, false);
+        shard.run(request.key().object(), request);
       } else if (entry instanceof Addressed addressed) {
-        shard.run(addressed.object(), addressed.request(), false);
+        shard.run(addressed.object(), addressed.request());
       } else if (entry instanceof Runnable task) {
         task.run();
       }
@@ -90,12 +90,11 @@ final class Inbox {
     }
   }
 
-  /** Skips active objects, because their actors prefetch just before they run the requests. */
   private void prefetch(Object[] batch) {
     for (Object entry : batch) {
       if (entry instanceof Request.OnCrdt request) {
         ObjectCore object = shard.find(request.key().object());
-        if (object != null && object.actor() == null) {
+        if (object != null) {
           shard.prefetcher.add(object, request.hash());
         }
       }

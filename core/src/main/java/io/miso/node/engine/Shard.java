@@ -148,7 +148,7 @@ final class Shard {
     }
     try {
       clock.tick();
-      run(key, request, true);
+      run(key, request);
     } catch (RuntimeException | Error e) {
       // The state may be inconsistent, so the shard fails as it would have on its own thread.
       tell(() -> {
@@ -173,7 +173,8 @@ final class Shard {
     return stopped;
   }
 
-  void run(ObjectKey key, Request request, boolean borrowed) {
+  /** Runs a request at once, unless it would overtake work that the object's actor has queued. */
+  void run(ObjectKey key, Request request) {
     if (stopped) {
       request.refuse(STOPPED);
       return;
@@ -193,7 +194,7 @@ final class Shard {
     }
     object.function.use.touch(clock.millis());
     ObjectActor own = object.actor();
-    if (own == null || (borrowed && !own.hasQueuedWork())) {
+    if (own == null || !own.hasQueuedWork()) {
       request.run(object);
     } else {
       own.tell(request);
