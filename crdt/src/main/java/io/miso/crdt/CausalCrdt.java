@@ -19,7 +19,7 @@ import java.util.Set;
  * @param <T> what it stores
  */
 abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>> implements Crdt<S>
-    permits WritesCrdt, GCounter, PNCounter, BoundedCounter, ORMap {
+    permits WritesCrdt, GCounter, PNCounter, BoundedCounter, ORMap, CellCrdt {
 
   private final T store; // invariant: all its dots are in the context
   private final CausalContext context;

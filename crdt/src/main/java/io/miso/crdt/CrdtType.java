@@ -33,7 +33,19 @@ public enum CrdtType {
   /** A set in which a remove wins over a concurrent add. */
   RW_SET(11, "RWSet", RWSet.empty()),
   /** A counter that never falls below 0. */
-  BOUNDED_COUNTER(12, "BoundedCounter", BoundedCounter.empty());
+  BOUNDED_COUNTER(12, "BoundedCounter", BoundedCounter.empty()),
+  /** A register whose concurrent increments add up. */
+  COUNTING_REGISTER(13, "CountingRegister", CountingRegister.empty()),
+  /** A map of such registers. */
+  COUNTING_MAP(14, "CountingMap", CountingMap.empty()),
+  /** A set that is sorted by scores. */
+  SORTED_SET(15, "SortedSet", ScoredSet.empty()),
+  /** A list that keeps all concurrent insertions. */
+  LIST(16, "List", ElementList.empty()),
+  /** A log of entries that are ordered by id. */
+  LOG(17, "Log", AppendLog.empty()),
+  /** A sketch that estimates the number of distinct elements. */
+  HYPER_LOG_LOG(18, "HyperLogLog", HyperLogLog.empty());
 
   private static final CrdtType[] ALL = values();
   private static final List<CrdtType> MAP_VALUES =
@@ -66,10 +78,15 @@ public enum CrdtType {
 
   /**
    * Returns true if an {@link ORMap} can hold this type. It cannot hold a type that needs its whole
-   * state in every delta.
+   * state in every delta, or a {@link CellBased} type.
    */
   public boolean isMapValue() {
-    return this != BOUNDED_COUNTER;
+    return this != BOUNDED_COUNTER && !isCellBased();
+  }
+
+  /** Returns true if the states of this type are {@link CellBased}. */
+  public boolean isCellBased() {
+    return empty instanceof CellBased;
   }
 
   static List<CrdtType> mapValues() {

@@ -216,6 +216,19 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     }
   }
 
+  boolean hasSameEntries(Dots<?> other) {
+    if (size != other.size) {
+      return false;
+    }
+    Iterator<?> theirs = other.iterator();
+    for (E entry : this) {
+      if (!entry.equals(theirs.next())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** All dots, in order. */
   List<Dot> toList() {
     List<Dot> dots = new ArrayList<>(size);

@@ -74,6 +74,16 @@ public final class ORSet extends WritesCrdt<ORSet, Value> {
     return store().orderedTerms();
   }
 
+  /** Returns the element at a position in the order of {@link #scan}, for random sampling. */
+  public Value elementAt(int index) {
+    return store().byHash().get(index).value();
+  }
+
+  /** Returns about {@code count} elements from a cursor on. */
+  public ScanPage<Value> scan(long cursor, int count) {
+    return store().byHash().scan(cursor, count, IndexedValue::value);
+  }
+
   @Override
   public CrdtType type() {
     return CrdtType.OR_SET;

@@ -14,7 +14,7 @@ import java.util.Set;
  * @param <T> the store itself
  */
 abstract sealed class Store<T extends Store<T>>
-    permits Writes, Fields, Tallies, Escrow, ExpiringField {
+    permits Writes, Fields, Tallies, Escrow, ExpiringField, Cells {
 
   /**
    * The join with another store, given the contexts of both. Costs what the other store and its context cost, plus O(log n) for each
@@ -101,8 +101,14 @@ abstract sealed class Store<T extends Store<T>>
   /** Returns the replicas that have a live dot or a count that was not removed. */
   final Set<ReplicaId> liveWriters() {
     Set<ReplicaId> writers = new HashSet<>(dots().replicas());
+    writers.removeIf(replica -> !hasContentOf(replica));
     addCounted(writers);
     return writers;
+  }
+
+  /** Returns false if the live dots of a replica are only metadata. */
+  boolean hasContentOf(ReplicaId replica) {
+    return true;
   }
 
   /** Returns the replicas that have counted here, each once. They are in no context. */

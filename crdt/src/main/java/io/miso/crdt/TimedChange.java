@@ -135,9 +135,18 @@ public final class TimedChange<S extends Crdt<S>> {
 
   /** Applies the mutation of {@link Crdt#delete}. Later writes do not inherit the deadline. */
   public void delete(Mutation<? extends Crdt<?>> mutation) {
+    delete(mutation, null);
+  }
+
+  /**
+   * Like {@link #delete(Mutation)}, for the mutation of {@link CellBased#clear}.
+   *
+   * @param writer the replica that wrote resets; null if the mutation has no new dots
+   */
+  public void delete(Mutation<? extends Crdt<?>> mutation, @Nullable ReplicaId writer) {
     Deadlines deleted = visible.deadlines().map(Lifetime::deleted);
     if (!mutation.delta().isEmpty() || !deleted.isEmpty()) {
-      apply(mutation, null, deleted);
+      apply(mutation, writer, deleted);
     }
   }
 

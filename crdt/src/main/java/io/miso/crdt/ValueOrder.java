@@ -1,5 +1,7 @@
 package io.miso.crdt;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
 
@@ -35,6 +37,30 @@ final class ValueOrder {
       return compareObjects(object, that);
     }
     return 0; // null and null
+  }
+
+  /** Like {@link #compare}, but orders strings and bytes together by their UTF-8 bytes. A string precedes equal bytes. */
+  static int compareAsBytes(Value one, Value other) {
+    if (one instanceof Value.Text text && other instanceof Value.Text that) {
+      return compareCodePoints(text.value(), that.value());
+    }
+    if (one instanceof Value.Text text && other instanceof ByteValue bytes) {
+      byte[] encoded = text.value().getBytes(StandardCharsets.UTF_8);
+      return Arrays.compareUnsigned(encoded, bytes.bytes()) > 0 ? 1 : -1;
+    }
+    return one instanceof ByteValue && other instanceof Value.Text
+        ? -Integer.signum(compareAsBytes(other, one))
+        : compare(one, other);
+  }
+
+  private static int compareCodePoints(String one, String other) {
+    int common = Math.min(one.length(), other.length());
+    for (int i = 0; i < common; i++) {
+      if (one.charAt(i) != other.charAt(i)) {
+        return Integer.compare(one.codePointAt(i), other.codePointAt(i));
+      }
+    }
+    return Integer.compare(one.length(), other.length());
   }
 
   private static int compareNumbers(Value one, Value other) {

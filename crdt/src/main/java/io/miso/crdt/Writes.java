@@ -189,72 +189,17 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   private Writes<W> joinByRanges(
       CausalContext mine, Writes<W> theirs, CausalContext theirContext, Changes changes) {
-    Comparison<W> comparison = new Comparison<>(mine);
-    for (DotRange range : theirContext.ranges()) {
-      if (range.first() == range.last()) {
-        Dot dot = new Dot(range.replica(), range.first());
-        comparison.compare(dots.get(dot), theirs.dots.get(dot));
-      } else {
-        comparison.compare(dots.within(range), theirs.dots.within(range));
-      }
-    }
+    DotComparison<W> comparison = DotComparison.of(dots, mine, theirs.dots, theirContext);
     Writes<W> joined = this;
-    for (Dot dot : comparison.removed) {
-      joined = joined.minus(dot);
-      changes.remove(dot);
+    for (Live<W> live : comparison.removed()) {
+      joined = joined.minus(live.dot());
+      changes.remove(live.dot());
     }
-    for (Live<W> live : comparison.added) {
+    for (Live<W> live : comparison.added()) {
       joined = joined.plus(live);
       changes.add(live);
     }
     return joined;
-  }
-
-  /** What becomes of live dots when another side is joined, by runs of dots that the other side has heard of. */
-  private static final class Comparison<W extends Write<W>> {
-
-    private final CausalContext mine;
-    private final List<Dot> removed = new ArrayList<>();
-    private final List<Live<W>> added = new ArrayList<>();
-
-    Comparison(CausalContext mine) {
-      this.mine = mine;
-    }
-
-    void compare(Iterator<Live<W>> ours, Iterator<Live<W>> theirs) {
-      Live<W> left = next(ours);
-      Live<W> right = next(theirs);
-      while (left != null || right != null) {
-        int order = left == null ? 1 : right == null ? -1 : Long.compare(left.key(), right.key());
-        compare(order <= 0 ? left : null, order >= 0 ? right : null);
-        left = order <= 0 ? next(ours) : left;
-        right = order >= 0 ? next(theirs) : right;
-      }
-    }
-
-    /**
-     * What each side has for one dot. Both the same write, unless a copied or rolled-back data directory wrote under one replica id
-     * twice: then the greater one stands, so that copies still converge. Equal hashes are enough to tell that they are the same; digests
-     * could not tell them apart either.
-     */
-    void compare(@Nullable Live<W> ours, @Nullable Live<W> theirs) {
-      if (theirs == null) {
-        if (ours != null) {
-          removed.add(ours.dot());
-        }
-      } else if (ours == null) {
-        if (!mine.contains(theirs.dot())) {
-          added.add(theirs);
-        }
-      } else if (ours.sum() != theirs.sum() && ours.write().compareTo(theirs.write()) < 0) {
-        removed.add(ours.dot());
-        added.add(theirs);
-      }
-    }
-
-    private static <T> @Nullable T next(Iterator<T> entries) {
-      return entries.hasNext() ? entries.next() : null;
-    }
   }
 
   @Override
@@ -347,6 +292,11 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     return first.hasNext() ? Optional.of(first.next().value()) : Optional.empty();
   }
 
+  /** Returns the different values in the order of their hashes. No write may take a value away. */
+  HashOrder<IndexedValue> byHash() {
+    return new HashOrder<>(index(), value -> true);
+  }
+
   /** The different values, in no order that means anything. */
   List<Value> terms() {
     List<Value> values = new ArrayList<>(termCount());
@@ -418,19 +368,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
   @Override
   public boolean equals(Object other) {
-    if (this == other) {
-      return true;
-    }
-    if (!(other instanceof Writes<?> that) || dots.size() != that.dots.size()) {
-      return false;
-    }
-    Iterator<?> theirs = that.dots.iterator();
-    for (Live<W> live : dots) {
-      if (!live.equals(theirs.next())) {
-        return false;
-      }
-    }
-    return true;
+    return this == other || (other instanceof Writes<?> that && dots.hasSameEntries(that.dots));
   }
 
   @Override

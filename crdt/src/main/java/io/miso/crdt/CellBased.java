@@ -1,0 +1,27 @@
+package io.miso.crdt;
+
+import java.util.Map;
+
+/** The types whose dots carry a {@link Cell}. They share one encoding, and a deletion that writes resets. */
+public sealed interface CellBased permits CellCrdt {
+
+  /** Returns the number of visible elements. A register and a sketch have at most one. */
+  int size();
+
+  /**
+   * Removes all content. Unlike after {@link Crdt#delete}, a concurrent contribution keeps only the amount that this state has not seen.
+   *
+   * @param replica writes a reset for each contribution of another replica
+   */
+  Mutation<? extends Crdt<?>> clear(ReplicaId replica);
+
+  /** Returns an unmodifiable copy of the live dots and their cells, in dot order. */
+  Map<Dot, Cell> liveDots();
+
+  /**
+   * Builds a state or delta of this type from {@link #liveDots} and {@link Crdt#context}.
+   *
+   * @throws IllegalArgumentException if a live dot is not in the context, or the type cannot contain one of the cells
+   */
+  Crdt<?> rebuilt(Map<Dot, Cell> liveDots, CausalContext context);
+}

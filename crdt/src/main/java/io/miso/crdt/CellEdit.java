@@ -1,0 +1,185 @@
+package io.miso.crdt;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Builds one mutation of a {@link CellCrdt}. It reads the state before the mutation, so it must change each key at most once. */
+final class CellEdit<S extends CellCrdt<S>> {
+
+  /** Each mutation examines this many resets of its replica's runs. That is more than the peers write per run. */
+  private static final int COLLECTED_RESETS = 8;
+
+  private final S before;
+  private final ReplicaId replica;
+  private final List<Live<Cell>> added = new ArrayList<>(1);
+  private final List<Live<Cell>> removed = new ArrayList<>(1);
+  private final long firstSequence;
+
+  CellEdit(S before, ReplicaId replica) {
+    this.before = before;
+    this.replica = replica;
+    this.firstSequence = before.context().next(replica).sequence();
+  }
+
+  /** Returns the dot of the next cell that this edit writes. */
+  Dot nextDot() {
+    return new Dot(replica, firstSequence + added.size());
+  }
+
+  /** Replaces everything under a key. The timestamp is the clock, or just above the replaced one. */
+  CellEdit<S> assign(Value key, long clock, Value value) {
+    Slot slot = before.store().slot(key);
+    if (slot != null) {
+      remove(slot);
+    }
+    add(assignment(slot, key, clock, value));
+    return this;
+  }
+
+  static Cell assignment(@Nullable Slot replaced, Value key, long clock, Value value) {
+    Cell latest = replaced == null ? null : replaced.assignment();
+    long stamp = latest == null || latest.stamp() < clock
+        ? clock
+        : Math.min(latest.stamp(), Long.MAX_VALUE - 1) + 1;
+    return new Cell(Cell.Kind.ASSIGNMENT, key, stamp, value, null);
+  }
+
+  /**
+   * Continues this replica's run under a key, or starts one.
+   *
+   * @param total computes the run's new total from the previous one, which is null for a new run
+   */
+  CellEdit<S> contribute(Value key, Function<@Nullable Value, Value> total) {
+    Slot slot = before.store().slot(key);
+    Live<Cell> own = slot == null ? null : slot.contributionOf(replica);
+    if (own != null) {
+      removed.add(own);
+    }
+    long run = own == null ? nextDot().sequence() : own.write().stamp();
+    Value next = total.apply(own == null ? null : own.write().value());
+    add(new Cell(Cell.Kind.CONTRIBUTION, key, run, next, null));
+    return this;
+  }
+
+  /**
+   * Adds an amount to this replica's run under a key.
+   *
+   * @throws IllegalArgumentException if the amount is not a number
+   */
+  CellEdit<S> increment(Value key, Value amount) {
+    if (!Amounts.isNumber(amount)) {
+      throw new IllegalArgumentException("the amount is not a number: " + amount);
+    }
+    return contribute(key, total -> Amounts.add(total == null ? Amounts.ZERO : total, amount));
+  }
+
+  /** Returns true if the cell can result from {@link #assign}, {@link #increment} or a removal. */
+  static boolean isAssignmentOrAmount(Cell cell) {
+    return cell.kind() == Cell.Kind.ASSIGNMENT || Amounts.isTotal(cell.value());
+  }
+
+  /** Removes everything under a key. */
+  CellEdit<S> remove(Value key) {
+    Slot slot = before.store().slot(key);
+    if (slot != null) {
+      remove(slot);
+    }
+    return this;
+  }
+
+  private void remove(Slot slot) {
+    for (Live<Cell> cell : slot.cells()) {
+      if (!staysAfterRemoval(slot, cell)) {
+        removed.add(cell);
+      }
+      resetIfForeign(slot, cell);
+    }
+  }
+
+  /** Only its own replica knows that a run has ended. Until then, the run's latest reset must stay. */
+  private boolean staysAfterRemoval(Slot slot, Live<Cell> cell) {
+    Dot target = cell.write().target();
+    return target != null && !target.replica().equals(replica) && !slot.isSuperseded(cell.write());
+  }
+
+  private void resetIfForeign(Slot slot, Live<Cell> cell) {
+    Cell write = cell.write();
+    if (write.kind() == Cell.Kind.CONTRIBUTION
+        && !cell.dot().replica().equals(replica)
+        && slot.counts(cell)) {
+      add(new Cell(Cell.Kind.RESET, write.key(), write.stamp(), write.value(), cell.dot()));
+    }
+  }
+
+  private void add(Cell cell) {
+    added.add(Live.of(nextDot(), cell));
+  }
+
+  /** Ends the edit. */
+  Mutation<S> finish() {
+    if (added.isEmpty() && removed.isEmpty()) {
+      return new Mutation<>(before, before.emptyState());
+    }
+    List<Dot> covered = new ArrayList<>(removed.size() + added.size());
+    collectResets(covered);
+    removed.forEach(cell -> covered.add(cell.dot()));
+    added.forEach(cell -> covered.add(cell.dot()));
+    return new Mutation<>(
+        before.withContent(before.store().with(removed, added), contextAfter()),
+        before.create(Cells.of(added), CausalContext.of(covered)));
+  }
+
+  /** Removes some resets of runs that this replica has ended. The delta also covers their targets, which a peer may still have. */
+  private void collectResets(List<Dot> covered) {
+    for (Live<Cell> reset : before.store().resetsOf(replica, firstSequence, COLLECTED_RESETS)) {
+      Slot slot = before.store().slot(reset.write().key());
+      Live<Cell> own = slot == null ? null : slot.contributionOf(replica);
+      Dot target = reset.write().target();
+      if ((own == null || !reset.write().resets(own))
+          && target != null
+          && before.context().contains(target)
+          && before.store().dots().get(target) == null
+          && !removed.contains(reset)) {
+        removed.add(reset);
+        covered.add(target);
+      }
+    }
+  }
+
+  /**
+   * Ends an edit that has no other changes by removing all content. The delta has the whole context.
+   *
+   * @param successor is written instead; null for nothing
+   */
+  Mutation<S> replaceAll(@Nullable Cell successor) {
+    List<Live<Cell>> rest = new ArrayList<>(1);
+    if (before.store().hasRuns()) {
+      for (Slot slot : before.store().slots()) {
+        for (Live<Cell> cell : slot.cells()) {
+          if (staysAfterRemoval(slot, cell)) {
+            rest.add(cell);
+          }
+          resetIfForeign(slot, cell);
+        }
+      }
+    }
+    if (successor != null) {
+      add(successor);
+    }
+    rest.addAll(added);
+    Cells store = Cells.of(rest);
+    CausalContext context = contextAfter();
+    return new Mutation<>(before.withContent(store, context), before.create(store, context));
+  }
+
+  private CausalContext contextAfter() {
+    return added.isEmpty()
+        ? before.context()
+        : before
+            .context()
+            .join(CausalContext.of(
+                new DotRange(replica, firstSequence, firstSequence + added.size() - 1)));
+  }
+}

@@ -1,0 +1,73 @@
+package io.miso.crdt;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A register and a counter in one: the value is the latest assignment, plus the increments that no assignment or {@link #clear} has seen. An
+ * assignment that is not a {@linkplain Amounts number} wins over concurrent increments. This is the type of a Redis string.
+ */
+public final class CountingRegister extends CellCrdt<CountingRegister> {
+
+  private static final CountingRegister EMPTY =
+      new CountingRegister(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+
+  private static final Value KEY = Value.of(true);
+
+  private CountingRegister(
+      Cells store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    super(store, context, deadlines, times);
+  }
+
+  public static CountingRegister empty() {
+    return EMPTY;
+  }
+
+  /** Returns the value, or null if there is none. */
+  public @Nullable Value value() {
+    return store().get(KEY);
+  }
+
+  /**
+   * Assigns a value.
+   *
+   * @param clock the node's hybrid logical clock; at least 0
+   */
+  public Mutation<CountingRegister> assign(ReplicaId replica, long clock, Value value) {
+    return edit(replica).replaceAll(CellEdit.assignment(store().slot(KEY), KEY, clock, value));
+  }
+
+  /**
+   * Adds an amount, which may be negative. A register without a value counts as 0.
+   *
+   * @throws IllegalArgumentException if the amount is not a {@linkplain Amounts number}
+   */
+  public Mutation<CountingRegister> increment(ReplicaId replica, Value amount) {
+    return edit(replica).increment(KEY, amount).finish();
+  }
+
+  @Override
+  public int size() {
+    return isLive() ? 1 : 0;
+  }
+
+  @Override
+  boolean accepts(Cell cell) {
+    return cell.key().equals(KEY) && CellEdit.isAssignmentOrAmount(cell);
+  }
+
+  @Override
+  public CrdtType type() {
+    return CrdtType.COUNTING_REGISTER;
+  }
+
+  @Override
+  CountingRegister self() {
+    return this;
+  }
+
+  @Override
+  CountingRegister create(
+      Cells store, CausalContext context, Deadlines deadlines, WriteTimes times) {
+    return new CountingRegister(store, context, deadlines, times);
+  }
+}
