@@ -10,6 +10,7 @@ import io.miso.node.actor.NodeAssembly;
 import io.miso.node.actor.NodeSystem;
 import io.miso.node.endpoint.CallObserver;
 import io.miso.node.endpoint.NodeServices;
+import io.miso.node.engine.Databases;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
@@ -162,6 +163,14 @@ public final class MisoNode implements AutoCloseable {
   /** Returns the operations that the node offers to local functions. */
   public NodeOperations operations() {
     return embedded;
+  }
+
+  /**
+   * Returns synchronous access to the node's databases, for a server on their event loop. The instance changes if the node rejoins the cluster under
+   * a new id.
+   */
+  public Databases databases() {
+    return lives.objects().databases();
   }
 
   /** Returns a read-only view of the node's contents, for monitoring. */

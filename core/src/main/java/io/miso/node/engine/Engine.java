@@ -261,6 +261,11 @@ public final class Engine {
     });
   }
 
+  /** Returns the synchronous access to databases. Only their event loop may use it. */
+  public Databases databases() {
+    return shards[Databases.LOOP].databases;
+  }
+
   public CrdtTable table() {
 
     return table;

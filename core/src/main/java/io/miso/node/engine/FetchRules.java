@@ -1,11 +1,8 @@
 package io.miso.node.engine;
 
 import io.miso.crdt.CrdtType;
-import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
-import io.miso.node.engine.types.DataTypes;
 import io.miso.node.operation.RestoreMode;
-import io.miso.node.operation.Update;
 
 /** Decides which peers a request needs for its initial fetch (docs/adr/0035-initial-fetch.md). */
 final class FetchRules {
@@ -28,11 +25,7 @@ final class FetchRules {
     if (isReplicated(object, name)) {
       return RestoreMode.NEVER;
     }
-    return mode == RestoreMode.READS
-            && !(request instanceof Request.OnCrdt one
-                && isBlind(one.key().type(), one.operation()))
-        ? RestoreMode.NEAR
-        : mode;
+    return mode == RestoreMode.READS && !request.isBlind() ? RestoreMode.NEAR : mode;
   }
 
   /** Returns true if the name has content from a peer or from disk. Replication keeps that current on a node that has caught up. */
@@ -43,14 +36,5 @@ final class FetchRules {
       }
     }
     return false;
-  }
-
-  private static boolean isBlind(CrdtType type, Operation operation) {
-    for (Update update : operation.updates()) {
-      if (!DataTypes.isBlind(type, update)) {
-        return false;
-      }
-    }
-    return operation.onlyWrites();
   }
 }

@@ -131,7 +131,7 @@ final class ObjectCore {
   }
 
   /** The quick check for the common case; {@link Backlog#admit} decides all others. */
-  private boolean isReady(Replica replica, boolean writes) {
+  boolean isReady(Replica replica, boolean writes) {
     Published latest = replica.published();
     return replica.isFetched()
         && !isPinned(replica.key().name())
@@ -519,6 +519,11 @@ final class ObjectCore {
     return replicas.names() == crdts - Math.max(0, replicas.evicted());
   }
 
+  /** Returns the number of CRDTs with content. */
+  int crdts() {
+    return crdts;
+  }
+
   boolean hasUnsent() {
     return unsent > 0;
   }
@@ -526,12 +531,13 @@ final class ObjectCore {
   /**
    * Returns a refusal if a limit does not allow another CRDT.
    *
+   * @param update null if the caller checks the heap itself
    * @param uncommitted the change in the number of CRDTs that a transaction has made so far
    */
   @Nullable
-  Refused refuseCreation(CrdtKey crdt, Update update, int uncommitted) {
+  Refused refuseCreation(CrdtKey crdt, @Nullable Update update, int uncommitted) {
     EngineScope scope = scope();
-    if (scope.heap().isFull()) {
+    if (update != null && scope.heap().isFull()) {
       Optional<Refused> full = scope.rules().refusal(crdt.type(), update);
       if (full.isPresent()) {
         return full.get();
@@ -573,11 +579,17 @@ final class ObjectCore {
   }
 
   /** Like {@link #settle}, for a replica that may have left memory meanwhile. */
-  @SuppressWarnings("ReferenceEquality") // a later replica may have the same key
   void reconsider(Replica replica) {
-    if (find(replica.key()) == replica) {
+    if (holds(replica)) {
       settle(replica);
     }
+  }
+
+  /** Returns false if the replica has left memory. */
+  @SuppressWarnings("ReferenceEquality") // a later replica may have the same key
+  boolean holds(Replica replica) {
+    CrdtKey crdt = replica.key();
+    return replicas.get(crdt.name(), crdt.type(), replica.hashCode()) == replica;
   }
 
   /** Ends work on a replica: removes it if nothing needs it, and then the object as well. */

@@ -2,13 +2,12 @@ package io.miso.node.engine;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.node.engine.UncommittedChanges.Part;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.SessionRecords;
-import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
@@ -17,9 +16,7 @@ import io.miso.node.operation.Transaction;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,50 +31,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObjectTransaction implements Transaction {
 
-  /** The uncommitted changes of one replica. */
-  private final class Part implements Changes.Admission {
-    private final Replica replica;
-    private final Changes changes;
-    private final boolean wasVisible;
-
-    /** Including refused updates, which may succeed with more rights. */
-    private final List<Update> attempted = new ArrayList<>(1);
-
-    private Part(Replica replica) {
-      this.replica = replica;
-      this.changes = replica.updater().begin(this);
-      this.wasVisible = changes.visible().isLive();
-    }
-
-    @Override
-    public @Nullable Refused refuseType() {
-      return replica.namesakes().isEmpty()
-          ? null
-          : lookup(replica.key().name())
-              .map(owner -> replica.refuseUnlessOwner(owner.type()))
-              .orElse(null);
-    }
-
-    @Override
-    public @Nullable Refused refuseCreation(Update update) {
-      // A CRDT that the object still counts keeps its place, unless this transaction reused it.
-      boolean keepsPlace = replica.hasContent() && (created < 0 || !wasVisible);
-      return keepsPlace ? null : object.refuseCreation(replica.key(), update, created);
-    }
-  }
+  private record Attempts(Replica replica, List<Update> updates) {}
 
   private final ObjectCore object;
   private final Set<String> names;
-  private final Map<CrdtHandle, Part> parts = new LinkedHashMap<>();
-  private final Set<Replica> used = new LinkedHashSet<>();
-  private final List<Part> discarded = new ArrayList<>(0);
+  private UncommittedChanges changes;
+  private final List<UncommittedChanges> discarded = new ArrayList<>(0);
+
+  /** The updates of each bounded counter, including refused ones, which may succeed with more rights. */
+  private final Map<Changes, Attempts> attempts = new LinkedHashMap<>();
+
   private Runnable atCommit = () -> {};
-  private int created;
   private boolean open = true;
 
   private ObjectTransaction(ObjectCore object, Set<String> names) {
     this.object = object;
     this.names = names;
+    this.changes = new UncommittedChanges(object);
   }
 
   /** Returns a request that runs a body as soon as the names are in memory and fetched. */
@@ -121,45 +91,37 @@ final class ObjectTransaction implements Transaction {
       open = false;
       reply.completeExceptionally(e);
     }
-    for (Replica replica : used) {
-      object.countUse(replica, 1);
-      object.settle(replica);
-    }
+    discarded.forEach(UncommittedChanges::release);
+    changes.release();
   }
 
   @Override
   public Optional<Crdt<?>> lookup(String name) {
     requireUsable(name);
-    for (CrdtHandle each : object.replicas.ofName(name)) {
-      Part part = parts.get(each);
-      Crdt<?> visible = part == null
-          ? each.published().at(object.shard().clock.millis())
-          : part.changes.visible();
-      if (visible.isLive()) {
-        return Optional.of(visible);
-      }
-    }
-    return Optional.empty();
+    return Optional.ofNullable(changes.lookup(name));
   }
 
   @Override
   public StepResult perform(String name, CrdtType type, Step step) {
     Part part = part(name, type);
-    if (step instanceof Step.Change change) {
-      part.attempted.add(change.update());
+    if (type == CrdtType.BOUNDED_COUNTER) {
+      Attempts counter = attempts.computeIfAbsent(
+          part.changes, same -> new Attempts(part.replica, new ArrayList<>(1)));
+      if (step instanceof Step.Change change) {
+        counter.updates().add(change.update());
+      }
     }
     boolean wasLive = part.changes.visible().isLive();
     StepResult result = part.changes.perform(step);
-    created += (part.changes.visible().isLive() ? 1 : 0) - (wasLive ? 1 : 0);
+    changes.count(wasLive, part.changes);
     return result;
   }
 
   @Override
   public void discard() {
     requireOpen();
-    discarded.addAll(parts.values());
-    parts.clear();
-    created = 0;
+    discarded.add(changes);
+    changes = new UncommittedChanges(object);
   }
 
   /** Returns the results that were recorded for a request; null if it has not been applied. */
@@ -179,11 +141,7 @@ final class ObjectTransaction implements Transaction {
 
   private Part part(String name, CrdtType type) {
     requireUsable(name);
-    CrdtKey key = new CrdtKey(object.key(), name, type);
-    CrdtHandle other = object.replicas.any(name);
-    Replica replica = object.obtain(key, other == null || other.isFetched());
-    used.add(replica);
-    return parts.computeIfAbsent(replica, same -> new Part(replica));
+    return changes.part(name, type);
   }
 
   private void requireUsable(String name) {
@@ -202,11 +160,10 @@ final class ObjectTransaction implements Transaction {
   /** Starts to fetch the rights that bounded counters lacked, and returns the waits. */
   private List<CompletableFuture<Void>> missingRights() {
     List<CompletableFuture<Void>> waits = new ArrayList<>(0);
-    discarded.addAll(parts.values());
-    for (Part part : discarded) {
-      CrdtCore counter = CrdtCore.withRights(part.replica);
+    for (Attempts each : attempts.values()) {
+      CrdtCore counter = CrdtCore.withRights(each.replica());
       if (counter != null) {
-        counter.awaitRights(part.attempted).ifPresent(waits::add);
+        counter.awaitRights(each.updates()).ifPresent(waits::add);
       }
     }
     return waits;
@@ -214,21 +171,13 @@ final class ObjectTransaction implements Transaction {
 
   /** Publishes the changes so that one commit to disk has all of them. Returns true if there were any. */
   private boolean commit() {
-    List<Part> changed =
-        parts.values().stream().filter(part -> part.changes.delta() != null).toList();
-    if (changed.isEmpty()) {
+    if (!changes.hasChanges()) {
       return false;
     }
     object.scope().durability().atOnce(() -> {
       atCommit.run();
-      // Deletions first, so that a name that changes its type never has two.
-      changed.stream()
-          .sorted(Comparator.comparing(part -> part.changes.visible().isLive()))
-          .forEach(part -> part.replica.updater().commit(part.changes));
+      changes.publish();
     });
-    if (changed.size() > 1) {
-      object.changedTogether(changed.stream().map(part -> part.replica).toList());
-    }
     return true;
   }
 

@@ -111,6 +111,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (shard.scope.heap().isFull() && (!next.isLive() || next.weight() < before.weight())) {
       shard.scope.heap().left();
     }
+    shard.databases.published(this, before, next);
     shard.scope.observer().published(key(), before, next);
   }
 
@@ -234,7 +235,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   }
 
   @Override
-  public @Nullable Refused refuseCreation(Update update) {
+  public @Nullable Refused refuseCreation(@Nullable Update update) {
     return hasContent() ? null : object.refuseCreation(key(), update, 0);
   }
 }

@@ -2,6 +2,7 @@ package io.miso.node.engine;
 
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.ObjectReplicas;
+import io.miso.node.engine.types.DataTypes;
 import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
@@ -9,6 +10,7 @@ import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.Update;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,11 @@ interface Request {
   /** Returns the mode that the client chose; null for the node's. */
   default @Nullable RestoreMode restoreMode() {
     return null;
+  }
+
+  /** Returns true if the request takes effect whatever the earlier state. In restore mode {@code reads} it asks no peer. */
+  default boolean isBlind() {
+    return false;
   }
 
   /** Returns the same request in a client's mode. */
@@ -100,6 +107,16 @@ interface Request {
 
     OnCrdt(CrdtKey key, Operation operation, int steps, @Nullable RestoreMode restoreMode) {
       this(key, operation, steps, ObjectReplicas.hash(key), restoreMode);
+    }
+
+    @Override
+    public boolean isBlind() {
+      for (Update update : operation.updates()) {
+        if (!DataTypes.isBlind(key.type(), update)) {
+          return false;
+        }
+      }
+      return operation.onlyWrites();
     }
 
     @Override

@@ -78,6 +78,7 @@ final class Shard {
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
   final FetchBatch fetchBatch = new FetchBatch(this::tell);
+  final Databases databases = new Databases(this);
   final SessionIndex sessions = new SessionIndex();
   final Set<ObjectActor> active = new LinkedHashSet<>();
   final Set<Backlog> waiting = new LinkedHashSet<>();
@@ -132,8 +133,11 @@ final class Shard {
   }
 
   static int indexOf(ObjectKey key, int shards) {
+    if (shards == 1 || key.isDatabase()) {
+      return Databases.LOOP;
+    }
     // The multiplication spreads ids that differ only in their last characters.
-    return shards == 1 ? 0 : Math.floorMod((key.objectId().hashCode() * 0x9E3779B9) >>> 16, shards);
+    return Math.floorMod((key.objectId().hashCode() * 0x9E3779B9) >>> 16, shards);
   }
 
   boolean owns(ObjectKey key) {
@@ -175,30 +179,40 @@ final class Shard {
 
   /** Runs a request at once, unless it would overtake work that the object's actor has queued. */
   void run(ObjectKey key, Request request) {
-    if (stopped) {
-      request.refuse(STOPPED);
+    ObjectCore object;
+    try {
+      object = openForLocalUse(key);
+    } catch (TransactionRefusedException e) {
+      request.refuse(e.refused());
       return;
     }
-    Function function = functions.get(key.function());
-    if (function == null && uses.local(key.function()).isEmpty()) {
-      request.refuse(new Refused(
-          Reason.LIMIT,
-          NameFields.FUNCTION,
-          "function limit reached: this node has " + scope.settings().limits().functions()
-              + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
-      return;
-    }
-    ObjectCore object = function == null ? null : function.objects.get(key.objectId());
-    if (object == null) {
-      object = open(key);
-    }
-    object.function.use.touch(clock.millis());
     ObjectActor own = object.actor();
     if (own == null || !own.hasQueuedWork()) {
       request.run(object);
     } else {
       own.tell(request);
     }
+  }
+
+  /** Like {@link #open}, and renews the function's lease. Throws if the node has stopped or has too many functions. */
+  ObjectCore openForLocalUse(ObjectKey key) {
+    if (stopped) {
+      throw new TransactionRefusedException(STOPPED);
+    }
+    Function function = functions.get(key.function());
+    if (function == null && uses.local(key.function()).isEmpty()) {
+      throw new TransactionRefusedException(new Refused(
+          Reason.LIMIT,
+          NameFields.FUNCTION,
+          "function limit reached: this node has " + scope.settings().limits().functions()
+              + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
+    }
+    ObjectCore object = function == null ? null : function.objects.get(key.objectId());
+    if (object == null) {
+      object = open(key);
+    }
+    object.function.use.touch(clock.millis());
+    return object;
   }
 
   /** Runs work on an object after the work that the object has queued. */

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Objects;
 
 /**
  * Identity of a Stateful Object.
@@ -13,6 +14,10 @@ import java.util.HexFormat;
  */
 public record ObjectKey(String function, String objectId) {
 
+  /** The number of databases of a function. */
+  public static final int DATABASES = 16;
+
+  private static final String DATABASE_PREFIX = "db";
   private static final int DEFAULT_ID_CHARS = 64;
 
   /** The result of the latest {@link #defaultOf}. Replication asks for it once per CRDT, and hashing costs more than most operations. */
@@ -31,6 +36,30 @@ public record ObjectKey(String function, String objectId) {
   /** The named object, or the default one where the id is empty. */
   public static ObjectKey of(String function, String objectId) {
     return objectId.isEmpty() ? defaultOf(function) : new ObjectKey(function, objectId);
+  }
+
+  /** Returns the object that the Redis port serves as database {@code index}, from 0 to {@link #DATABASES} - 1. */
+  public static ObjectKey database(String function, int index) {
+    return new ObjectKey(function, DATABASE_PREFIX + Objects.checkIndex(index, DATABASES));
+  }
+
+  /** Returns true if the id is one of {@code db0} to {@code db15}. These objects share an event loop, so one transaction can span them. */
+  public boolean isDatabase() {
+    return databaseIndex() >= 0;
+  }
+
+  /** Returns the index of a {@link #database}, or -1 for any other object. */
+  public int databaseIndex() {
+    int digits = objectId.length() - DATABASE_PREFIX.length();
+    if (digits < 1 || digits > 2 || !objectId.startsWith(DATABASE_PREFIX)) {
+      return -1;
+    }
+    int last = objectId.charAt(objectId.length() - 1) - '0';
+    if (last < 0 || last > 9 || (digits == 2 && objectId.charAt(DATABASE_PREFIX.length()) != '1')) {
+      return -1;
+    }
+    int index = digits == 1 ? last : 10 + last;
+    return index < DATABASES ? index : -1;
   }
 
   public boolean isDefault() {

@@ -1,5 +1,6 @@
 package io.miso.node.codec.parts;
 
+import io.miso.crdt.Cell;
 import io.miso.crdt.Mark;
 import io.miso.crdt.Stamped;
 import io.miso.crdt.Value;
@@ -62,10 +63,30 @@ public final class Forms {
     }
   };
 
+  /** The cell of a cell-based type. */
+  public static final CausalCodec.Form<Cell> CELLS = new CausalCodec.Form<>() {
+    @Override
+    public void encode(Cell write, Writes.Builder writes) {
+      writes.addCells(CellCodec.encode(write));
+    }
+
+    @Override
+    public Cell decode(Writes writes, int index) {
+      return CellCodec.decode(writes.getCells(index));
+    }
+
+    @Override
+    public boolean fits(Writes writes, int dots) {
+      return writes.getCellsCount() == dots
+          && writes.getValuesCount() + writes.getStampsCount() + writes.getPresentCount() == 0;
+    }
+  };
+
   private Forms() {}
 
   private static boolean counts(Writes writes, int values, int stamps, int present) {
-    return writes.getValuesCount() == values
+    return writes.getCellsCount() == 0
+        && writes.getValuesCount() == values
         && writes.getStampsCount() == stamps
         && writes.getPresentCount() == present;
   }

@@ -30,12 +30,7 @@ public final class ReplicaTable {
   public static ReplicaTable decode(List<Replica> table) {
     List<ReplicaId> replicas = new ArrayList<>();
     for (Replica replica : table) {
-      if (replica.getNodeId().size() != NODE_ID_BYTES) {
-        throw new IllegalArgumentException(
-            "a node id must have 16 bytes, not " + replica.getNodeId().size());
-      }
-      ByteBuffer nodeId = replica.getNodeId().asReadOnlyByteBuffer();
-      replicas.add(new ReplicaId(nodeId.getLong(), nodeId.getLong(), replica.getBirth()));
+      replicas.add(decode(replica));
     }
     requireAscending(replicas, "replicas");
     return new ReplicaTable(replicas);
@@ -56,6 +51,15 @@ public final class ReplicaTable {
 
   public List<Replica> encode() {
     return replicas.stream().map(ReplicaTable::encode).toList();
+  }
+
+  static ReplicaId decode(Replica replica) {
+    if (replica.getNodeId().size() != NODE_ID_BYTES) {
+      throw new IllegalArgumentException(
+          "a node id must have 16 bytes, not " + replica.getNodeId().size());
+    }
+    ByteBuffer nodeId = replica.getNodeId().asReadOnlyByteBuffer();
+    return new ReplicaId(nodeId.getLong(), nodeId.getLong(), replica.getBirth());
   }
 
   public static Replica encode(ReplicaId replica) {

@@ -1,11 +1,13 @@
 package io.miso.node.engine.replica;
 
+import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.node.engine.types.CounterRules;
+import io.miso.node.engine.types.Edit;
 import io.miso.node.engine.types.ExpiryRefusals;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.operation.CrdtKey;
@@ -35,7 +37,7 @@ public final class Changes {
 
     /** Returns a refusal if a limit does not allow a write to a CRDT without visible content. */
     @Nullable
-    Refused refuseCreation(Update update);
+    Refused refuseCreation(@Nullable Update update);
   }
 
   private final CrdtKey key;
@@ -102,7 +104,7 @@ public final class Changes {
   }
 
   /** Applies an update. Returns the refusal, or null if it was applied. */
-  private @Nullable Refused make(Update update) {
+  public @Nullable Refused make(Update update) {
     CrdtType type = key.type();
     if (!UpdateRules.accepts(state(), update)) {
       return UpdateRules.notOf(type, update);
@@ -131,6 +133,35 @@ public final class Changes {
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
     }
+  }
+
+  /** Applies an edit of a state of this type. Returns the refusal, or null if it was applied. */
+  public <S extends Crdt<?>> @Nullable Refused edit(Edit<S> edit) {
+    Refused refused = scope.environment().writeRefusal().orElse(null);
+    refused = refused == null ? admission.refuseType() : refused;
+    if (refused == null && !visible().isLive()) {
+      refused = admission.refuseCreation(null);
+    }
+    if (refused != null) {
+      return refused;
+    }
+    ReplicaId writer = writer();
+    try {
+      Mutation<? extends Crdt<?>> mutation = scope.rules().edit(visible(), edit, writer);
+      if (hasEventOf(writer, mutation)) {
+        change.write(mutation, writer);
+        replica = writer;
+      } else {
+        change.remove(mutation);
+      }
+      return null;
+    } catch (UpdateRules.RefusedException e) {
+      return e.refused();
+    }
+  }
+
+  private boolean hasEventOf(ReplicaId writer, Mutation<? extends Crdt<?>> mutation) {
+    return Crdt.exceeds(mutation.delta(), visible(), writer);
   }
 
   StepResult change(Update update) {
@@ -202,7 +233,7 @@ public final class Changes {
         change.expireAt(replica, expire.atMs(nowMs()));
       }
     } else if (UpdateRules.deletes(update)) {
-      change.delete(visible().delete());
+      delete();
     } else if (update instanceof Update.Lasting lasting) {
       ReplicaId writer = writer();
       change.write(mutation(lasting.update(), writer), writer, lasting.end().atMs(nowMs()));
@@ -214,6 +245,18 @@ public final class Changes {
     } else {
       change.remove(mutation(update, replica == null ? UNWRITTEN : replica));
     }
+  }
+
+  private void delete() {
+    if (!(visible() instanceof CellBased cells)) {
+      change.delete(visible().delete());
+      return;
+    }
+    ReplicaId writer = writer();
+    Mutation<? extends Crdt<?>> cleared = cells.clear(writer);
+    boolean wroteResets = hasEventOf(writer, cleared);
+    change.delete(cleared, wroteResets ? writer : null);
+    replica = wroteResets ? writer : replica;
   }
 
   private Mutation<? extends Crdt<?>> mutation(Update update, ReplicaId writer)

@@ -48,6 +48,8 @@ public final class DataTypes {
       case EW_FLAG -> new FlagType.EnableWins();
       case DW_FLAG -> new FlagType.DisableWins();
       case OR_MAP -> new MapType();
+      case COUNTING_REGISTER, COUNTING_MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        new CellType(type);
     };
   }
 

@@ -30,7 +30,7 @@ public final class JsonValues {
     json.writeEndArray();
   }
 
-  static void write(Value value, JsonGenerator json) throws IOException {
+  public static void write(Value value, JsonGenerator json) throws IOException {
     if (value instanceof Value.Bool bool) {
       json.writeBoolean(bool.value());
     } else if (value instanceof Value.Whole whole) {

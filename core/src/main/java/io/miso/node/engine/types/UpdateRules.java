@@ -101,6 +101,26 @@ public final class UpdateRules {
     return mutation;
   }
 
+  /** Applies an edit, and checks its result against the limits. */
+  @SuppressWarnings("unchecked") // the caller selects the state by the edit's type
+  public <S extends Crdt<?>> Mutation<? extends Crdt<?>> edit(
+      Crdt<?> state, Edit<S> edit, ReplicaId replica) throws RefusedException {
+    Mutation<? extends Crdt<?>> mutation = edit.apply((S) state, replica);
+    scope.limits().checkEdit(state, mutation);
+    // Removing the contribution of another replica writes a reset, which must pass.
+    if (room.isFull()
+        && Growth.isOf(state, Effect.WRITE, mutation.state())
+        && mutation.delta().isLive()) {
+      throw new RefusedException(noRoom());
+    }
+    return mutation;
+  }
+
+  /** Returns a new timestamp of the node's hybrid logical clock. */
+  public long nextStamp() {
+    return scope.clock().next();
+  }
+
   /** Returns true if the heap allows a state to grow. */
   public boolean hasHeadroom() {
     return !room.isFull();

@@ -1,6 +1,8 @@
 package io.miso.node.engine.types;
 
 import io.miso.crdt.ByteValue;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.Mutation;
 import io.miso.crdt.Value;
 import io.miso.node.engine.types.UpdateRules.RefusedException;
 import io.miso.node.operation.Outcome.Reason;
@@ -13,12 +15,36 @@ import java.nio.charset.StandardCharsets;
 record ValueLimits(Limits limits, LimitCounts counts) {
   private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
 
+  /** An edit writes metadata beside its value, such as a position or resets. */
+  private static final int EDIT_OVERHEAD_BYTES = 16 * 1024;
+
   void checkValue(Value value) throws RefusedException {
     check("value", value, limits.valueBytes(), Limit.VALUE_BYTES);
   }
 
   void checkKey(Value key) throws RefusedException {
     check("key", key, limits.keyBytes(), Limit.KEY_BYTES);
+  }
+
+  /** Checks the size of an {@link Edit}'s write, and the number of elements after it. */
+  void checkEdit(Crdt<?> before, Mutation<? extends Crdt<?>> mutation) throws RefusedException {
+    Crdt<?> delta = mutation.delta();
+    if (!delta.isLive()) {
+      return;
+    }
+    long bytes = delta.weight() - delta.context().weight();
+    if (bytes > limits.valueBytes() + EDIT_OVERHEAD_BYTES) {
+      throw tooLarge("value", bytes, limits.valueBytes(), Limit.VALUE_BYTES);
+    }
+    DataType<Crdt<?>> type = DataTypes.of(before);
+    int size = type.size(mutation.state()).orElse(0);
+    if (size > limits.elementsPerCrdt() && size > type.size(before).orElse(0)) {
+      throw new RefusedException(
+          Reason.LIMIT,
+          "value",
+          "element limit reached: the value has " + (size - 1) + " elements "
+              + counts.refusedBy(Limit.ELEMENTS_PER_CRDT));
+    }
   }
 
   static void checkNotNull(String field, Value value) throws RefusedException {
@@ -32,12 +58,16 @@ record ValueLimits(Limits limits, LimitCounts counts) {
     checkNotNull(field, value);
     long bytes = bytes(value, max);
     if (bytes > max) {
-      throw new RefusedException(
-          Reason.LIMIT,
-          field,
-          "too large: about " + bytes + " bytes, the limit is " + max + " "
-              + counts.refusedBy(limit));
+      throw tooLarge(field, bytes, max, limit);
     }
+  }
+
+  private RefusedException tooLarge(String field, long bytes, long max, Limit limit) {
+    return new RefusedException(
+        Reason.LIMIT,
+        field,
+        "too large: about " + bytes + " bytes, the limit is " + max + " "
+            + counts.refusedBy(limit));
   }
 
   /** Returns the size: exact for a string or byte array that is over the limit, otherwise an estimate. */

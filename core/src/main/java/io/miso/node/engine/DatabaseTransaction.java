@@ -1,0 +1,329 @@
+package io.miso.node.engine;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Changes;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.types.Edit;
+import io.miso.node.operation.NamePage;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.Update;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction on {@link Databases} that does not declare its names. A run starts with {@link #begin}, and must end within the same task of the
+ * event loop. If it needs a name that is on disk or not yet fetched from peers, a method throws {@link NotReadyException}. The caller then calls
+ * {@link #retryWhenReady} and starts over, so a run must have no other effects before its commit.
+ *
+ * <p>Every method that takes an object can also throw {@link TransactionRefusedException}.
+ */
+public final class DatabaseTransaction {
+
+  /** A list of all names may always include this many evicted ones. */
+  private static final long MIN_LISTED = 100_000;
+
+  private static final Update DELETE = new Update.Delete();
+
+  private record EvictedNames(ObjectKey object) {}
+
+  private record PageOf(ObjectKey object, String prefix, String cursor, int limit) {}
+
+  private final Databases databases;
+  private final Shard shard;
+  private final List<UncommittedChanges> objects = new ArrayList<>(1);
+  private @Nullable TransactionWaits waits;
+  private boolean writes;
+  private boolean isBlind;
+
+  DatabaseTransaction(Databases databases, Shard shard) {
+    this.databases = databases;
+    this.shard = shard;
+  }
+
+  /** Starts a run. Its time does not advance. */
+  public void begin() {
+    shard.clock.tick();
+  }
+
+  /**
+   * Describes the steps that follow.
+   *
+   * @param mayWrite true if they wait while memory is short
+   * @param blind true if they take effect whatever the earlier state, and so need no initial fetch
+   */
+  public void expect(boolean mayWrite, boolean blind) {
+    writes = mayWrite;
+    isBlind = blind;
+  }
+
+  /** Returns the time of this run as Unix time in milliseconds. */
+  public long nowMs() {
+    return shard.clock.millis();
+  }
+
+  /** Returns a new timestamp of the node's hybrid logical clock. */
+  public long nextStamp() {
+    return shard.scope.rules().nextStamp();
+  }
+
+  /** Makes sure that names can be used. Unlike separate reads, this waits for all of them at the same time. */
+  public void prepare(ObjectKey key, Collection<String> names) {
+    ObjectCore object = open(key).object;
+    boolean ready = true;
+    for (String name : names) {
+      ready &= admit(object, name, object.replicas.any(name));
+    }
+    if (!ready) {
+      throw new NotReadyException();
+    }
+  }
+
+  /** Returns the visible state under a name, whatever its type, or null if the name has no content. */
+  public @Nullable Crdt<?> read(ObjectKey key, String name) {
+    return admitted(key, name).lookup(name);
+  }
+
+  /** Returns the number of types that have content under a name. All but one of them are hidden. */
+  public int types(ObjectKey key, String name) {
+    UncommittedChanges changes = admitted(key, name);
+    return (int) changes.object.replicas.ofName(name).stream()
+        .filter(each -> changes.visible(each).isLive())
+        .count();
+  }
+
+  /**
+   * Applies an edit, and returns the visible state. A CRDT that the edit creates has no deadline. A CRDT that it leaves empty is deleted.
+   *
+   * @param type must be the type of the name's content, if there is any
+   */
+  public <S extends Crdt<?>> Crdt<?> edit(ObjectKey key, String name, CrdtType type, Edit<S> edit) {
+    UncommittedChanges changes = admitted(key, name);
+    Changes replica = forWrite(changes, name, type);
+    boolean wasLive = replica.visible().isLive();
+    return afterWrite(changes, name, replica, wasLive, replica.edit(edit));
+  }
+
+  /** Like {@link #edit}, for an update that the type accepts. */
+  public Crdt<?> update(ObjectKey key, String name, CrdtType type, Update update) {
+    UncommittedChanges changes = admitted(key, name);
+    Changes replica = forWrite(changes, name, type);
+    boolean wasLive = replica.visible().isLive();
+    return afterWrite(changes, name, replica, wasLive, replica.make(update));
+  }
+
+  private static Changes forWrite(UncommittedChanges changes, String name, CrdtType type) {
+    Changes replica = changes.of(name, type);
+    if (replica.visible().isEmptyWithDeadline()) {
+      require(replica.make(DELETE));
+    }
+    return replica;
+  }
+
+  private static Crdt<?> afterWrite(
+      UncommittedChanges changes,
+      String name,
+      Changes replica,
+      boolean wasLive,
+      @Nullable Refused refused) {
+    require(refused);
+    changes.count(wasLive, replica);
+    if (wasLive && !replica.visible().isLive()) {
+      delete(changes, name);
+    }
+    return replica.visible();
+  }
+
+  /** Deletes the content and the deadline of all types under a name. Returns true if there was content. */
+  public boolean delete(ObjectKey key, String name) {
+    return delete(admitted(key, name), name);
+  }
+
+  private static boolean delete(UncommittedChanges changes, String name) {
+    boolean found = false;
+    for (CrdtHandle each : changes.object.replicas.ofName(name)) {
+      Crdt<?> visible = changes.visible(each);
+      if (visible.isLive() || visible.isEmptyWithDeadline()) {
+        Changes replica = changes.of(name, each.key().type());
+        require(replica.make(DELETE));
+        changes.count(visible.isLive(), replica);
+        found |= visible.isLive();
+      }
+    }
+    return found;
+  }
+
+  /** Returns the number of CRDTs in an object. As in Redis, it can include some that have just expired. */
+  public int size(ObjectKey key) {
+    UncommittedChanges changes = counted(key);
+    return changes.object.crdts() + changes.created();
+  }
+
+  /** Returns all names of an object that have content, in no particular order. */
+  public Set<String> names(ObjectKey key) {
+    UncommittedChanges changes = counted(key);
+    ObjectCore object = changes.object;
+    Set<String> names = new LinkedHashSet<>();
+    if (object.replicas.evicted() > 0) {
+      evictedNames(object).stream()
+          .filter(name -> object.replicas.any(name) == null)
+          .forEach(names::add);
+    }
+    for (Iterator<CrdtHandle> all = object.replicas.onePerName(); all.hasNext(); ) {
+      String name = all.next().key().name();
+      if (changes.hasContent(name)) {
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  private List<String> evictedNames(ObjectCore object) {
+    ObjectKey key = object.key();
+    long max =
+        Math.max(MIN_LISTED, Math.min(Integer.MAX_VALUE, shard.scope.heap().spareReplicas()));
+    // The pin of the whole object stops evictions, which would hide names from both lists.
+    waits().pin(object, Backlog.WHOLE_OBJECT);
+    List<String> names = offloaded(
+        new EvictedNames(key), () -> shard.scope.table().scans().evictedNames(key, "", max + 1));
+    if (names.size() > max) {
+      throw new TransactionRefusedException(
+          new Refused(
+              Reason.LIMIT,
+              "",
+              "cannot list more than " + max
+                  + " evicted keys at once, because the list would not fit into this node's heap; use SCAN"));
+    }
+    return names;
+  }
+
+  /**
+   * Returns one page of an object's CRDTs, without the changes of this transaction; see {@link io.miso.node.operation.NodeOperations#names}.
+   */
+  public NamePage page(ObjectKey key, String prefix, String cursor, int limit) {
+    open(key);
+    long nowMs = nowMs();
+    return offloaded(
+        new PageOf(key, prefix, cursor, limit),
+        () -> shard.scope.table().names().page(key, prefix, cursor, limit, nowMs));
+  }
+
+  @SuppressWarnings("unchecked") // the class of a key determines the class of its result
+  private <T> T offloaded(Object key, Supplier<T> work) {
+    Object result = waits().result(key);
+    if (result == null) {
+      waits().offload(key, work);
+      throw new NotReadyException();
+    }
+    return (T) result;
+  }
+
+  /** Publishes the changes, and ends the transaction. Returns true if there were any. */
+  public boolean commit() {
+    boolean changed = false;
+    for (int i = 0; i < objects.size(); i++) {
+      changed |= objects.get(i).hasChanges();
+    }
+    if (changed) {
+      databases.commit(() -> objects.forEach(UncommittedChanges::publish));
+    }
+    close();
+    return changed;
+  }
+
+  /** Discards the changes of a run that threw {@link NotReadyException}. The action runs on the loop, and should start the next run. */
+  public void retryWhenReady(Runnable action) {
+    endRun();
+    waits().retryWhenReady(action);
+  }
+
+  /** Discards the changes, and ends the transaction. A pending retry is cancelled. */
+  public void close() {
+    endRun();
+    if (waits != null) {
+      waits.close();
+      waits = null;
+    }
+  }
+
+  private void endRun() {
+    for (int i = 0; i < objects.size(); i++) {
+      objects.get(i).release();
+    }
+    objects.clear();
+  }
+
+  private UncommittedChanges open(ObjectKey key) {
+    for (int i = 0; i < objects.size(); i++) {
+      if (objects.get(i).object.key().equals(key)) {
+        return objects.get(i);
+      }
+    }
+    if (!key.isDatabase()) {
+      throw new IllegalArgumentException("not a database: " + key);
+    }
+    require(waits == null ? null : waits.refused());
+    UncommittedChanges changes = new UncommittedChanges(shard.openForLocalUse(key));
+    objects.add(changes);
+    return changes;
+  }
+
+  /** Returns an object whose number of evicted replicas is known. Admitting any name reads that number. */
+  private UncommittedChanges counted(ObjectKey key) {
+    UncommittedChanges changes = open(key);
+    if (!changes.object.replicas.knowsEvicted()
+        && !waits().admit(changes.object, key.objectId(), false, true)) {
+      throw new NotReadyException();
+    }
+    return changes;
+  }
+
+  private UncommittedChanges admitted(ObjectKey key, String name) {
+    UncommittedChanges changes = open(key);
+    CrdtHandle known = changes.object.replicas.any(name);
+    if (!admit(changes.object, name, known)) {
+      throw new NotReadyException();
+    }
+    if (known == null) {
+      changes.newNamesAreFetched(!isBlind || changes.object.isFetched(name));
+    } else if (!changes.has(known)) {
+      expireIfDue((Replica) known);
+    }
+    return changes;
+  }
+
+  private boolean admit(ObjectCore object, String name, @Nullable CrdtHandle known) {
+    return (known != null && object.isReady((Replica) known, writes))
+        || waits().admit(object, name, writes, isBlind);
+  }
+
+  /** Publishes an expiry before the timer does, so that the listener learns of it even if this transaction creates the CRDT again. */
+  private void expireIfDue(Replica replica) {
+    Published latest = replica.published();
+    if (latest.isLive() && latest.nextMs() <= nowMs()) {
+      replica.updater().expire();
+    }
+  }
+
+  private TransactionWaits waits() {
+    if (waits == null) {
+      waits = new TransactionWaits(shard);
+    }
+    return waits;
+  }
+
+  private static void require(@Nullable Refused refused) {
+    if (refused != null) {
+      throw new TransactionRefusedException(refused);
+    }
+  }
+}

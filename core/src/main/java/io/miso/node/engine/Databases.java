@@ -1,0 +1,76 @@
+package io.miso.node.engine;
+
+import io.miso.node.engine.DatabaseListener.Cause;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.operation.ObjectKey;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Synchronous access to the objects that are {@linkplain ObjectKey#isDatabase databases}, for a server whose sockets are on their event
+ * loop (docs/adr/0039-redis-port.md). Only that loop may call the methods.
+ */
+public final class Databases {
+
+  /** The index of the event loop that has all databases. */
+  public static final int LOOP = 0;
+
+  private final Shard shard;
+  private @Nullable DatabaseListener listener;
+  private boolean isCommitting;
+
+  Databases(Shard shard) {
+    this.shard = shard;
+  }
+
+  /** Creates a transaction for one command, script or block of commands. */
+  public DatabaseTransaction transaction() {
+    return new DatabaseTransaction(this, shard);
+  }
+
+  /** Replaces the listener; null removes it. */
+  public void listen(@Nullable DatabaseListener next) {
+    listener = next;
+  }
+
+  /** Returns true if a client may see a result only after {@link #whenDurable}, as in storage mode {@code sync}. */
+  public boolean isStrict() {
+    return shard.scope.durability().isStrict();
+  }
+
+  /** Runs an action on the loop once all committed changes are on disk. Its argument is false if the disk cannot be written. */
+  public void whenDurable(Consumer<Boolean> action) {
+    shard.scope.durability().whenSafeToAnswer(isSafe -> shard.tell(() -> action.accept(isSafe)));
+  }
+
+  /** Publishes a transaction's changes, so that one commit to disk has all of them. */
+  void commit(Runnable publish) {
+    isCommitting = true;
+    try {
+      shard.scope.durability().atOnce(publish);
+    } catch (RuntimeException | Error e) {
+      // The state may be inconsistent, so the shard fails as it would in one of its own messages.
+      shard.tell(() -> {
+        throw e;
+      });
+      throw e;
+    } finally {
+      isCommitting = false;
+    }
+  }
+
+  void published(Replica replica, Published before, Published after) {
+    if (listener == null || isCommitting || !replica.object.key().isDatabase()) {
+      return;
+    }
+    boolean lostContent = before.isLive() && !after.isLive();
+    long nowMs = shard.clock.millis();
+    if (after.joinedVersion() != before.joinedVersion()) {
+      listener.changed(replica.key(), before, after, Cause.PEER);
+    } else if (lostContent && before.nextMs() <= nowMs) {
+      listener.changed(replica.key(), before, after, Cause.EXPIRY);
+    } else if (after.version() != before.version() && (before.isLive() || after.isLive())) {
+      listener.changed(replica.key(), before, after, Cause.LOCAL);
+    }
+  }
+}

@@ -1,0 +1,197 @@
+package io.miso.node.engine;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.replica.Changes;
+import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.Update;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The changes that a transaction has made to the replicas of one object. Their names must be in memory. */
+final class UncommittedChanges {
+
+  /** Up to this many parts are found without an index. */
+  private static final int MAX_UNINDEXED = 8;
+
+  /** The uncommitted changes of one replica. */
+  final class Part implements Changes.Admission {
+    final Replica replica;
+    final Changes changes;
+    private final boolean wasVisible;
+
+    private Part(Replica replica) {
+      this.replica = replica;
+      this.changes = replica.updater().begin(this);
+      this.wasVisible = changes.visible().isLive();
+    }
+
+    @Override
+    public @Nullable Refused refuseType() {
+      Crdt<?> owner =
+          replica.namesakes().isEmpty() ? null : lookup(replica.key().name());
+      return owner == null ? null : replica.refuseUnlessOwner(owner.type());
+    }
+
+    @Override
+    public @Nullable Refused refuseCreation(@Nullable Update update) {
+      // A CRDT that the object still counts keeps its place, unless this transaction reused it.
+      boolean keepsPlace = replica.hasContent() && (created < 0 || !wasVisible);
+      return keepsPlace ? null : object.refuseCreation(replica.key(), update, created);
+    }
+  }
+
+  final ObjectCore object;
+  private final List<Part> parts = new ArrayList<>(1);
+  private @Nullable Map<CrdtHandle, Part> index;
+  private boolean newNamesAreFetched = true;
+  private int created;
+
+  UncommittedChanges(ObjectCore object) {
+    this.object = object;
+  }
+
+  /** Sets whether the next name without a replica has had its initial fetch. A blind write leaves the fetch to a later read. */
+  void newNamesAreFetched(boolean fetched) {
+    newNamesAreFetched = fetched;
+  }
+
+  /** Returns the visible state under a name, whatever its type, or null if the name has no content. */
+  @Nullable
+  Crdt<?> lookup(String name) {
+    List<CrdtHandle> replicas = object.replicas.ofName(name);
+    for (int i = 0; i < replicas.size(); i++) {
+      Crdt<?> visible = visible(replicas.get(i));
+      if (visible.isLive()) {
+        return visible;
+      }
+    }
+    return null;
+  }
+
+  /** Like {@code lookup(name) != null}, but decodes no packed state unless it may have expired. */
+  boolean hasContent(String name) {
+    for (CrdtHandle each : object.replicas.ofName(name)) {
+      boolean isCurrent = !has(each) && each.published().isCurrent(nowMs());
+      if (isCurrent ? each.published().isLive() : visible(each).isLive()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  Crdt<?> visible(CrdtHandle replica) {
+    Part part = find(replica);
+    return part == null ? replica.published().at(nowMs()) : part.changes.visible();
+  }
+
+  private long nowMs() {
+    return object.shard().clock.millis();
+  }
+
+  boolean has(CrdtHandle replica) {
+    return find(replica) != null;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a name and type have one replica at a time
+  private @Nullable Part find(CrdtHandle replica) {
+    if (index != null) {
+      return index.get(replica);
+    }
+    for (int i = 0; i < parts.size(); i++) {
+      if (parts.get(i).replica == replica) {
+        return parts.get(i);
+      }
+    }
+    return null;
+  }
+
+  /** Returns the changes of a replica. After making one, call {@link #count}. */
+  Changes of(String name, CrdtType type) {
+    return part(name, type).changes;
+  }
+
+  Part part(String name, CrdtType type) {
+    CrdtHandle any = object.replicas.any(name);
+    Replica replica = any != null && any.key().type() == type
+        ? (Replica) any
+        : object.obtain(
+            new CrdtKey(object.key(), name, type),
+            any == null ? newNamesAreFetched : any.isFetched());
+    Part known = find(replica);
+    return known == null ? add(new Part(replica)) : known;
+  }
+
+  private Part add(Part part) {
+    parts.add(part);
+    if (index != null) {
+      index.put(part.replica, part);
+    } else if (parts.size() > MAX_UNINDEXED) {
+      Map<CrdtHandle, Part> all = new IdentityHashMap<>();
+      parts.forEach(each -> all.put(each.replica, each));
+      index = all;
+    }
+    return part;
+  }
+
+  /** Notes whether a change has created or deleted a CRDT. */
+  void count(boolean wasLive, Changes changes) {
+    created += (changes.visible().isLive() ? 1 : 0) - (wasLive ? 1 : 0);
+  }
+
+  /** Returns the change in the number of the object's CRDTs. */
+  int created() {
+    return created;
+  }
+
+  boolean hasChanges() {
+    for (int i = 0; i < parts.size(); i++) {
+      if (parts.get(i).changes.delta() != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Publishes the changes, and makes them reach peers in one frame. */
+  void publish() {
+    if (parts.size() == 1) {
+      parts.get(0).replica.updater().commit(parts.get(0).changes);
+      return;
+    }
+    List<Replica> changed = new ArrayList<>(parts.size());
+    // Deletions first, so that a name that changes its type never has two.
+    publish(false, changed);
+    publish(true, changed);
+    if (changed.size() > 1) {
+      object.changedTogether(changed);
+    }
+  }
+
+  private void publish(boolean live, List<Replica> changed) {
+    for (Part part : parts) {
+      if (part.changes.delta() != null && part.changes.visible().isLive() == live) {
+        part.replica.updater().commit(part.changes);
+        changed.add(part.replica);
+      }
+    }
+  }
+
+  /** Ends the work on the replicas and the object. */
+  void release() {
+    for (int i = 0; i < parts.size(); i++) {
+      Replica replica = parts.get(i).replica;
+      // Discarded changes of the same transaction may have released the replica already.
+      if (object.holds(replica)) {
+        object.countUse(replica, 1);
+        object.settle(replica);
+      }
+    }
+    object.release();
+  }
+}
