@@ -31,6 +31,7 @@
     <module>grpc-api</module>
     <module>core</module>
     <module>actors</module>
+    <module>redis</module>
     <module>sdk</module>
     <module>testing</module>
     <module>function-test</module>
@@ -137,6 +138,11 @@
         <artifactId>miso-actors</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.miso</groupId>
+        <artifactId>miso-redis</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.miso</groupId>
@@ -692,6 +698,7 @@
               <!-- People get these as an archive, a package or an image, and published POMs need no parent. -->
               <excludeArtifacts>
                 <excludeArtifact>miso-parent</excludeArtifact>
+                <excludeArtifact>miso-redis</excludeArtifact>
                 <excludeArtifact>miso-node-app</excludeArtifact>
                 <excludeArtifact>miso-tools</excludeArtifact>
                 <excludeArtifact>miso-dist</excludeArtifact>

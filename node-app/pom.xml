@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.miso</groupId>
+      <artifactId>miso-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.miso</groupId>
       <artifactId>miso-sdk</artifactId>
     </dependency>
     <dependency>

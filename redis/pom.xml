@@ -1,0 +1,35 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.miso</groupId>
+    <artifactId>miso-parent</artifactId>
+    <version>0.3.0</version>
+  </parent>
+  <artifactId>miso-redis</artifactId>
+  <name>MISO Redis port</name>
+  <description>Serves a node's data over the Redis protocol</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.miso</groupId>
+      <artifactId>miso-actors</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <testResources>
+      <testResource>
+        <directory>${shared.tests}/resources</directory>
+        <includes>
+          <include>logback-test.xml</include>
+        </includes>
+      </testResource>
+    </testResources>
+  </build>
+</project>

@@ -1,0 +1,184 @@
+package io.miso.redis.keyspace;
+
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
+import io.miso.node.engine.DatabaseTransaction;
+import io.miso.node.engine.types.Edit;
+import io.miso.node.operation.NamePage;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
+import io.miso.node.settings.Names;
+import io.miso.redis.resp.RedisException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One Redis database within a transaction. States are immutable, so a state that was read does not show later changes. The methods let the exceptions
+ * of {@link DatabaseTransaction} pass.
+ */
+public final class Database {
+
+  /** Learns of each change when it is made, which is before the commit. */
+  public interface Observer {
+
+    /** Reports a change to the content or the expiry time of a key. */
+    void changed(ObjectKey database, Key key, boolean isNew);
+  }
+
+  /** The expiry time of a key without a TTL. */
+  public static final long NEVER = Deadlines.NEVER;
+
+  private final DatabaseTransaction transaction;
+  private final ObjectKey object;
+  private final Names names;
+  private final Observer observer;
+
+  public Database(
+      DatabaseTransaction transaction, ObjectKey object, Names names, Observer observer) {
+    this.transaction = transaction;
+    this.object = object;
+    this.names = names;
+    this.observer = observer;
+  }
+
+  public ObjectKey object() {
+    return object;
+  }
+
+  public int index() {
+    return object.databaseIndex();
+  }
+
+  /** Returns the time of the transaction as Unix time in milliseconds. */
+  public long nowMs() {
+    return transaction.nowMs();
+  }
+
+  /** Returns a new timestamp for the {@code clock} parameter of a mutator. */
+  public long stamp() {
+    return transaction.nextStamp();
+  }
+
+  /** Cancels a command's flag {@code BLIND}, for options that make the write depend on the earlier value. Call this before any other access. */
+  public void requireFetch() {
+    transaction.expect(true, false);
+  }
+
+  /** Loads or fetches several keys at the same time. Use this before a loop over keys that are not arguments of the command. */
+  public void prepare(List<Key> keys) {
+    transaction.prepare(
+        object, keys.stream().filter(this::isValid).map(Key::name).toList());
+  }
+
+  /** Returns the value of a key, whatever its type, or null if the key does not exist. */
+  public @Nullable Crdt<?> find(Key key) {
+    return isValid(key) ? transaction.read(object, key.name()) : null;
+  }
+
+  public boolean exists(Key key) {
+    return find(key) != null;
+  }
+
+  /**
+   * Returns the value of a key, or the empty state if the key does not exist.
+   *
+   * @param empty the empty state of the expected type
+   * @throws RedisException if the key has another type
+   */
+  @SuppressWarnings("unchecked") // each type has one class
+  public <S extends Crdt<S>> S get(Key key, S empty) {
+    Crdt<?> state = find(key);
+    if (state != null && state.type() != empty.type()) {
+      throw RedisException.wrongType();
+    }
+    return state == null ? empty : (S) state;
+  }
+
+  /**
+   * Changes or creates a value, and returns the result. The key keeps its TTL. If the value becomes empty, the key is deleted.
+   *
+   * @param empty the empty state of the expected type
+   * @throws RedisException if the key has another type
+   */
+  @SuppressWarnings("unchecked") // each type has one class
+  public <S extends Crdt<S>> S edit(Key key, S empty, Edit<S> edit) {
+    requireValid(key);
+    S before = get(key, empty);
+    return (S) changed(key, before, transaction.edit(object, key.name(), empty.type(), edit));
+  }
+
+  /** Like {@link #edit}, with an update as an SDK would make it. The key must have this type, or not exist. */
+  public Crdt<?> update(Key key, CrdtType type, Update update) {
+    requireValid(key);
+    Crdt<?> before = find(key);
+    return changed(
+        key,
+        before == null ? type.empty() : before,
+        transaction.update(object, key.name(), type, update));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a change always gives a new instance
+  private Crdt<?> changed(Key key, Crdt<?> before, Crdt<?> after) {
+    if (after != before && (before.isLive() || after.isLive())) {
+      observer.changed(object, key, !before.isLive());
+    }
+    return after;
+  }
+
+  /** Deletes a key with its TTL and any hidden values of other types. Returns true if the key existed. */
+  public boolean delete(Key key) {
+    boolean existed = isValid(key) && transaction.delete(object, key.name());
+    if (existed) {
+      observer.changed(object, key, false);
+    }
+    return existed;
+  }
+
+  /** Returns the expiry time as Unix time in milliseconds, or {@link #NEVER} if the key has no TTL or does not exist. */
+  public long expiryTime(Key key) {
+    Crdt<?> state = find(key);
+    return state == null ? NEVER : state.endMs();
+  }
+
+  /** Sets the expiry time of a key, if it exists. {@link #NEVER} removes the TTL, and a time that has passed deletes the key. */
+  public void expireAt(Key key, long timeMs) {
+    Crdt<?> state = find(key);
+    if (state == null || (timeMs == NEVER && state.endMs() == NEVER)) {
+      return;
+    }
+    if (timeMs <= nowMs()) {
+      delete(key);
+    } else {
+      update(key, state.type(), new Update.Expire(timeMs, false));
+    }
+  }
+
+  /** Returns the number of keys in constant time. */
+  public int size() {
+    return transaction.size(object);
+  }
+
+  /** Returns all keys in no particular order. */
+  public List<Key> keys() {
+    return transaction.names(object).stream().map(Key::new).toList();
+  }
+
+  /** Returns one page of the committed keys; see {@link DatabaseTransaction#page}. */
+  public NamePage page(String prefix, String cursor, int limit) {
+    return transaction.page(object, prefix, cursor, limit);
+  }
+
+  /** A key that is too long cannot exist. The length check comes first, because {@link Names#faultOf} counts a rejection. */
+  private boolean isValid(Key key) {
+    return key.name().length() <= names.mostBytes();
+  }
+
+  private void requireValid(Key key) {
+    Optional<String> fault = names.faultOf(key.name());
+    if (fault.isPresent()) {
+      throw new RedisException("ERR the key " + fault.get());
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.miso.redis.keyspace;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.miso.crdt.ByteValue;
+import io.miso.crdt.Value;
+import io.miso.node.engine.types.JsonValues;
+import io.miso.redis.resp.Numbers;
+import io.miso.redis.resp.Reply;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Converts between Redis's byte strings and the values in CRDTs. UTF-8 is stored as a string, so that SDKs and the console show it as text. */
+public final class Values {
+
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final char REPLACEMENT = '\uFFFD';
+
+  private Values() {}
+
+  public static Value of(byte[] bytes) {
+    String text = utf8(bytes);
+    return text == null ? Value.of(bytes) : Value.of(text);
+  }
+
+  /** Returns null if the bytes are not valid UTF-8. */
+  static @Nullable String utf8(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return text.indexOf(REPLACEMENT) < 0
+            || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
+        ? text
+        : null;
+  }
+
+  /** Returns the bytes of a value. A boolean, array or object that an SDK has written becomes JSON. */
+  public static byte[] bytes(Value value) {
+    if (value instanceof Value.Text text) {
+      return text.value().getBytes(StandardCharsets.UTF_8);
+    }
+    if (value instanceof ByteValue bytes) {
+      return bytes.bytes();
+    }
+    if (value instanceof Value.Whole whole) {
+      return Numbers.bytes(whole.value());
+    }
+    return value instanceof Value.Real real
+        ? Numbers.format(real.value()).getBytes(StandardCharsets.ISO_8859_1)
+        : json(value);
+  }
+
+  /** Returns a bulk string, or {@link Reply#NULL}. */
+  public static Reply reply(@Nullable Value value) {
+    return value == null ? Reply.NULL : new Reply.Bulk(bytes(value));
+  }
+
+  private static byte[] json(Value value) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      JsonValues.write(value, json);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write JSON to memory", e);
+    }
+    return bytes.toByteArray();
+  }
+}
