@@ -10,7 +10,6 @@ import io.miso.node.operation.Update;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that a transaction has made to the replicas of one object. Their names must be in memory. */
@@ -48,7 +47,7 @@ final class UncommittedChanges {
 
   final ObjectCore object;
   private final List<Part> parts = new ArrayList<>(1);
-  private @Nullable Map<CrdtHandle, Part> index;
+  private @Nullable IdentityHashMap<CrdtHandle, Part> index;
   private boolean newNamesAreFetched = true;
   private int created;
 
@@ -132,7 +131,7 @@ final class UncommittedChanges {
     if (index != null) {
       index.put(part.replica, part);
     } else if (parts.size() > MAX_UNINDEXED) {
-      Map<CrdtHandle, Part> all = new IdentityHashMap<>();
+      IdentityHashMap<CrdtHandle, Part> all = new IdentityHashMap<>();
       parts.forEach(each -> all.put(each.replica, each));
       index = all;
     }
