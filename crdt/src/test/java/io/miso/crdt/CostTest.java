@@ -44,6 +44,31 @@ class CostTest {
         .isLessThan(1_000);
   }
 
+  @Test
+  void operationsOnLargeSortedSetsHashesAndLists_touchFewElements() {
+    ScoredSet growingSet = ScoredSet.empty();
+    CountingMap growingMap = CountingMap.empty();
+    ElementList growingList = ElementList.empty();
+    for (int i = 0; i < 4 * MANY; i++) {
+      growingSet = growingSet.put(A, 0, Value.of(i), i).state();
+      growingMap = growingMap.increment(A, Value.of(i), Value.of(1)).state();
+      growingList = growingList.pushLast(A, 0, Value.of(i)).state();
+    }
+    ScoredSet set = growingSet;
+    CountingMap map = growingMap;
+    ElementList list = growingList;
+    Value key = Value.of(MANY);
+    assertThat(set.rank(key)).isEqualTo(MANY);
+    ScoredSet raised = set.increment(B, 0, key, 1e6).delta();
+    assertThat(allocated(() -> set.join(raised).rank(key))).isLessThan(10_000);
+    assertThat(allocated(() -> set.put(A, 0, key, -1).state().members().get(0))).isLessThan(10_000);
+    assertThat(allocated(() -> map.remove(B, key).state().size())).isLessThan(10_000);
+    assertThat(allocated(
+            () -> list.insert(B, 0, MANY, true, key).state().elements().get(MANY)))
+        .isLessThan(10_000);
+    assertThat(allocated(() -> list.remove(B, 0, 1).state().size())).isLessThan(10_000);
+  }
+
   private static ORMap counters() {
     ORMap map = ORMap.empty();
     for (int key = 0; key < MANY; key++) {

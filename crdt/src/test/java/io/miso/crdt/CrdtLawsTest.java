@@ -144,7 +144,8 @@ class CrdtLawsTest {
       assertThat(type.empty().isEmpty()).isTrue();
       assertThat(type.empty().isLive()).isFalse();
     }
-    assertThatThrownBy(() -> CrdtType.ofNumber(13)).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> CrdtType.ofNumber(CrdtType.values().length))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 
   private static <S extends Crdt<S>> History<S> history(Subject<S> subject, Random random) {

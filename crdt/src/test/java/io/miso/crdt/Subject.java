@@ -34,12 +34,16 @@ abstract class Subject<S extends Crdt<S>> {
   /** Takes a state apart through the public API and puts it together again. */
   abstract S rebuilt(S state);
 
+  Mutation<S> delete(S state, ReplicaId replica) {
+    return state.delete();
+  }
+
   final List<Action> alphabet() {
     return Stream.concat(actions().stream(), Stream.of(Action.DELETE)).toList();
   }
 
   final Mutation<S> perform(S state, ReplicaId replica, Action action) {
-    return action.equals(Action.DELETE) ? state.delete() : mutate(state, replica, action);
+    return action.equals(Action.DELETE) ? delete(state, replica) : mutate(state, replica, action);
   }
 
   @Override

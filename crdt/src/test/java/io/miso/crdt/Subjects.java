@@ -27,7 +27,11 @@ final class Subjects {
         new Bounded(),
         new MapOfValues(),
         new MapOfWinningRemovals(),
-        new MapOfMaps());
+        new MapOfMaps(),
+        new CellSubjects.Register(),
+        new CellSubjects.Hash(),
+        new CellSubjects.Sorted(),
+        new CellSubjects.Listed());
   }
 
   static Set<Integer> numbers(List<Value> values) {

@@ -30,6 +30,7 @@ final class TimedHistory<S extends Crdt<S>> {
           all.add(new Place<>(subject, true));
         }
       }
+      all.add(new Place<>(new CellSubjects.HashWithoutIncrements(), false));
       return all;
     }
 
