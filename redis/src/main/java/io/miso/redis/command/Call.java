@@ -116,6 +116,16 @@ public interface Call {
     return value;
   }
 
+  /** Returns an integer other than {@link Long#MIN_VALUE}, for an argument whose sign is an option. */
+  default long negatableInteger(int index) {
+    long value = integer(index);
+    if (value == Long.MIN_VALUE) {
+      throw new RedisException("ERR value is out of range, value must between " + -Long.MAX_VALUE
+          + " and " + Long.MAX_VALUE);
+    }
+    return value;
+  }
+
   default double real(int index) {
     double value = Numbers.parseDouble(arg(index));
     if (Double.isNaN(value)) {
@@ -127,5 +137,13 @@ public interface Call {
   /** Raises a keyspace event in the selected database after the commit. */
   default void notify(EventClass type, String event, Key key) {
     notify(db(), type, event, key);
+  }
+
+  /** Raises the event for a removal from a collection, and then {@code del} if the collection has become empty. */
+  default void notifyRemoval(EventClass type, String event, Key key) {
+    notify(type, event, key);
+    if (!db().exists(key)) {
+      notify(EventClass.GENERIC, "del", key);
+    }
   }
 }

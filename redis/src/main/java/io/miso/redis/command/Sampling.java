@@ -19,12 +19,7 @@ public final class Sampling {
 
   /** Parses the count, which is the argument after the key. */
   public static long count(Call call) {
-    long count = call.integer(2);
-    if (count == Long.MIN_VALUE) {
-      throw new RedisException("ERR value is out of range, value must between " + -Long.MAX_VALUE
-          + " and " + Long.MAX_VALUE);
-    }
-    return count;
+    return call.negatableInteger(2);
   }
 
   /**

@@ -1,0 +1,64 @@
+package io.miso.redis.zset;
+
+import io.miso.crdt.ScoredSet;
+import io.miso.crdt.ScoredSet.Scored;
+import io.miso.crdt.Value;
+import io.miso.redis.command.Call;
+import io.miso.redis.command.EventClass;
+import io.miso.redis.keyspace.Database;
+import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.Values;
+import io.miso.redis.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads, stores and formats sorted sets for the sorted-set and geo commands. */
+public final class SortedSets {
+
+  /** Describes how {@link #store} merges, for the command reference. */
+  public static final String STORE_MERGE =
+      "Reads this node's replicas, deletes the destination and assigns the scores. Concurrent results unite; their scores do not add up.";
+
+  private SortedSets() {}
+
+  /** Returns the sorted set whose key is an argument. It is empty if the key does not exist. */
+  public static ScoredSet at(Call call, int index) {
+    return call.db().get(call.key(index), ScoredSet.empty());
+  }
+
+  /** Replaces the value of a key, whatever its type, raises the event, and returns the number of members. */
+  public static Reply store(Call call, Key key, List<Scored> members, String event) {
+    boolean existed = call.db().delete(key);
+    for (Scored each : members) {
+      put(call.db(), key, each.member(), each.score());
+    }
+    if (!members.isEmpty()) {
+      call.notify(EventClass.SORTED_SET, event, key);
+    } else if (existed) {
+      call.notify(EventClass.GENERIC, "del", key);
+    }
+    return Reply.of(members.size());
+  }
+
+  static void put(Database db, Key key, Value member, double score) {
+    long stamp = db.stamp();
+    db.edit(key, ScoredSet.empty(), (set, writer) -> set.put(writer, stamp, member, score));
+  }
+
+  static Reply reply(List<Scored> members, boolean withScores) {
+    return withScores
+        ? new Reply.Pairs(alternating(members))
+        : new Reply.Array(
+            members.stream().map(each -> Values.reply(each.member())).toList());
+  }
+
+  /** Returns each member followed by its score. */
+  static List<Reply> alternating(List<Scored> members) {
+    List<Reply> replies = new ArrayList<>(2 * members.size());
+    for (Scored each : members) {
+      replies.add(Values.reply(each.member()));
+      replies.add(new Reply.Real(each.score()));
+    }
+    return replies;
+  }
+}
