@@ -1,10 +1,36 @@
 package io.miso.crdt;
 
-/** A log of entries that are ordered by id. This is the type of a Redis stream. */
-public final class AppendLog extends CellCrdt<AppendLog> {
+import io.miso.crdt.LogIndex.Row;
+import io.miso.crdt.LogKey.Section;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
+/**
+ * A log of entries that are ordered by id, with {@linkplain LogGroup consumer groups}. All concurrent appends stay, even if their ids are equal. A
+ * removed entry leaves nothing behind. The log exists without entries, until it is cleared. Appending, finding or removing an entry takes O(log n)
+ * time, and lists are views whose {@code get} does too. This is the type of a Redis stream.
+ */
+public final class AppendLog extends CellCrdt<AppendLog> {
   private static final AppendLog EMPTY =
       new AppendLog(Cells.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+
+  /** The key of the counter of appends. */
+  private static final Value ADDED = Value.of(0);
+
+  /** The key of two ids that outlast their entries: the last one, and the highest deleted one. Of concurrent writes, the higher ids win. */
+  private static final Value MARKS = Value.of(1);
+
+  private static final int LAST_MARK = 0;
+  private static final int DELETED_MARK = 1;
+  private static final int MARKS_BYTES = 2 * LogId.BYTES;
+
+  /** An append removes up to this many cells of a removed group. */
+  private static final int COLLECTED_CELLS = 16;
+
+  /** An entry of the log. */
+  public record Entry(LogId id, Value payload) {}
 
   private AppendLog(Cells store, CausalContext context, Deadlines deadlines, WriteTimes times) {
     super(store, context, deadlines, times);
@@ -14,14 +40,253 @@ public final class AppendLog extends CellCrdt<AppendLog> {
     return EMPTY;
   }
 
+  LogIndex index() {
+    return new LogIndex(store());
+  }
+
+  /** Returns the number of entries. */
   @Override
   public int size() {
-    return store().keyCount();
+    return rows().size();
+  }
+
+  private List<Row> rows() {
+    return index().sections(Section.ENTRY, Section.ENTRY);
+  }
+
+  private List<Row> rows(LogId first, LogId last) {
+    return index().between(LogKey.entry(first), LogKey.entry(last));
+  }
+
+  /** Returns all entries. Those with equal ids have the same order on all replicas. */
+  public List<Entry> entries() {
+    return LogIndex.view(rows(), AppendLog::entry);
+  }
+
+  /** Returns the entries between two ids, inclusive. */
+  public List<Entry> entries(LogId first, LogId last) {
+    return LogIndex.view(rows(first, last), AppendLog::entry);
+  }
+
+  /** Returns the entries above an id. */
+  public List<Entry> entriesAfter(LogId id) {
+    LogId first = id.next();
+    return first == null ? List.of() : entries(first, LogId.MAX);
+  }
+
+  private static Entry entry(Row row) {
+    return new Entry(row.key().id(), row.slot().value());
+  }
+
+  /** Returns the highest id that was appended or {@linkplain #setCounters set}, even if its entry was removed; {@link LogId#MIN} if there is none. */
+  public LogId lastId() {
+    List<Row> rows = rows();
+    LogId marked = mark(LAST_MARK);
+    return rows.isEmpty()
+        ? marked
+        : LogId.max(marked, rows.get(rows.size() - 1).key().id());
+  }
+
+  /** Returns the highest id that {@link #remove} has removed, or {@link LogId#MIN}. Trimming does not count. */
+  public LogId maxDeletedId() {
+    return mark(DELETED_MARK);
+  }
+
+  private LogId mark(int index) {
+    Slot slot = store().slot(MARKS);
+    LogId highest = LogId.MIN;
+    if (slot != null) {
+      for (Live<Cell> cell : slot.cells()) {
+        ByteBuffer marks = ByteBuffer.wrap(((ByteValue) cell.write().value()).bytes());
+        highest = LogId.max(highest, LogId.read(marks.position(index * LogId.BYTES)));
+      }
+    }
+    return highest;
+  }
+
+  /** Returns the number of appends by all replicas, including those of removed entries. */
+  public long entriesAdded() {
+    Value added = store().get(ADDED);
+    if (added == null) {
+      return size();
+    }
+    return added instanceof Value.Whole whole ? Math.max(size(), whole.value()) : Long.MAX_VALUE;
+  }
+
+  /** Returns true if more than one node has written to the log. */
+  public boolean hasSeveralWriters() {
+    List<ReplicaId> replicas = context().replicas();
+    return replicas.size() > 1 && hasWriterBesides(replicas.get(0));
+  }
+
+  private boolean hasWriterBesides(ReplicaId own) {
+    for (ReplicaId other : context().replicas()) {
+      if (other.nodeHigh() != own.nodeHigh() || other.nodeLow() != own.nodeLow()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns an id above {@link #lastId} and not before a time, or null if there is none. While one node writes alone, the sequence numbers of a
+   * millisecond are 0, 1, 2 and so on. Otherwise their low 32 bits are a hash of the node, so that concurrent appends get different ids.
+   *
+   * @param hasPeers true if another node may write, even if none has yet
+   */
+  public @Nullable LogId nextId(ReplicaId replica, long ms, boolean hasPeers) {
+    LogId next = lastId().next();
+    if (next == null) {
+      return null;
+    }
+    LogId lowest = LogId.max(next, new LogId(ms, 0));
+    return hasPeers || hasWriterBesides(replica) ? lowest.ownedBy(replica) : lowest;
+  }
+
+  /**
+   * Appends an entry.
+   *
+   * @throws IllegalArgumentException if the id is not above {@link #lastId}
+   */
+  public Mutation<AppendLog> append(ReplicaId replica, LogId id, Value payload) {
+    if (!id.isAfter(lastId())) {
+      throw new IllegalArgumentException("the id " + id + " is not above the last id " + lastId());
+    }
+    return appendEntry(replica, id, payload);
+  }
+
+  /**
+   * Appends an entry of another log. Unlike {@link #append}, this accepts an id that equals the last one.
+   *
+   * @throws IllegalArgumentException if the id is {@link LogId#MIN} or below {@link #lastId}
+   */
+  public Mutation<AppendLog> appendCopy(ReplicaId replica, Entry entry) {
+    return entry.id().equals(lastId()) && !entry.id().equals(LogId.MIN)
+        ? appendEntry(replica, entry.id(), entry.payload())
+        : append(replica, entry.id(), entry.payload());
+  }
+
+  private Mutation<AppendLog> appendEntry(ReplicaId replica, LogId id, Value payload) {
+    CellEdit<AppendLog> edit = edit(replica);
+    collectOrphans(edit);
+    return edit.assign(LogKey.encodeEntry(id, edit.nextDot()), 0, payload)
+        .increment(ADDED, Value.of(1))
+        .finish();
+  }
+
+  /** Removes some cells that a peer wrote for a group while the group was removed. Each call starts at another cell. */
+  private void collectOrphans(CellEdit<AppendLog> edit) {
+    List<Row> rows = index().sections(Section.CURSOR, Section.PENDING);
+    int start = rows.isEmpty() ? 0 : Math.floorMod(Hash.of(edit.nextDot()), rows.size());
+    for (Row row : rows.subList(start, Math.min(rows.size(), start + COLLECTED_CELLS))) {
+      if (group(row.key().group()) != null) {
+        return;
+      }
+      edit.remove(row.slot().name());
+    }
+  }
+
+  /** Removes the first entries. The count must not exceed the size. */
+  public Mutation<AppendLog> trim(ReplicaId replica, int count) {
+    CellEdit<AppendLog> edit = edit(replica);
+    rows().subList(0, count).forEach(row -> edit.remove(row.slot().name()));
+    if (count > 0 && count == size()) {
+      writeMarks(edit, lastId(), maxDeletedId());
+    }
+    return edit.finish();
+  }
+
+  /** Removes all entries with these ids. */
+  public Mutation<AppendLog> remove(ReplicaId replica, Set<LogId> ids) {
+    CellEdit<AppendLog> edit = edit(replica);
+    LogId highest = LogId.MIN;
+    for (LogId id : ids) {
+      for (Row row : rows(id, id)) {
+        edit.remove(row.slot().name());
+        highest = LogId.max(highest, id);
+      }
+    }
+    if (!highest.equals(LogId.MIN)) {
+      writeMarks(edit, lastId(), LogId.max(highest, maxDeletedId()));
+    }
+    return edit.finish();
+  }
+
+  /**
+   * Replaces {@link #lastId}, {@link #entriesAdded} and {@link #maxDeletedId}, and creates the log if necessary. The first two never fall below the
+   * values that the entries imply.
+   *
+   * @param clock the node's hybrid logical clock; at least 0
+   * @throws IllegalArgumentException if the count is negative
+   */
+  public Mutation<AppendLog> setCounters(
+      ReplicaId replica, long clock, LogId lastId, long entriesAdded, LogId maxDeletedId) {
+    if (entriesAdded < 0) {
+      throw new IllegalArgumentException(
+          "the number of added entries must be at least 0, not " + entriesAdded);
+    }
+    CellEdit<AppendLog> edit = edit(replica);
+    if (entriesAdded != entriesAdded()) {
+      edit.assign(ADDED, clock, Value.of(entriesAdded));
+    }
+    return writeMarks(edit, lastId, maxDeletedId).finish();
+  }
+
+  private static CellEdit<AppendLog> writeMarks(
+      CellEdit<AppendLog> edit, LogId last, LogId deleted) {
+    ByteBuffer marks = deleted.writeTo(last.writeTo(ByteBuffer.allocate(MARKS_BYTES)));
+    return edit.assign(MARKS, 0, Value.of(marks.array()));
+  }
+
+  /** Makes sure that the log exists after an edit that removes a group. */
+  CellEdit<AppendLog> keepAlive(CellEdit<AppendLog> edit) {
+    return store().get(ADDED) == null && store().get(MARKS) == null
+        ? writeMarks(edit, lastId(), LogId.MIN)
+        : edit;
+  }
+
+  /** Returns the consumer groups in the order of their names. */
+  public List<LogGroup> groups() {
+    return LogIndex.view(
+        index().sections(Section.GROUP, Section.GROUP),
+        row -> new LogGroup(this, row.key().group()));
+  }
+
+  /** Returns a consumer group, or null if there is none of that name. */
+  public @Nullable LogGroup group(String name) {
+    return store().slot(LogKey.of(Section.GROUP, name).encode()) == null
+        ? null
+        : new LogGroup(this, name);
+  }
+
+  /**
+   * Creates a consumer group, and the log if necessary. Groups of one name that are created concurrently become one. See {@link LogGroup#moveTo} for
+   * the parameters.
+   *
+   * @throws IllegalArgumentException if the group exists
+   */
+  public Mutation<AppendLog> createGroup(
+      ReplicaId replica, String name, @Nullable LogId after, long entriesRead) {
+    if (group(name) != null) {
+      throw new IllegalArgumentException("the group " + name + " exists");
+    }
+    return new LogGroup(this, name).create(replica, after, entriesRead);
   }
 
   @Override
   boolean accepts(Cell cell) {
-    return true;
+    if (cell.key().equals(ADDED)) {
+      return cell.value() instanceof Value.Whole count && count.value() >= 0;
+    }
+    if (cell.kind() != Cell.Kind.ASSIGNMENT) {
+      return false;
+    }
+    if (cell.key().equals(MARKS)) {
+      return cell.value() instanceof ByteValue marks && marks.bytes().length == MARKS_BYTES;
+    }
+    LogKey key = LogKey.decode(cell.key());
+    return key != null
+        && (key.section() == Section.ENTRY || LogGroup.accepts(key.section(), cell.value()));
   }
 
   @Override

@@ -24,6 +24,11 @@ record CellIndex(
     /** Returns the element of a visible slot, or null to leave the slot out. */
     @Nullable
     T element(Slot slot);
+
+    /** Returns a second element for the same slot, which makes it searchable in another way, or null. */
+    default @Nullable T alias(T element) {
+      return null;
+    }
   }
 
   /** If two resets have the same key, only one is indexed. The other stays until its key is rewritten. */
@@ -44,6 +49,10 @@ record CellIndex(
           T element = element(order, slot);
           if (element != null) {
             elements.add(element);
+            T alias = order.alias(element);
+            if (alias != null) {
+              elements.add(alias);
+            }
           }
         });
       }
@@ -58,10 +67,17 @@ record CellIndex(
     private Sorted<T> with(@Nullable Slot before, @Nullable Slot after) {
       T old = element(order, before);
       T next = element(order, after);
-      RankedTree<T> rest = old == null || (next != null && order.compare(old, next) == 0)
-          ? elements
-          : elements.minus(old);
-      return new Sorted<>(order, next == null ? rest : rest.plus(next));
+      return new Sorted<>(order, replace(replace(elements, old, next), alias(old), alias(next)));
+    }
+
+    private @Nullable T alias(@Nullable T element) {
+      return element == null ? null : order.alias(element);
+    }
+
+    private RankedTree<T> replace(RankedTree<T> tree, @Nullable T old, @Nullable T next) {
+      RankedTree<T> rest =
+          old == null || (next != null && order.compare(old, next) == 0) ? tree : tree.minus(old);
+      return next == null ? rest : rest.plus(next);
     }
   }
 

@@ -31,6 +31,11 @@ final class Hash {
     return of(replica.nodeHigh(), replica.nodeLow(), replica.birth());
   }
 
+  /** Returns a number that practically no other dot has. */
+  static long of(Dot dot) {
+    return of(of(dot.replica()), dot.sequence());
+  }
+
   static HashStream64 stream() {
     return XXH3.hashStream();
   }

@@ -57,7 +57,7 @@ final class ListPositions {
       throw exhausted();
     }
     return Value.of(
-        ByteBuffer.allocate(LEVEL_BYTES).putLong(offset).putLong(tag(dot)).array());
+        ByteBuffer.allocate(LEVEL_BYTES).putLong(offset).putLong(Hash.of(dot)).array());
   }
 
   /**
@@ -76,7 +76,7 @@ final class ListPositions {
       long to = isPrefixOfUpper ? high.getLong() : MAX_OFFSET;
       if (Long.compareUnsigned(to - from, 1) > 0) {
         long step = Math.min((to - from) >>> 1, MAX_STEP);
-        position.putLong(nearUpper ? to - step : from + step).putLong(tag(dot));
+        position.putLong(nearUpper ? to - step : from + step).putLong(Hash.of(dot));
         byte[] bytes = new byte[position.position()];
         position.get(0, bytes);
         return Value.of(bytes);
@@ -90,9 +90,5 @@ final class ListPositions {
   private static IllegalStateException exhausted() {
     return new IllegalStateException(
         "no position is left at this place in the list; copy the list to renumber its positions");
-  }
-
-  private static long tag(Dot dot) {
-    return Hash.of(Hash.of(dot.replica()), dot.sequence());
   }
 }

@@ -104,6 +104,8 @@ public final class RandomStates {
         random.nextInt(5) == 0
             ? withFieldDeadline((ORMap) crdt, replica, random)
             : mutate((ORMap) crdt, replica, random, 3);
+      case COUNTING_REGISTER, COUNTING_MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        RandomCellEdits.mutate(crdt, replica, random, value(random, 3));
     };
   }
 
