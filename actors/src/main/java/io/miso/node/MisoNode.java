@@ -16,6 +16,7 @@ import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.security.Guard;
+import io.miso.node.settings.Names;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.state.Inventory;
 import io.miso.node.storage.Storage;
@@ -171,6 +172,16 @@ public final class MisoNode implements AutoCloseable {
    */
   public Databases databases() {
     return lives.objects().databases();
+  }
+
+  /** Returns the authentication and authorization of clients, for a server on the databases. */
+  public Guard guard() {
+    return guard;
+  }
+
+  /** Returns the rules for the names of functions and CRDTs. */
+  public Names names() {
+    return new Names(settings().limits().nameBytes(), lives.node().limits());
   }
 
   /** Returns a read-only view of the node's contents, for monitoring. */

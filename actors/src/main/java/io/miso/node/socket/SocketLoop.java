@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class SocketLoop extends AbstractExecutorService {
 
   /** The owner of a registered channel. Its methods run on the loop. */
-  interface Handler {
+  public interface Handler {
 
     void ready(SelectionKey key);
 
@@ -86,7 +86,7 @@ public final class SocketLoop extends AbstractExecutorService {
   }
 
   /** Queues a task. Returns false if the loop has stopped. */
-  boolean tryExecute(Runnable work) {
+  public boolean tryExecute(Runnable work) {
     try {
       execute(work);
       return true;
@@ -96,7 +96,7 @@ public final class SocketLoop extends AbstractExecutorService {
   }
 
   /** Must run on the loop. */
-  SelectionKey register(SelectableChannel channel, int operations, Handler handler)
+  public SelectionKey register(SelectableChannel channel, int operations, Handler handler)
       throws IOException {
     Selector present = selector;
     if (present == null) {

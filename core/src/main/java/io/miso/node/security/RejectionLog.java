@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
 /** Logs each reason for a rejection once, because rejected clients keep retrying. Thread-safe. */
-final class RejectionLog {
+public final class RejectionLog {
   private static final int MAX_REASONS = 100;
   private static final String CLOCK = "; this node's clock reads ";
 
@@ -15,8 +15,12 @@ final class RejectionLog {
   private final String what;
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-  /** @param what starts each line, for example "rejected a peer" */
-  RejectionLog(Logger log, String what) {
+  /**
+   * Creates an empty log.
+   *
+   * @param what starts each line, for example "rejected a peer"
+   */
+  public RejectionLog(Logger log, String what) {
     this.log = log;
     this.what = what;
   }
@@ -26,7 +30,7 @@ final class RejectionLog {
     return CLOCK + now.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  void warn(String reason) {
+  public void warn(String reason) {
     int clock = reason.lastIndexOf(CLOCK);
     if (logged.size() < MAX_REASONS
         && logged.add(clock < 0 ? reason : reason.substring(0, clock))) {

@@ -45,7 +45,60 @@ public record NodeSettings(
     Console console,
     Security security,
     Engine engine,
-    Direct direct) {
+    Direct direct,
+    Redis redis) {
+
+  /** With the default {@link Redis}. */
+  public NodeSettings(
+      String nodeName,
+      String clusterName,
+      String grpcHost,
+      int grpcPort,
+      String advertisedHost,
+      int managementPort,
+      Path exportDirectory,
+      Storage storage,
+      Limits limits,
+      Replication replication,
+      Restore restore,
+      Functions functions,
+      Sessions sessions,
+      Duration defaultSyncTimeout,
+      Discovery discovery,
+      Peers peers,
+      LogFormat logFormat,
+      String logLevel,
+      Connections connections,
+      Console console,
+      Security security,
+      Engine engine,
+      Direct direct) {
+    this(
+        nodeName,
+        clusterName,
+        grpcHost,
+        grpcPort,
+        advertisedHost,
+        managementPort,
+        exportDirectory,
+        storage,
+        limits,
+        replication,
+        restore,
+        functions,
+        sessions,
+        defaultSyncTimeout,
+        discovery,
+        peers,
+        logFormat,
+        logLevel,
+        connections,
+        console,
+        security,
+        engine,
+        direct,
+        Redis.defaults());
+  }
 
   /** With the default {@link Engine} and {@link Direct}. */
   public NodeSettings(
@@ -504,6 +557,33 @@ public record NodeSettings(
     /** Returns the defaults of {@code reference.conf}. */
     public static Direct defaults() {
       return new SettingsReader(ConfigFactory.defaultReference()).direct();
+    }
+  }
+
+  /**
+   * The Redis port.
+   *
+   * @param port 0 for any free port; empty if the port is off
+   * @param function the function of clients that name none
+   * @param tls empty for plain TCP
+   * @param clientBufferBytes the maximum size of one client's request, transaction or unsent replies
+   * @param totalBufferBytes the maximum size of all clients' buffers together
+   */
+  public record Redis(
+      OptionalInt port,
+      String host,
+      String function,
+      Optional<Tls> tls,
+      int maxClients,
+      int clientBufferBytes,
+      long totalBufferBytes) {
+
+    /** The PEM files of the port's certificate chain and private key. */
+    public record Tls(Path certificate, Path key) {}
+
+    /** Returns the defaults of {@code reference.conf}. */
+    public static Redis defaults() {
+      return new RedisReader(ConfigFactory.defaultReference().getConfig("miso")).read();
     }
   }
 

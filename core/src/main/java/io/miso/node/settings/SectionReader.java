@@ -2,9 +2,13 @@ package io.miso.node.settings;
 
 import com.typesafe.config.Config;
 import io.miso.surroundings.Address;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Reads values of the section {@code miso}. Errors name the key as the user wrote it. */
 abstract class SectionReader {
@@ -58,6 +62,28 @@ abstract class SectionReader {
       throw new InvalidSettingsException(named(key) + " must be from 0 to 65535, not " + value);
     }
     return value;
+  }
+
+  final OptionalInt portOrOff(String key) {
+    String text = miso.getString(key).strip();
+    if (text.equals("off")) {
+      return OptionalInt.empty();
+    }
+    if (!text.matches("[0-9]{1,5}")) {
+      throw new InvalidSettingsException(
+          named(key) + " must be off or from 0 to 65535, not '" + text + "'");
+    }
+    return OptionalInt.of(port(key));
+  }
+
+  /** Returns an absolute path, or nothing for the empty string. */
+  final Optional<Path> optionalPath(String key) {
+    String text = miso.getString(key).strip();
+    try {
+      return text.isEmpty() ? Optional.empty() : Optional.of(Path.of(text).toAbsolutePath());
+    } catch (InvalidPathException e) {
+      throw new InvalidSettingsException(named(key) + ": " + e.getMessage(), e);
+    }
   }
 
   final int count(String setting) {

@@ -13,7 +13,6 @@ import io.miso.node.settings.NodeSettings.Replication;
 import io.miso.node.settings.NodeSettings.Restore;
 import io.miso.node.settings.NodeSettings.Sessions;
 import io.miso.surroundings.HostName;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -69,26 +68,14 @@ final class SettingsReader extends SectionReader {
         console(),
         new SecurityReader(miso).read(),
         new EngineReader(miso).read(),
-        direct());
+        direct(),
+        new RedisReader(miso).read());
   }
 
   NodeSettings.Direct direct() {
-    String port = miso.getString("direct.port").strip();
-    String socket = miso.getString("direct.socket").strip();
-    if (port.equals("off")) {
-      return new NodeSettings.Direct(OptionalInt.empty(), Optional.empty());
-    }
-    if (!port.matches("[0-9]{1,5}")) {
-      throw new InvalidSettingsException(
-          named("direct.port") + " must be off or from 0 to 65535, not '" + port + "'");
-    }
-    try {
-      return new NodeSettings.Direct(
-          OptionalInt.of(port("direct.port")),
-          socket.isEmpty() ? Optional.empty() : Optional.of(Path.of(socket).toAbsolutePath()));
-    } catch (InvalidPathException e) {
-      throw new InvalidSettingsException(named("direct.socket") + ": " + e.getMessage(), e);
-    }
+    OptionalInt port = portOrOff("direct.port");
+    return new NodeSettings.Direct(
+        port, port.isEmpty() ? Optional.empty() : optionalPath("direct.socket"));
   }
 
   Connections connections() {

@@ -18,6 +18,7 @@ import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Storage;
 import io.miso.node.settings.SettingsFiles;
+import io.miso.redis.RedisPort;
 import io.miso.surroundings.Address;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.OpenTelemetry;
@@ -27,8 +28,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -68,6 +71,7 @@ public final class Daemon {
           Rehearsal.beforeTakingOver(settings.storage(), system);
         },
         () -> withheld.complete(null));
+    Optional<RedisPort> redis = startRedis(node);
     tellWhereDataIs(settings.storage());
     NodeHealth.of(node.system().classicSystem())
         .readyAfter(node.firstRound(), node::isFull, node::leadsToANode);
@@ -76,23 +80,36 @@ public final class Daemon {
     node.firstRound().thenRun(() -> {
       String grpc = new Address(node.host(), node.port()).toString();
       LOG.info(
-          "{} is ready: gRPC {}{}, management http://{} (/alive, /ready, /console)",
+          "{} is ready: gRPC {}{}{}, management http://{} (/alive, /ready, /console)",
           settings.nodeName(),
           grpc,
           settings.security().isOn() ? ", nodes at port " + node.peerPort() : "",
+          redis.map(port -> ", Redis " + port.address()).orElse(""),
           management.get());
       if (supervision != null) {
-        supervision.ready(Map.of(
+        Map<String, String> addresses = new HashMap<>(Map.of(
             "grpc",
             grpc,
             "peers",
             new Address(node.host(), node.peerPort()).toString(),
             "management",
             management.get()));
+        redis.ifPresent(port -> addresses.put("redis", port.address().toString()));
+        supervision.ready(addresses);
       }
       traceIfAsked(node);
     });
     return node;
+  }
+
+  private static Optional<RedisPort> startRedis(MisoNode node) {
+    try {
+      return node.settings().redis().port().isEmpty()
+          ? Optional.empty()
+          : Optional.of(RedisPort.start(node));
+    } catch (InvalidSettingsException e) {
+      throw UserFailure.from(e);
+    }
   }
 
   /** Where OpenTelemetry is in this JVM, by its agent or on the class path. Of its other parts than the interface, nothing comes with MISO. */

@@ -22,6 +22,8 @@ public interface Call {
   /** Returns the arguments, starting with the command's name. The caller must not modify them. */
   byte[][] args();
 
+  Client client();
+
   /** Returns 2 or 3. */
   int protocol();
 

@@ -6,6 +6,7 @@ public enum Flag {
   READONLY,
   /** The command can need more memory. */
   DENYOOM,
+  /** The command concerns the whole node. If the node requires tokens, it needs an operator's. */
   ADMIN,
   PUBSUB,
   /** A script cannot call the command. */

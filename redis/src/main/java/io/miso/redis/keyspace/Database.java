@@ -25,6 +25,9 @@ public final class Database {
 
     /** Reports a change to the content or the expiry time of a key. */
     void changed(ObjectKey database, Key key, boolean isNew);
+
+    /** Reports that a key was looked up. A command can look up the same key several times. */
+    default void read(ObjectKey database, Key key, boolean exists) {}
   }
 
   /** The expiry time of a key without a TTL. */
@@ -74,7 +77,9 @@ public final class Database {
 
   /** Returns the value of a key, whatever its type, or null if the key does not exist. */
   public @Nullable Crdt<?> find(Key key) {
-    return isValid(key) ? transaction.read(object, key.name()) : null;
+    Crdt<?> state = isValid(key) ? transaction.read(object, key.name()) : null;
+    observer.read(object, key, state != null);
+    return state;
   }
 
   public boolean exists(Key key) {

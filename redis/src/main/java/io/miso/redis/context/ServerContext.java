@@ -1,0 +1,146 @@
+package io.miso.redis.context;
+
+import io.miso.node.MisoNode;
+import io.miso.node.engine.DatabaseListener;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.socket.SocketLoop;
+import io.miso.redis.command.CommandTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The running server, as families of commands see it. Registering a family must not need the node, so that the table can also be built without
+ * one; work that needs it belongs in {@link #onStart}. Unless a method says otherwise, only the databases' event loop may call it.
+ */
+public final class ServerContext {
+
+  /** The release of Redis that the port reports to clients, as Valkey 8 does. */
+  public static final String REDIS_VERSION = "7.2.4";
+
+  private record Running(
+      MisoNode node, SocketLoop loop, ScheduledThreadPoolExecutor timers, int port) {}
+
+  private final CommandTable table = new CommandTable();
+  private final Statistics statistics = new Statistics();
+  private final RuntimeConfig config = new RuntimeConfig();
+  private final List<Runnable> startActions = new ArrayList<>();
+  private final List<Runnable> stopActions = new ArrayList<>();
+  private final List<Runnable> rejoinActions = new ArrayList<>();
+  private final List<DatabaseListener> databaseListeners = new ArrayList<>();
+  private @Nullable KeyspaceListener keyspaceListener;
+  private @Nullable CommandListener commandListener;
+  private volatile @Nullable Running running;
+
+  public CommandTable table() {
+    return table;
+  }
+
+  /** Returns the statistics. Any thread may call this. */
+  public Statistics statistics() {
+    return statistics;
+  }
+
+  public RuntimeConfig config() {
+    return config;
+  }
+
+  /** Returns the node. Any thread may call this, once the server has started. */
+  public MisoNode node() {
+    return running().node;
+  }
+
+  public NodeSettings.Redis settings() {
+    return node().settings().redis();
+  }
+
+  /** Returns the port that the server listens on. */
+  public int port() {
+    return running().port;
+  }
+
+  /** Runs a task on the event loop, unless the loop has stopped. Any thread may call this. */
+  public void execute(Runnable task) {
+    running().loop.tryExecute(task);
+  }
+
+  /** Runs a task on the event loop after a delay. The task can still run shortly after it was cancelled. */
+  public Future<?> schedule(long delayMs, Runnable task) {
+    return running().timers.schedule(() -> execute(task), delayMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Adds an action that runs on the loop before the first command. */
+  public void onStart(Runnable action) {
+    startActions.add(action);
+  }
+
+  /** Adds an action that runs on the loop after the last command. */
+  public void onStop(Runnable action) {
+    stopActions.add(action);
+  }
+
+  /** Adds an action that runs within a second after the node has rejoined the cluster under a new id, with a new engine. */
+  public void onRejoin(Runnable action) {
+    rejoinActions.add(action);
+  }
+
+  /** Adds a listener for changes by peers, SDKs and expiry. It stays registered after a rejoin. */
+  public void addDatabaseListener(DatabaseListener listener) {
+    databaseListeners.add(listener);
+  }
+
+  public List<DatabaseListener> databaseListeners() {
+    return databaseListeners;
+  }
+
+  public void setKeyspaceListener(@Nullable KeyspaceListener listener) {
+    keyspaceListener = listener;
+  }
+
+  public @Nullable KeyspaceListener keyspaceListener() {
+    return keyspaceListener;
+  }
+
+  public void setCommandListener(@Nullable CommandListener listener) {
+    commandListener = listener;
+  }
+
+  public @Nullable CommandListener commandListener() {
+    return commandListener;
+  }
+
+  /** Attaches the node and runs the start actions. Only the server calls this. */
+  public void start(MisoNode node, SocketLoop loop, int port) {
+    ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(
+        1,
+        task -> {
+          Thread thread = new Thread(task, "miso-redis-timer");
+          thread.setDaemon(true);
+          return thread;
+        },
+        new ThreadPoolExecutor.DiscardPolicy());
+    timers.setRemoveOnCancelPolicy(true);
+    running = new Running(node, loop, timers, port);
+    startActions.forEach(Runnable::run);
+  }
+
+  /** Runs the rejoin actions. Only the server calls this. */
+  public void rejoined() {
+    rejoinActions.forEach(Runnable::run);
+  }
+
+  /** Cancels the timers and runs the stop actions. Only the server calls this. */
+  public void stop() {
+    running().timers.shutdownNow();
+    stopActions.forEach(Runnable::run);
+  }
+
+  private Running running() {
+    return Objects.requireNonNull(running, "the server has not started");
+  }
+}

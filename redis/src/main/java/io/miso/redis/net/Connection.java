@@ -1,0 +1,310 @@
+package io.miso.redis.net;
+
+import io.miso.node.socket.SocketLoop;
+import io.miso.redis.resp.ByteQueue;
+import io.miso.redis.resp.ProtocolException;
+import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplyWriter;
+import io.miso.redis.resp.RequestParser;
+import io.miso.surroundings.Address;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One client's socket with its buffers. All methods run on the event loop. */
+public final class Connection implements SocketLoop.Handler {
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  /** Other connections get their turn after this many requests. */
+  private static final int REQUESTS_PER_TURN = 1024;
+
+  /** The JDK copies a whole heap buffer for each write, even if the socket takes only a part. */
+  private static final int WRITE_BYTES = 256 * 1024;
+
+  private static final Reply NOT_DURABLE = new Reply.Failure(
+      "MISCONF the node cannot write to its disk, so the result of the last commands is unknown");
+
+  private final Connections owner;
+  private final SocketChannel channel;
+  private final Transport transport;
+  private final SelectionKey key;
+  private final ByteQueue input = new ByteQueue();
+  private final ByteQueue output = new ByteQueue();
+  private final ReplyWriter writer;
+  private final RequestHandler handler;
+  private final RequestParser parser;
+
+  /** The bytes at the end of the output that must wait for a commit to disk. */
+  private int heldBytes;
+
+  private long accountedBytes;
+  private boolean awaitsDisk;
+  private boolean isScheduled;
+  private boolean isServing;
+
+  /** True if the input may contain complete requests. */
+  private boolean hasBacklog;
+
+  private boolean isInputOver;
+  private boolean isClosing;
+  private boolean isClosed;
+
+  Connection(Connections owner, SocketChannel channel, Transport transport) throws IOException {
+    this.owner = owner;
+    this.channel = channel;
+    this.transport = transport;
+    this.writer = new ReplyWriter(output, owner.maxClientBytes());
+    this.key = owner.loop().register(channel, SelectionKey.OP_READ, this);
+    this.handler = owner.newHandler(this);
+    this.parser = new RequestParser(handler, owner.maxClientBytes());
+  }
+
+  public String remoteAddress() {
+    return new Address(
+            channel.socket().getInetAddress().getHostAddress(), channel.socket().getPort())
+        .toString();
+  }
+
+  public String localAddress() {
+    return new Address(
+            channel.socket().getLocalAddress().getHostAddress(),
+            channel.socket().getLocalPort())
+        .toString();
+  }
+
+  /** Returns true if the connection sends no further replies. */
+  public boolean isClosing() {
+    return isClosing;
+  }
+
+  public int inputBytes() {
+    return input.size();
+  }
+
+  public int outputBytes() {
+    return output.size();
+  }
+
+  /** Returns the heap usage of this connection, as of its last turn. */
+  public long bufferedBytes() {
+    return accountedBytes;
+  }
+
+  /** Queues a reply. Returns false if it does not fit into the output buffer. */
+  public boolean send(Reply reply, int protocol) {
+    if (isClosing) {
+      return true;
+    }
+    int before = output.size();
+    boolean fits = writer.write(reply, protocol);
+    if (owner.isStrict()) {
+      heldBytes += output.size() - before;
+    }
+    if (!isServing) {
+      resume();
+      account();
+    }
+    return fits;
+  }
+
+  /** Schedules a turn, which handles waiting requests and sends the output. */
+  public void resume() {
+    if (!isScheduled) {
+      isScheduled = true;
+      owner.loop().tryExecute(() -> {
+        isScheduled = false;
+        serve(transport.hasUnreadBytes() && wantsInput());
+      });
+    }
+  }
+
+  /** Ignores further requests, and closes the connection once the queued replies are sent. */
+  public void closeAfterReplies() {
+    isClosing = true;
+    resume();
+  }
+
+  /** Handles the requests that have arrived, sends their replies, and closes the connection. */
+  void drain() {
+    serve(wantsInput());
+    isInputOver = true;
+    resume();
+  }
+
+  @Override
+  public void ready(SelectionKey selected) {
+    serve(!isClosed && selected.isReadable());
+  }
+
+  private void serve(boolean reads) {
+    if (isClosed) {
+      return;
+    }
+    isServing = true;
+    try {
+      handleInput(reads ? read() : owner.noInput());
+      if (!isClosed) {
+        flush();
+        planNextTurn();
+      }
+    } catch (IOException e) {
+      LOG.debug("the connection of Redis client {} failed: {}", remoteAddress(), e.toString());
+      abort();
+    } catch (RuntimeException | Error e) {
+      abort();
+      throw e;
+    } finally {
+      isServing = false;
+    }
+    account();
+  }
+
+  private ByteBuffer read() throws IOException {
+    ByteBuffer received = owner.readBuffer().clear();
+    isInputOver = !transport.read(received);
+    owner.statistics().inputBytes.add(received.position());
+    return received.flip();
+  }
+
+  private void handleInput(ByteBuffer received) {
+    if (input.isEmpty()) {
+      handleRequests(received);
+      if (!isClosing) {
+        input.add(received);
+      }
+    } else {
+      input.add(received);
+      ByteBuffer queued = input.head(input.size());
+      handleRequests(queued);
+      input.removeFirst(isClosing ? input.size() : input.size() - queued.remaining());
+    }
+  }
+
+  private void handleRequests(ByteBuffer bytes) {
+    try {
+      for (int left = REQUESTS_PER_TURN; left > 0 && acceptsRequests(); left--) {
+        byte[][] request = parser.next(bytes);
+        if (request == null) {
+          hasBacklog = false;
+          return;
+        }
+        handler.handle(request);
+      }
+      hasBacklog = bytes.hasRemaining();
+    } catch (ProtocolException e) {
+      owner.statistics().countError(String.valueOf(e.getMessage()));
+      send(e.reply(), 2);
+      isClosing = true;
+    }
+  }
+
+  /** Many clients write a whole pipeline before they read, so requests pause only when a lot of output has accumulated. */
+  private boolean acceptsRequests() {
+    return !isClosing && handler.isReady() && output.size() < maxQueuedBytes();
+  }
+
+  /** A blocked client is still read, so that its disconnection is noticed. */
+  private boolean wantsInput() {
+    return !isClosing
+        && !isInputOver
+        && (!hasBacklog || (!acceptsRequests() && input.size() < maxQueuedBytes()));
+  }
+
+  private int maxQueuedBytes() {
+    return handler.isAuthenticated() ? owner.maxClientBytes() / 2 : Connections.READ_BYTES;
+  }
+
+  private void flush() throws IOException {
+    if (heldBytes > 0 && !awaitsDisk) {
+      int covered = heldBytes;
+      awaitsDisk = true;
+      owner.whenDurable(isDurable -> release(covered, isDurable));
+    }
+    boolean hasMore = output.size() > heldBytes || transport.hasUnsentBytes();
+    while (hasMore) {
+      int count = Math.min(output.size() - heldBytes, WRITE_BYTES);
+      ByteBuffer bytes = output.head(count);
+      transport.write(bytes);
+      output.removeFirst(count - bytes.remaining());
+      owner.statistics().outputBytes.add(count - bytes.remaining());
+      hasMore = !bytes.hasRemaining() && output.size() > heldBytes;
+    }
+  }
+
+  private void release(int count, boolean isDurable) {
+    awaitsDisk = false;
+    if (isClosed) {
+      return;
+    }
+    if (isDurable) {
+      heldBytes -= count;
+    } else {
+      output.truncate(output.size() - heldBytes);
+      heldBytes = 0;
+      writer.write(NOT_DURABLE, 2);
+      isClosing = true;
+    }
+    serve(false);
+  }
+
+  private void planNextTurn() throws IOException {
+    if (isInputOver && (handler.isBlocked() || (handler.isReady() && !hasBacklog))) {
+      isClosing = true;
+    }
+    if (isClosing && output.isEmpty() && !transport.hasUnsentBytes()) {
+      transport.shutdown();
+      abort();
+      return;
+    }
+    boolean reads = wantsInput();
+    boolean writes = output.size() > heldBytes || transport.hasUnsentBytes();
+    int interests = (reads ? SelectionKey.OP_READ : 0) | (writes ? SelectionKey.OP_WRITE : 0);
+    if (key.interestOps() != interests) {
+      key.interestOps(interests);
+    }
+    if ((hasBacklog && acceptsRequests()) || (reads && transport.hasUnreadBytes())) {
+      resume();
+    }
+  }
+
+  private void account() {
+    long bytes = isClosed
+        ? 0
+        : parser.bufferedBytes()
+            + handler.bufferedBytes()
+            + transport.bufferedBytes()
+            + input.capacity()
+            + output.capacity();
+    if (bytes != accountedBytes) {
+      long growth = bytes - accountedBytes;
+      accountedBytes = bytes;
+      owner.account(growth);
+    }
+  }
+
+  /** Closes the connection because it has exceeded a limit on buffers. */
+  public void evict() {
+    if (!isClosed) {
+      owner.evicted();
+      abort();
+    }
+  }
+
+  /** Closes the connection at once. */
+  @Override
+  public void abort() {
+    if (!isClosed) {
+      isClosed = true;
+      isClosing = true;
+      Connections.close(channel);
+      output.truncate(0);
+      heldBytes = 0;
+      owner.closed(this);
+      account();
+      handler.closed();
+    }
+  }
+}

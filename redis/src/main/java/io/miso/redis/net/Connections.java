@@ -1,0 +1,196 @@
+package io.miso.redis.net;
+
+import io.miso.node.security.RejectionLog;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.socket.KeepAlive;
+import io.miso.node.socket.SocketLoop;
+import io.miso.redis.context.ServerContext;
+import io.miso.redis.context.Statistics;
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The listening socket and its connections, with the limits that they share. All methods run on the event loop. */
+public final class Connections implements SocketLoop.Handler {
+  private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+
+  static final int READ_BYTES = 64 * 1024;
+
+  private static final int ACCEPTS_PER_TURN = 64;
+  private static final byte[] TOO_MANY =
+      "-ERR max number of clients reached\r\n".getBytes(StandardCharsets.US_ASCII);
+
+  private final ServerContext context;
+  private final SocketLoop loop;
+  private final ServerSocketChannel server;
+  private final SelectionKey key;
+  private final Function<Connection, RequestHandler> handlers;
+  private final NodeSettings.Redis settings;
+  private final boolean isStrict;
+  private final Set<Connection> open = new LinkedHashSet<>();
+  private final ByteBuffer readBuffer = ByteBuffer.allocate(READ_BYTES);
+  private final ByteBuffer noInput = ByteBuffer.allocate(0);
+  private final RejectionLog evictions = new RejectionLog(LOG, "disconnected a Redis client");
+  private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+  /** Starts to accept connections on a bound socket. */
+  public Connections(
+      ServerContext context,
+      SocketLoop loop,
+      ServerSocketChannel server,
+      Function<Connection, RequestHandler> handlers)
+      throws IOException {
+    this.context = context;
+    this.loop = loop;
+    this.server = server;
+    this.handlers = handlers;
+    this.settings = context.settings();
+    this.isStrict = context.node().databases().isStrict();
+    server.configureBlocking(false);
+    this.key = loop.register(server, SelectionKey.OP_ACCEPT, this);
+  }
+
+  @Override
+  public void ready(SelectionKey selected) {
+    try {
+      for (int left = ACCEPTS_PER_TURN; left > 0; left--) {
+        SocketChannel channel = server.accept();
+        if (channel == null) {
+          return;
+        }
+        admit(channel);
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot accept a Redis connection: {}", e.toString());
+      // Without a free descriptor, the loop would spin.
+      if (key.isValid()) {
+        key.interestOps(0);
+      }
+    }
+  }
+
+  /** Accepts connections again after a failure. */
+  public void resumeAccepting() {
+    if (key.isValid()) {
+      key.interestOps(SelectionKey.OP_ACCEPT);
+    }
+  }
+
+  private void admit(SocketChannel channel) {
+    try {
+      channel.configureBlocking(false);
+      if (open.size() >= settings.maxClients()) {
+        statistics().rejectedConnections.add(1);
+        channel.write(ByteBuffer.wrap(TOO_MANY));
+        close(channel);
+        return;
+      }
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      KeepAlive.enable(channel);
+      open.add(new Connection(this, channel, new Transport.Plain(channel)));
+      statistics().acceptedConnections.add(1);
+      statistics().connectedClients.add(1);
+    } catch (IOException e) {
+      LOG.debug("a new Redis connection failed: {}", e.toString());
+      close(channel);
+    }
+  }
+
+  /** Stops listening, and closes each connection after the replies to the requests that have arrived. The stage completes when all are closed. */
+  public CompletionStage<Void> drain() {
+    close(server);
+    List.copyOf(open).forEach(Connection::drain);
+    completeIfDrained();
+    return drained;
+  }
+
+  /** Closes all sockets at once. */
+  @Override
+  public void abort() {
+    close(server);
+    List.copyOf(open).forEach(Connection::abort);
+  }
+
+  void closed(Connection connection) {
+    open.remove(connection);
+    statistics().connectedClients.add(-1);
+    completeIfDrained();
+  }
+
+  private void completeIfDrained() {
+    if (open.isEmpty() && !server.isOpen()) {
+      drained.complete(null);
+    }
+  }
+
+  /** Records a change in a connection's buffers. Disconnects the largest client if all together exceed their limit. */
+  void account(long growth) {
+    statistics().bufferedBytes.add(growth);
+    while (growth > 0 && statistics().bufferedBytes.get() > settings.totalBufferBytes()) {
+      Collections.max(open, Comparator.comparingLong(Connection::bufferedBytes)).evict();
+    }
+  }
+
+  void evicted() {
+    statistics().evictedClients.add(1);
+    evictions.warn(
+        "it does not read its replies or sends too much (settings miso.redis.client-buffer and miso.redis.total-buffer)");
+  }
+
+  RequestHandler newHandler(Connection connection) {
+    return handlers.apply(connection);
+  }
+
+  SocketLoop loop() {
+    return loop;
+  }
+
+  Statistics statistics() {
+    return context.statistics();
+  }
+
+  int maxClientBytes() {
+    return settings.clientBufferBytes();
+  }
+
+  /** Returns the buffer that all connections read into. */
+  ByteBuffer readBuffer() {
+    return readBuffer;
+  }
+
+  ByteBuffer noInput() {
+    return noInput;
+  }
+
+  boolean isStrict() {
+    return isStrict;
+  }
+
+  void whenDurable(Consumer<Boolean> action) {
+    context.node().databases().whenDurable(action);
+  }
+
+  static void close(Channel channel) {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      LOG.debug("cannot close a socket: {}", e.toString());
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.miso.redis.server;
+
+import io.miso.redis.command.CommandTable;
+import io.miso.redis.context.ServerContext;
+import io.miso.redis.list.ListCommands;
+import io.miso.redis.zset.SortedSetCommands;
+
+/** Registers every family of commands. */
+public final class AllCommands {
+
+  private AllCommands() {}
+
+  /** Returns the context of a server that has not started, with all commands in its table. */
+  public static ServerContext register() {
+    ServerContext context = new ServerContext();
+    CommandTable table = context.table();
+
+    // Connections and transactions
+    ConnectionCommands.register(table);
+    TransactionCommands.register(table);
+
+    // Keys, strings, bitmaps, hashes and sets
+
+    // Sorted sets, geo, lists and HyperLogLog
+    SortedSetCommands.register(table);
+    ListCommands.register(table);
+
+    // Streams
+
+    // Scripts and functions
+
+    // Pub/sub, keyspace events and replication
+
+    // Introspection and configuration
+
+    return context;
+  }
+}

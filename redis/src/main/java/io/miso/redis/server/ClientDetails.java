@@ -1,0 +1,38 @@
+package io.miso.redis.server;
+
+/** The properties of a client that {@code CLIENT LIST} shows. Times are {@link Server#seconds}. */
+final class ClientDetails {
+
+  /** The maximum length of a name or version. */
+  static final int MAX_LABEL_BYTES = 1024;
+
+  final long connectedAt;
+  long activeAt;
+  String name = "";
+  String libraryName = "";
+  String libraryVersion = "";
+  String lastCommand = "NULL";
+  int channels;
+  int patterns;
+  int shardChannels;
+  long watchedBytes;
+  boolean isNoEvict;
+  boolean isNoTouch;
+  boolean isReadOnly;
+
+  ClientDetails(long now) {
+    connectedAt = now;
+    activeAt = now;
+  }
+
+  boolean isSubscriber() {
+    return channels + patterns + shardChannels > 0;
+  }
+
+  void reset() {
+    name = "";
+    isNoEvict = false;
+    isNoTouch = false;
+    isReadOnly = false;
+  }
+}

@@ -1,0 +1,128 @@
+package io.miso.redis.server;
+
+import io.miso.node.security.RejectionLog;
+import io.miso.redis.command.Command;
+import io.miso.redis.command.Flag;
+import io.miso.redis.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks each request, and then rejects, queues or executes it. */
+final class Dispatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
+  private static final Reply QUEUED = new Reply.Status("QUEUED");
+  private static final Set<String> NEVER_QUEUED =
+      Set.of("exec", "discard", "multi", "watch", "quit", "reset");
+  private static final Set<String> IN_SUBSCRIBED_MODE = Set.of(
+      "subscribe",
+      "ssubscribe",
+      "psubscribe",
+      "unsubscribe",
+      "sunsubscribe",
+      "punsubscribe",
+      "ping",
+      "quit",
+      "reset");
+
+  private final Server server;
+  private final CommandIndex index;
+  private final RejectionLog rejections =
+      new RejectionLog(LOG, "closed a connection to the Redis port");
+
+  Dispatcher(Server server) {
+    this.server = server;
+    this.index = new CommandIndex(server.context.table(), server.statistics);
+  }
+
+  CommandIndex index() {
+    return index;
+  }
+
+  void dispatch(Session session, byte[][] args) {
+    session.details.activeAt = server.seconds();
+    CommandIndex.Entry entry = index.find(args);
+    if (entry == null) {
+      rejectUnknown(session, args);
+      return;
+    }
+    Command command = entry.command();
+    session.details.lastCommand = command.name();
+    String error = check(session, command, args);
+    if (error != null) {
+      reject(session, entry, error);
+    } else if (session.queue == null || NEVER_QUEUED.contains(command.name())) {
+      new Execution(server, session, entry, args).run();
+      server.blocking.serveReadyKeys();
+    } else if (session.queue.add(entry, args, server.context.settings().clientBufferBytes())) {
+      session.reply(QUEUED);
+    } else {
+      reject(session, entry, "ERR the transaction is too large (setting miso.redis.client-buffer)");
+    }
+  }
+
+  private static @Nullable String check(Session session, Command command, byte[][] args) {
+    if (!command.accepts(args.length)) {
+      return CommandIndex.arityError(command.name());
+    }
+    if (!session.isAuthenticated() && !command.has(Flag.NO_AUTH)) {
+      return "NOAUTH Authentication required.";
+    }
+    if (session.queue != null && command.has(Flag.NO_MULTI)) {
+      return "ERR Command not allowed inside a transaction";
+    }
+    if (session.isInSubscribedMode() && !IN_SUBSCRIBED_MODE.contains(command.name())) {
+      return "ERR Can't execute '" + command.name()
+          + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
+    }
+    return checkPermission(session, command);
+  }
+
+  /** Returns the error if a client's token does not allow a command, or null. */
+  static @Nullable String checkPermission(Session session, Command command) {
+    boolean isDenied = (!session.login().mayWrite() && writesOrPublishes(command))
+        || (command.has(Flag.ADMIN) && !session.isOperator());
+    return isDenied
+        ? "NOPERM User " + session.function() + " has no permissions to run the '" + command.name()
+            + "' command"
+        : null;
+  }
+
+  private static boolean writesOrPublishes(Command command) {
+    return command.has(Flag.WRITE)
+        || command.name().equals("publish")
+        || command.name().equals("spublish");
+  }
+
+  /** A web page can make a browser send commands in the body of an HTTP request, so such a request ends the connection before its body. */
+  private void rejectUnknown(Session session, byte[][] args) {
+    String name =
+        args[0].length > "host:".length() ? "" : new String(args[0], StandardCharsets.ISO_8859_1);
+    if (name.equalsIgnoreCase("post") || name.equalsIgnoreCase("host:")) {
+      rejections.warn(
+          "it sent an HTTP request, which may be a cross-protocol attack through a browser");
+      session.connection.abort();
+    } else {
+      reject(session, null, index.unknown(args));
+    }
+  }
+
+  private void reject(Session session, CommandIndex.@Nullable Entry entry, String error) {
+    String text = error;
+    if (entry != null) {
+      entry.counters().rejected().add(1);
+      if (entry.command().name().equals("exec")) {
+        session.endTransaction();
+        text = "EXECABORT Transaction discarded because of: " + error.replaceFirst("^ERR ", "");
+      }
+    }
+    if (session.queue != null) {
+      session.queue.abort();
+    }
+    server.statistics.countError(text);
+    session.reply(new Reply.Failure(text));
+  }
+}

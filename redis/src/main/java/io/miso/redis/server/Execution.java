@@ -1,0 +1,247 @@
+package io.miso.redis.server;
+
+import io.miso.node.engine.DatabaseTransaction;
+import io.miso.node.engine.NotReadyException;
+import io.miso.node.engine.TransactionRefusedException;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.redis.command.Command;
+import io.miso.redis.context.CommandListener;
+import io.miso.redis.resp.RedisException;
+import io.miso.redis.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A client's command from its first run to its reply. In between, it can wait for data, for a key to change, or for deferred work. */
+final class Execution {
+  private static final Logger LOG = LoggerFactory.getLogger(Execution.class);
+
+  private static final Reply INTERNAL_ERROR =
+      new Reply.Failure("ERR internal error; see the node's log");
+
+  private final Server server;
+  private final Session session;
+  private final CommandIndex.Entry entry;
+  private byte[][] args;
+
+  /** Not null between two runs only if the command waits for data. */
+  private @Nullable DatabaseTransaction transaction;
+
+  private Run.@Nullable Block block;
+  private @Nullable Future<?> timer;
+
+  /** The reply of a timeout that came while the command waited for data. */
+  private @Nullable Reply interruption;
+
+  private boolean isDeferred;
+  private boolean hasWaited;
+  private boolean isOver;
+
+  Execution(Server server, Session session, CommandIndex.Entry entry, byte[][] args) {
+    this.server = server;
+    this.session = session;
+    this.entry = entry;
+    this.args = args;
+  }
+
+  Command command() {
+    return entry.command();
+  }
+
+  long bytes() {
+    return CommandQueue.bytesOf(args);
+  }
+
+  boolean isBlocked() {
+    return block != null || isDeferred;
+  }
+
+  /** Returns true if the command is blocked and only a change to one of its keys can make it run. */
+  boolean waitsForKeys() {
+    return block != null && transaction == null && !isOver && !session.connection.isClosing();
+  }
+
+  /** Makes one attempt to execute the command. */
+  void run() {
+    DatabaseTransaction current =
+        transaction == null ? server.databases().transaction() : transaction;
+    transaction = null;
+    CommandListener listener = server.context.commandListener();
+    long start = listener == null ? 0 : server.clock.steadyMicros();
+    Run run = new Run(server, session, current, block != null);
+    Reply reply;
+    try {
+      reply = commit(run);
+    } catch (NotReadyException e) {
+      transaction = current;
+      suspend();
+      current.retryWhenReady(this::retry);
+      return;
+    } catch (TransactionRefusedException e) {
+      finish(refusal(e.refused()));
+      return;
+    } catch (RuntimeException | StackOverflowError e) {
+      LOG.error("the Redis command {} failed", command().name(), e);
+      finish(INTERNAL_ERROR);
+      return;
+    } finally {
+      if (transaction == null) {
+        current.close();
+      }
+    }
+    if (listener != null) {
+      long micros = server.clock.steadyMicros() - start;
+      entry.counters().micros().add(micros);
+      listener.executed(session, command(), args, micros);
+    }
+    conclude(run, reply);
+  }
+
+  private Reply commit(Run run) {
+    run.transaction.begin();
+    Invocation call =
+        new Invocation(run, command(), args, session.protocol(), session.selected, false);
+    Reply reply = call.execute();
+    session.selected = call.selected();
+    session.postponePushes();
+    run.commit();
+    return reply;
+  }
+
+  private void conclude(Run run, Reply reply) {
+    if (run.block != null) {
+      block(run.block);
+    } else if (run.deferred != null) {
+      defer(run.deferred);
+    } else {
+      finish(reply);
+    }
+  }
+
+  private void retry() {
+    if (!isOver) {
+      run();
+      server.blocking.serveReadyKeys();
+    }
+  }
+
+  /** Runs the command on the node's new engine, because the old one no longer ends its waits. */
+  void restart() {
+    if (transaction != null) {
+      transaction = null;
+      run();
+    } else if (waitsForKeys()) {
+      run();
+    }
+  }
+
+  private void block(Run.Block request) {
+    suspend();
+    if (interruption != null) {
+      finish(interruption);
+    } else if (block == null && !isOver) {
+      block = request;
+      args = request.retryArgs();
+      server.statistics.blockedClients.add(1);
+      server.blocking.add(this, request.keys());
+      if (request.timeoutMs() > 0) {
+        timer = server.context.schedule(request.timeoutMs(), () -> unblock(null));
+      }
+    }
+  }
+
+  /**
+   * Ends the wait for keys. Returns false if the command does not wait for any.
+   *
+   * @param error null for the reply of a timeout
+   */
+  boolean unblock(@Nullable Reply error) {
+    if (block == null || isOver) {
+      return false;
+    }
+    interruption = error == null ? block.onTimeout() : error;
+    if (transaction == null) {
+      finish(interruption);
+    }
+    return true;
+  }
+
+  private void defer(Supplier<CompletionStage<Reply>> work) {
+    suspend();
+    isDeferred = true;
+    server.statistics.blockedClients.add(1);
+    CompletableFuture.completedStage(work)
+        .thenCompose(Supplier::get)
+        .exceptionally(this::failure)
+        .thenAccept(reply -> server.context.execute(() -> finish(reply)));
+  }
+
+  private Reply failure(Throwable failure) {
+    if (failure.getCause() instanceof RedisException error) {
+      return error.reply();
+    }
+    LOG.error("the Redis command {} failed", command().name(), failure);
+    return INTERNAL_ERROR;
+  }
+
+  private void suspend() {
+    hasWaited = true;
+    session.running = this;
+    session.sendPostponedPushes();
+  }
+
+  private void finish(Reply reply) {
+    if (isOver) {
+      return;
+    }
+    cancel();
+    server.statistics.commands.add(1);
+    entry.counters().calls().add(1);
+    if (reply instanceof Reply.Failure failure) {
+      entry.counters().failed().add(1);
+      server.statistics.countError(failure.text());
+    }
+    if (session.queue != null && command().name().equals("exec")) {
+      session.endTransaction();
+    }
+    session.reply(reply);
+    if (hasWaited) {
+      session.connection.resume();
+    }
+  }
+
+  /** Ends the command without a reply. */
+  void cancel() {
+    isOver = true;
+    session.running = null;
+    if (transaction != null) {
+      transaction.close();
+    }
+    if (timer != null) {
+      timer.cancel(false);
+    }
+    if (block != null) {
+      server.blocking.remove(this, block.keys());
+    }
+    if (isBlocked()) {
+      server.statistics.blockedClients.add(-1);
+    }
+  }
+
+  private Reply refusal(Refused refused) {
+    String code = switch (refused.reason()) {
+      case BUSY, LATE, UNAVAILABLE -> "TRYAGAIN ";
+      case LIMIT -> server.context.node().isFull() ? "OOM " : "ERR ";
+      case NOT_ALLOWED -> "NOPERM ";
+      case WRONG_TYPE -> "WRONGTYPE ";
+      case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL -> "ERR ";
+    };
+    byte[] message = refused.message().getBytes(StandardCharsets.UTF_8);
+    return new Reply.Failure(code + new String(message, StandardCharsets.ISO_8859_1));
+  }
+}

@@ -1,0 +1,200 @@
+package io.miso.redis.server;
+
+import io.miso.node.operation.ObjectKey;
+import io.miso.redis.command.Call;
+import io.miso.redis.command.Client;
+import io.miso.redis.command.Command;
+import io.miso.redis.command.EventClass;
+import io.miso.redis.command.Flag;
+import io.miso.redis.command.KeySpec;
+import io.miso.redis.keyspace.Database;
+import io.miso.redis.keyspace.Key;
+import io.miso.redis.resp.RedisException;
+import io.miso.redis.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One command within a {@link Run}: the client's own, or one inside {@code EXEC} or a script. */
+final class Invocation implements Call {
+
+  /** Stands for the reply of a command that blocks or is deferred. */
+  private static final Reply LATER = new Reply.Several(List.of());
+
+  private final Run run;
+  private final Command command;
+  private final byte[][] args;
+  private final int protocol;
+  private final boolean isNested;
+  private int selected;
+
+  Invocation(
+      Run run, Command command, byte[][] args, int protocol, int selected, boolean isNested) {
+    this.run = run;
+    this.command = command;
+    this.args = args;
+    this.protocol = protocol;
+    this.selected = selected;
+    this.isNested = isNested;
+  }
+
+  /** Returns the invocation behind a call, for the commands of this package. */
+  static Invocation of(Call call) {
+    return (Invocation) call;
+  }
+
+  Session session() {
+    return run.session;
+  }
+
+  Server server() {
+    return run.server;
+  }
+
+  int selected() {
+    return selected;
+  }
+
+  void select(int index) {
+    selected = index;
+  }
+
+  /** Runs the handler. The engine's exceptions pass through. */
+  Reply execute() {
+    run.expect(command);
+    KeySpec keys = command.keys();
+    if (args.length > 2 && (keys.first() != keys.last() || keys.movable() != null)) {
+      prepare(keys.positions(args));
+    }
+    try {
+      return command.handler().run(this);
+    } catch (RedisException e) {
+      return e.reply();
+    }
+  }
+
+  private void prepare(List<Integer> positions) {
+    if (positions.size() > 1 && !command.has(Flag.PUBSUB)) {
+      List<Key> keys = new ArrayList<>(positions.size());
+      positions.forEach(position -> keys.add(key(position)));
+      db().prepare(keys);
+    }
+  }
+
+  /** Executes a command inside this one. A change of the selected database carries over to this invocation. */
+  Reply executeNested(CommandIndex.Entry entry, byte[][] nestedArgs, int nestedProtocol) {
+    Invocation nested =
+        new Invocation(run, entry.command(), nestedArgs, nestedProtocol, selected, true);
+    Reply reply = nested.execute();
+    selected = nested.selected;
+    run.expect(command);
+    run.countAfterCommit(entry, reply);
+    return reply;
+  }
+
+  @Override
+  public Command command() {
+    return command;
+  }
+
+  @Override
+  public byte[][] args() {
+    return args;
+  }
+
+  @Override
+  public Client client() {
+    return run.session;
+  }
+
+  @Override
+  public int protocol() {
+    return protocol;
+  }
+
+  @Override
+  public Database db() {
+    return run.database(selected);
+  }
+
+  @Override
+  public Database db(int index) {
+    return run.database(index);
+  }
+
+  @Override
+  public void notify(Database db, EventClass type, String event, Key key) {
+    run.raise(db.object(), type, event, key);
+  }
+
+  @Override
+  public void afterCommit(Runnable action) {
+    run.afterCommit(action);
+  }
+
+  @Override
+  public boolean isNested() {
+    return isNested;
+  }
+
+  @Override
+  public Reply block(List<Key> keys, long timeoutMs, Reply onTimeout, byte[][] retryArgs) {
+    if (isNested) {
+      return onTimeout;
+    }
+    ObjectKey database = db().object();
+    run.block = new Run.Block(
+        keys.stream().distinct().map(key -> new DatabaseKey(database, key)).toList(),
+        timeoutMs,
+        onTimeout,
+        retryArgs);
+    return LATER;
+  }
+
+  @Override
+  public boolean isUnblocking() {
+    return run.isUnblocking;
+  }
+
+  @Override
+  public Reply defer(Supplier<CompletionStage<Reply>> work) {
+    if (isNested) {
+      throw new IllegalStateException("a nested command cannot be deferred");
+    }
+    run.deferred = work;
+    return LATER;
+  }
+
+  @Override
+  public Invoker invoker(boolean readOnly) {
+    Invocation script = new Invocation(run, command, args, protocol, selected, true);
+    return (nestedArgs, nestedProtocol) -> {
+      CommandIndex.Entry entry =
+          nestedArgs.length == 0 ? null : run.server.dispatcher.index().find(nestedArgs);
+      if (entry == null) {
+        return new Reply.Failure("ERR Unknown command called from script");
+      }
+      String error = checkForScript(entry.command(), nestedArgs.length, readOnly);
+      if (error == null) {
+        return script.executeNested(entry, nestedArgs, nestedProtocol);
+      }
+      entry.counters().rejected().add(1);
+      return new Reply.Failure(error);
+    };
+  }
+
+  private @Nullable String checkForScript(Command called, int arguments, boolean readOnly) {
+    if (!called.accepts(arguments)) {
+      return "ERR Wrong number of args calling command from script";
+    }
+    if (called.has(Flag.NOSCRIPT)) {
+      return "ERR This Valkey command is not allowed from script";
+    }
+    if (readOnly && (called.has(Flag.WRITE) || called.has(Flag.MAY_REPLICATE))) {
+      return "ERR Write commands are not allowed from read-only scripts.";
+    }
+    return Dispatcher.checkPermission(run.session, called);
+  }
+}

@@ -1,0 +1,155 @@
+package io.miso.redis.server;
+
+import io.miso.node.engine.DatabaseTransaction;
+import io.miso.node.operation.ObjectKey;
+import io.miso.redis.command.Command;
+import io.miso.redis.command.EventClass;
+import io.miso.redis.command.Flag;
+import io.miso.redis.context.KeyspaceListener;
+import io.miso.redis.context.Statistics;
+import io.miso.redis.keyspace.Database;
+import io.miso.redis.keyspace.Key;
+import io.miso.redis.resp.Reply;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt to execute a command in a transaction. It collects the effects, which happen only if the transaction commits. */
+final class Run implements Database.Observer {
+
+  private record Event(ObjectKey database, EventClass type, String name, Key key) {}
+
+  /** The request of a handler to block. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Block(List<DatabaseKey> keys, long timeoutMs, Reply onTimeout, byte[][] retryArgs) {}
+
+  private static final class Tally {
+    private int calls;
+    private int failed;
+  }
+
+  final Server server;
+  final Session session;
+  final DatabaseTransaction transaction;
+  final boolean isUnblocking;
+
+  @Nullable
+  Block block;
+
+  @Nullable
+  Supplier<CompletionStage<Reply>> deferred;
+
+  private @Nullable Database lastDatabase;
+  private @Nullable List<Runnable> actions;
+  private @Nullable List<Event> events;
+  private @Nullable List<DatabaseKey> changedKeys;
+  private @Nullable IdentityHashMap<Statistics.OfCommand, Tally> nestedCalls;
+  private @Nullable Key lastRead;
+  private boolean countsReads;
+  private int hits;
+  private int misses;
+  private int changes;
+  private int writtenDatabases;
+
+  Run(Server server, Session session, DatabaseTransaction transaction, boolean isUnblocking) {
+    this.server = server;
+    this.session = session;
+    this.transaction = transaction;
+    this.isUnblocking = isUnblocking;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a login has one instance per database
+  Database database(int index) {
+    ObjectKey object = session.login().databases().get(index);
+    if (lastDatabase == null || lastDatabase.object() != object) {
+      lastDatabase = new Database(transaction, object, server.names, this);
+    }
+    return lastDatabase;
+  }
+
+  /** Prepares the transaction for the next command. */
+  void expect(Command command) {
+    transaction.expect(command.has(Flag.WRITE), command.has(Flag.BLIND));
+    countsReads = command.has(Flag.READONLY);
+    lastRead = null;
+  }
+
+  @Override
+  public void read(ObjectKey database, Key key, boolean exists) {
+    if (countsReads && !key.equals(lastRead)) {
+      lastRead = key;
+      if (exists) {
+        hits++;
+      } else {
+        misses++;
+        raise(database, EventClass.KEY_MISS, "keymiss", key);
+      }
+    }
+  }
+
+  @Override
+  public void changed(ObjectKey database, Key key, boolean isNew) {
+    changes++;
+    writtenDatabases |= 1 << database.databaseIndex();
+    if (isNew) {
+      raise(database, EventClass.NEW_KEY, "new", key);
+    }
+    if (server.observesKeys()) {
+      changedKeys = added(changedKeys, new DatabaseKey(database, key));
+    }
+  }
+
+  void raise(ObjectKey database, EventClass type, String name, Key key) {
+    KeyspaceListener listener = server.context.keyspaceListener();
+    if (listener != null && listener.wants(type)) {
+      events = added(events, new Event(database, type, name, key));
+    }
+  }
+
+  void afterCommit(Runnable action) {
+    actions = added(actions, action);
+  }
+
+  /** Counts a nested command. A script can call millions, so the counts are summed up by command. */
+  void countAfterCommit(CommandIndex.Entry entry, Reply reply) {
+    nestedCalls = nestedCalls == null ? new IdentityHashMap<>() : nestedCalls;
+    Tally tally = nestedCalls.computeIfAbsent(entry.counters(), absent -> new Tally());
+    tally.calls++;
+    tally.failed += reply instanceof Reply.Failure ? 1 : 0;
+  }
+
+  /** Commits the transaction, and applies the effects. */
+  void commit() {
+    transaction.commit();
+    server.statistics.hits.add(hits);
+    server.statistics.misses.add(misses);
+    server.statistics.changes.add(changes);
+    session.addWrittenDatabases(writtenDatabases);
+    if (nestedCalls != null) {
+      nestedCalls.forEach((counters, tally) -> {
+        server.statistics.commands.add(tally.calls);
+        counters.calls().add(tally.calls);
+        counters.failed().add(tally.failed);
+      });
+    }
+    if (changedKeys != null) {
+      changedKeys.forEach(server::changed);
+    }
+    KeyspaceListener listener = server.context.keyspaceListener();
+    if (events != null && listener != null) {
+      events.forEach(event -> listener.event(event.database, event.type, event.name, event.key));
+    }
+    for (int i = 0; actions != null && i < actions.size(); i++) {
+      actions.get(i).run();
+    }
+  }
+
+  private static <T> List<T> added(@Nullable List<T> list, T element) {
+    List<T> target = list == null ? new ArrayList<>() : list;
+    target.add(element);
+    return target;
+  }
+}

@@ -1,0 +1,176 @@
+package io.miso.redis.server;
+
+import io.miso.node.MisoNode;
+import io.miso.node.engine.DatabaseListener;
+import io.miso.node.engine.Databases;
+import io.miso.node.engine.replica.Published;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.settings.Names;
+import io.miso.node.socket.SocketLoop;
+import io.miso.redis.context.ServerContext;
+import io.miso.redis.context.Statistics;
+import io.miso.redis.keyspace.Key;
+import io.miso.redis.net.Connection;
+import io.miso.redis.net.Connections;
+import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/** The Redis server of one node. It is single-threaded: all methods run on the databases' event loop. */
+public final class Server {
+
+  private static final long TICK_MS = 1000;
+
+  final ServerContext context;
+  final Statistics statistics;
+  final NodeClock clock = NodeClock.system();
+  final Names names;
+  final Logins logins;
+  final WatchedKeys watches;
+  final Blocking blocking;
+  final Dispatcher dispatcher;
+  private final MisoNode node;
+  private final Map<Long, Session> sessions = new LinkedHashMap<>();
+  private final Connections connections;
+  private Databases databases;
+  private long maxBulkBytes = Long.MAX_VALUE;
+  private long lastId;
+  private long seconds;
+  private boolean isStopped;
+
+  /** Starts to serve a bound socket. */
+  public Server(MisoNode node, SocketLoop loop, ServerSocketChannel socket) throws IOException {
+    this.node = node;
+    this.context = AllCommands.register();
+    this.statistics = context.statistics();
+    this.names = node.names();
+    this.logins = new Logins(node.guard(), names, node.settings());
+    this.watches = new WatchedKeys(statistics);
+    this.blocking = new Blocking(statistics);
+    this.dispatcher = new Dispatcher(this);
+    this.databases = node.databases();
+    context.config().observe("proto-max-bulk-len", value -> maxBulkBytes = Long.parseLong(value));
+    context.start(node, loop, socket.socket().getLocalPort());
+    this.connections = new Connections(context, loop, socket, this::open);
+    databases.listen(this::changedElsewhere);
+    tick();
+  }
+
+  public ServerContext context() {
+    return context;
+  }
+
+  /** Stops listening, and finishes the commands that have arrived. The stage completes when all connections are closed. */
+  public CompletionStage<Void> drain() {
+    return connections.drain();
+  }
+
+  /** Closes all connections at once. No command runs afterwards. */
+  public void stop() {
+    if (!isStopped) {
+      isStopped = true;
+      connections.abort();
+      databases.listen(null);
+      context.stop();
+    }
+  }
+
+  private Session open(Connection connection) {
+    Session session = new Session(++lastId, this, connection);
+    sessions.put(session.id(), session);
+    return session;
+  }
+
+  void closed(Session session) {
+    sessions.remove(session.id());
+  }
+
+  /** Returns the clients that a client may see: those of its function. */
+  List<Session> sessionsVisibleTo(Session viewer) {
+    return sessions.values().stream()
+        .filter(each -> each.function().equals(viewer.function()))
+        .toList();
+  }
+
+  /** Returns the approximate uptime, which costs no reading of the clock. */
+  long seconds() {
+    return seconds;
+  }
+
+  long maxBulkBytes() {
+    return maxBulkBytes;
+  }
+
+  private void tick() {
+    if (isStopped) {
+      return;
+    }
+    var unused = context.schedule(TICK_MS, this::tick);
+    seconds++;
+    followRejoin();
+    connections.resumeAccepting();
+    if (logins.hasTokens()) {
+      sessions.values().stream()
+          .filter(each -> logins.hasEnded(each.login()))
+          .toList()
+          .forEach(each -> each.connection.abort());
+    }
+  }
+
+  Databases databases() {
+    followRejoin();
+    return databases;
+  }
+
+  /** After a rejoin, the node has a new engine, in which any key may differ. */
+  @SuppressWarnings("ReferenceEquality") // each engine has one instance
+  private void followRejoin() {
+    Databases current = node.databases();
+    if (current != databases) {
+      databases.listen(null);
+      databases = current;
+      current.listen(this::changedElsewhere);
+      watches.allChanged();
+      List<Execution> waiting = sessions.values().stream()
+          .map(each -> each.running)
+          .filter(Objects::nonNull)
+          .toList();
+      context.execute(() -> {
+        context.rejoined();
+        waiting.forEach(Execution::restart);
+        blocking.serveReadyKeys();
+      });
+    }
+  }
+
+  /** Returns true if any client watches a key or is blocked on one. */
+  boolean observesKeys() {
+    return !watches.isEmpty() || !blocking.isEmpty();
+  }
+
+  /** Reports a committed change of a command. The command's caller serves the blocked clients. */
+  void changed(DatabaseKey key) {
+    watches.changed(key);
+    blocking.signal(key);
+  }
+
+  private void changedElsewhere(
+      CrdtKey crdt, Published before, Published after, DatabaseListener.Cause cause) {
+    if (cause == DatabaseListener.Cause.EXPIRY) {
+      statistics.expiredKeys.add(1);
+    }
+    if (observesKeys()) {
+      DatabaseKey key = new DatabaseKey(crdt.object(), new Key(crdt.name()));
+      watches.changed(key);
+      if (blocking.signal(key)) {
+        context.execute(blocking::serveReadyKeys);
+      }
+    }
+    context.databaseListeners().forEach(listener -> listener.changed(crdt, before, after, cause));
+  }
+}

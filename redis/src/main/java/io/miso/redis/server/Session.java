@@ -1,0 +1,248 @@
+package io.miso.redis.server;
+
+import io.miso.redis.command.Client;
+import io.miso.redis.net.Connection;
+import io.miso.redis.net.RequestHandler;
+import io.miso.redis.resp.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The state of one client. All methods run on the event loop. */
+final class Session implements Client, RequestHandler {
+
+  /** The modes of {@code CLIENT REPLY}. */
+  enum ReplyMode {
+    ON,
+    OFF,
+    /** The running command is {@code CLIENT REPLY SKIP}. */
+    SKIP_NEXT,
+    SKIP
+  }
+
+  private static final Reply TOO_LARGE = new Reply.Failure(
+      "ERR the reply does not fit into the client's output buffer (setting miso.redis.client-buffer)");
+
+  final Connection connection;
+  final ClientDetails details;
+  private final long id;
+  private final Server server;
+  private final List<Runnable> resetActions = new ArrayList<>(0);
+  private final List<Reply> postponedPushes = new ArrayList<>(0);
+  private Login login;
+  private int protocol = 2;
+  private int writtenDatabases;
+  private boolean postponesPushes;
+  private boolean closesAfterReply;
+  int selected;
+  ReplyMode replyMode = ReplyMode.ON;
+
+  /** The command that has no reply yet. */
+  @Nullable
+  Execution running;
+
+  /** The commands since {@code MULTI}; null outside a transaction. */
+  @Nullable
+  CommandQueue queue;
+
+  Session(long id, Server server, Connection connection) {
+    this.id = id;
+    this.server = server;
+    this.connection = connection;
+    this.details = new ClientDetails(server.seconds());
+    this.login = server.logins.anonymous();
+  }
+
+  @Override
+  public long id() {
+    return id;
+  }
+
+  @Override
+  public String function() {
+    return login.function();
+  }
+
+  @Override
+  public int protocol() {
+    return protocol;
+  }
+
+  void setProtocol(int version) {
+    protocol = version;
+  }
+
+  @Override
+  public String name() {
+    return details.name;
+  }
+
+  @Override
+  public String address() {
+    return connection.remoteAddress();
+  }
+
+  @Override
+  public boolean isOperator() {
+    return server.logins.isOperator(login);
+  }
+
+  Login login() {
+    return login;
+  }
+
+  /** Changes the client's identity. Watches and subscriptions end if the function changes. */
+  void logIn(Login next) {
+    if (!next.function().equals(login.function())) {
+      release();
+    }
+    login = next;
+  }
+
+  @Override
+  public void push(Reply message) {
+    if (postponesPushes) {
+      postponedPushes.add(message);
+    } else if (!connection.send(message, protocol)) {
+      // The caller may be iterating over subscriptions that closing would change.
+      connection.closeAfterReplies();
+      server.context.execute(connection::evict);
+    }
+  }
+
+  /** Makes messages wait for the next {@link #reply}. */
+  void postponePushes() {
+    postponesPushes = true;
+  }
+
+  /** Sends the reply that ends a command. */
+  void reply(Reply reply) {
+    if (replyMode == ReplyMode.ON || isPush(reply)) {
+      if (!connection.send(reply, protocol) && !connection.send(TOO_LARGE, protocol)) {
+        connection.evict();
+      }
+    }
+    if (replyMode == ReplyMode.SKIP_NEXT) {
+      replyMode = ReplyMode.SKIP;
+    } else if (replyMode == ReplyMode.SKIP) {
+      replyMode = ReplyMode.ON;
+    }
+    sendPostponedPushes();
+    if (closesAfterReply) {
+      connection.closeAfterReplies();
+    }
+  }
+
+  /** Closes the connection after the reply of the running command. */
+  void closeAfterReply() {
+    closesAfterReply = true;
+  }
+
+  private static boolean isPush(Reply reply) {
+    return reply instanceof Reply.Push || reply instanceof Reply.Several;
+  }
+
+  void sendPostponedPushes() {
+    postponesPushes = false;
+    if (!postponedPushes.isEmpty()) {
+      postponedPushes.forEach(this::push);
+      postponedPushes.clear();
+    }
+  }
+
+  @Override
+  public void setSubscriptions(int channels, int patterns, int shardChannels) {
+    details.channels = channels;
+    details.patterns = patterns;
+    details.shardChannels = shardChannels;
+  }
+
+  boolean isInSubscribedMode() {
+    return protocol == 2 && details.isSubscriber();
+  }
+
+  @Override
+  public void onReset(Runnable action) {
+    resetActions.add(action);
+  }
+
+  @Override
+  public int writtenDatabases() {
+    return writtenDatabases;
+  }
+
+  @Override
+  public void clearWrittenDatabases(int bits) {
+    writtenDatabases &= ~bits;
+  }
+
+  void addWrittenDatabases(int bits) {
+    writtenDatabases |= bits;
+  }
+
+  /** Leaves {@code MULTI}, and forgets the watched keys. */
+  void endTransaction() {
+    queue = null;
+    server.watches.unwatch(this);
+  }
+
+  /** Returns to the state of a new connection. */
+  void reset() {
+    release();
+    login = server.logins.anonymous();
+    protocol = 2;
+    selected = 0;
+    replyMode = ReplyMode.ON;
+    details.reset();
+  }
+
+  private void release() {
+    endTransaction();
+    List<Runnable> actions = List.copyOf(resetActions);
+    resetActions.clear();
+    actions.forEach(Runnable::run);
+    setSubscriptions(0, 0, 0);
+    writtenDatabases = 0;
+  }
+
+  @Override
+  public boolean isAuthenticated() {
+    return login.mayRead();
+  }
+
+  @Override
+  public long maxBulkBytes() {
+    return server.maxBulkBytes();
+  }
+
+  @Override
+  public boolean isReady() {
+    return running == null;
+  }
+
+  @Override
+  public boolean isBlocked() {
+    return running != null && running.isBlocked();
+  }
+
+  @Override
+  public void handle(byte[][] request) {
+    server.dispatcher.dispatch(this, request);
+  }
+
+  @Override
+  public long bufferedBytes() {
+    return details.watchedBytes
+        + (queue == null ? 0 : queue.bytes())
+        + (running == null ? 0 : running.bytes());
+  }
+
+  @Override
+  public void closed() {
+    if (running != null) {
+      running.cancel();
+    }
+    release();
+    server.closed(this);
+  }
+}

@@ -1,0 +1,98 @@
+package io.miso.redis;
+
+import com.typesafe.config.ConfigFactory;
+import io.miso.node.MisoNode;
+import io.miso.node.settings.NodeSettings;
+import io.miso.redis.resp.Reply;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** A node with a Redis port in the test's JVM. */
+public final class TestNode implements AutoCloseable {
+
+  private static final AtomicInteger FUNCTIONS = new AtomicInteger();
+  private static @Nullable TestNode shared;
+
+  private final MisoNode node;
+  private final RedisPort port;
+
+  private TestNode(MisoNode node) {
+    this.node = node;
+    this.port = RedisPort.start(node);
+  }
+
+  /** Returns the node that all test classes share. Tests must not close it. */
+  public static synchronized TestNode shared() {
+    if (shared == null) {
+      shared = start(Map.of());
+    }
+    return shared;
+  }
+
+  /** Starts a node without storage or peers, unless the settings say otherwise. The keys are paths such as {@code miso.redis.max-clients}. */
+  public static TestNode start(Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(Map.of(
+        "miso.grpc.port",
+        0,
+        "miso.redis.port",
+        0,
+        "miso.discovery.methods",
+        List.of("config"),
+        "miso.replication.interval",
+        "10 ms"));
+    all.putAll(settings);
+    MisoNode node = MisoNode.start(
+        NodeSettings.from(ConfigFactory.parseMap(all).withFallback(ConfigFactory.load())));
+    node.firstRound().toCompletableFuture().join();
+    return new TestNode(node);
+  }
+
+  /** Returns the settings for a data directory, in mode {@code async} or {@code sync}. */
+  public static Map<String, Object> storage(Path directory, String mode) {
+    return Map.of("miso.storage.directory", directory.toString(), "miso.storage.mode", mode);
+  }
+
+  /** Starts a node that has this node as its seed. */
+  public TestNode startPeer(Map<String, ?> settings) {
+    Map<String, Object> all = new HashMap<>(settings);
+    all.put("miso.discovery.seeds", List.of("127.0.0.1:" + node.peerPort()));
+    return start(all);
+  }
+
+  /** Connects as the default function. */
+  public TestClient connect() {
+    return new TestClient(port.address().port());
+  }
+
+  /** Connects as a function. */
+  public TestClient connect(String function) {
+    TestClient client = connect();
+    client.send("AUTH", function, "unused");
+    if (!client.read().equals(Reply.OK)) {
+      throw new IllegalStateException("cannot authenticate as " + function);
+    }
+    return client;
+  }
+
+  /** Returns the name of a function that no other test uses, so its databases are empty. */
+  public static String newFunction() {
+    return "test-" + FUNCTIONS.incrementAndGet();
+  }
+
+  public MisoNode node() {
+    return node;
+  }
+
+  public RedisPort port() {
+    return port;
+  }
+
+  @Override
+  public void close() {
+    node.close();
+  }
+}
