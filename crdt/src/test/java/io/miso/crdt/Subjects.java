@@ -31,7 +31,8 @@ final class Subjects {
         new CellSubjects.Register(),
         new CellSubjects.Hash(),
         new CellSubjects.Sorted(),
-        new CellSubjects.Listed());
+        new CellSubjects.Listed(),
+        new SketchSubject());
   }
 
   static Set<Integer> numbers(List<Value> values) {

@@ -10,14 +10,13 @@ import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.DoubleBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** One execution of a union, intersection or difference of sorted sets. */
+/** One execution of a union, intersection or difference of sorted sets. Its maps are trees, because clients can choose members whose hash codes collide. */
 final class SetAlgebra {
 
   /** The operations on sets. */
@@ -136,7 +135,7 @@ final class SetAlgebra {
 
   private List<Scored> union() {
     spend(operands.stream().mapToLong(Operand::size).sum());
-    Map<Value, Double> scores = new HashMap<>();
+    Map<Value, Double> scores = new TreeMap<>();
     for (Operand operand : operands) {
       for (Scored each : operand.members().get()) {
         scores.merge(
@@ -177,7 +176,7 @@ final class SetAlgebra {
   }
 
   private List<Scored> difference() {
-    Map<Value, Scored> rest = new LinkedHashMap<>();
+    Map<Value, Scored> rest = new TreeMap<>();
     operands.get(0).members().get().forEach(each -> rest.put(each.member(), each));
     for (Operand other : operands.subList(1, operands.size())) {
       spend(Math.min(other.size(), rest.size()));
