@@ -2,6 +2,8 @@ package io.miso.redis.server;
 
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.context.ServerContext;
+import io.miso.redis.geo.GeoCommands;
+import io.miso.redis.hll.HyperLogLogCommands;
 import io.miso.redis.list.ListCommands;
 import io.miso.redis.zset.SortedSetCommands;
 
@@ -23,7 +25,9 @@ public final class AllCommands {
 
     // Sorted sets, geo, lists and HyperLogLog
     SortedSetCommands.register(table);
+    GeoCommands.register(table);
     ListCommands.register(table);
+    HyperLogLogCommands.register(table);
 
     // Streams
 
