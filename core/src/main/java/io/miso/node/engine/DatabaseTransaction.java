@@ -76,6 +76,11 @@ public final class DatabaseTransaction {
     return shard.scope.rules().nextStamp();
   }
 
+  /** Returns true if this node knows of a peer that has an object's function, connected or not. */
+  public boolean hasPeers(ObjectKey key) {
+    return !shard.scope.replication().holders(key.function()).holding().isEmpty();
+  }
+
   /** Makes sure that names can be used. Unlike separate reads, this waits for all of them at the same time. */
   public void prepare(ObjectKey key, Collection<String> names) {
     ObjectCore object = open(key).object;

@@ -43,7 +43,7 @@ public interface Call {
   boolean isNested();
 
   /**
-   * Blocks the client. The handler must return the result, and must not have written. The command runs again after each change to one of the keys,
+   * Blocks the client. The handler must return the result, and must not have written if it {@link #isUnblocking}. The command runs again after each change to one of the keys,
    * until it no longer blocks; its deadline stays that of the first run. If the call {@link #isNested}, this returns {@code onTimeout}.
    *
    * @param timeoutMs 0 for no timeout

@@ -64,6 +64,11 @@ public final class Database {
     return transaction.nextStamp();
   }
 
+  /** Returns true if this node knows of a peer that has the function, connected or not. */
+  public boolean hasPeers() {
+    return transaction.hasPeers(object);
+  }
+
   /** Cancels a command's flag {@code BLIND}, for options that make the write depend on the earlier value. Call this before any other access. */
   public void requireFetch() {
     transaction.expect(true, false);

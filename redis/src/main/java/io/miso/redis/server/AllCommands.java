@@ -5,6 +5,7 @@ import io.miso.redis.context.ServerContext;
 import io.miso.redis.geo.GeoCommands;
 import io.miso.redis.hll.HyperLogLogCommands;
 import io.miso.redis.list.ListCommands;
+import io.miso.redis.stream.StreamCommands;
 import io.miso.redis.zset.SortedSetCommands;
 
 /** Registers every family of commands. */
@@ -30,6 +31,7 @@ public final class AllCommands {
     HyperLogLogCommands.register(table);
 
     // Streams
+    StreamCommands.register(table);
 
     // Scripts and functions
 

@@ -1,0 +1,99 @@
+package io.miso.redis.stream;
+
+import io.miso.crdt.AppendLog;
+import io.miso.crdt.LogId;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
+import io.miso.redis.command.Call;
+import io.miso.redis.command.EventClass;
+import io.miso.redis.keyspace.Key;
+import io.miso.redis.resp.RedisException;
+import io.miso.redis.resp.Reply;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@code XADD}. */
+final class Append {
+  private static final String ANY_SEQUENCE = "-*";
+
+  private final Call call;
+  private final Trimming trimming;
+  private boolean mayCreate = true;
+
+  /** Null for an id from the clock. */
+  private @Nullable LogId requested;
+
+  private boolean hasSequence;
+
+  private Append(Call call) {
+    this.call = call;
+    this.trimming = new Trimming(call);
+  }
+
+  static Reply run(Call call) {
+    Append append = new Append(call);
+    return append.add(append.parse());
+  }
+
+  /** Returns the position of the first field. */
+  private int parse() {
+    int index = 2;
+    while (index < call.size()) {
+      int next = trimming.parse(index);
+      if (next == index && call.option(index).equals("nomkstream")) {
+        mayCreate = false;
+        next++;
+      } else if (next == index) {
+        parseId(call.text(index));
+        break;
+      }
+      index = next;
+    }
+    trimming.validate(false);
+    int strings = call.size() - index - 1;
+    if (strings < 2 || strings % 2 != 0) {
+      throw RedisException.arity("xadd");
+    }
+    if (hasSequence && LogId.MIN.equals(requested)) {
+      throw new RedisException("ERR The ID specified in XADD must be greater than 0-0");
+    }
+    return index + 1;
+  }
+
+  private void parseId(String text) {
+    if (!text.equals("*")) {
+      hasSequence = !text.endsWith(ANY_SEQUENCE);
+      requested = StreamIds.exact(hasSequence ? text : text.replace(ANY_SEQUENCE, "-0"));
+    }
+  }
+
+  private Reply add(int firstField) {
+    Key key = call.key(1);
+    AppendLog before = call.db().get(key, AppendLog.empty());
+    if (!mayCreate && !before.isLive()) {
+      return Reply.NULL;
+    }
+    Value fields = Value.array(
+        IntStream.range(firstField, call.size()).mapToObj(call::value).toList());
+    AppendLog after = call.db()
+        .edit(key, AppendLog.empty(), (log, writer) -> log.append(writer, id(log, writer), fields));
+    call.notify(EventClass.STREAM, "xadd", key);
+    trimming.apply(key, after);
+    return StreamReplies.id(after.lastId());
+  }
+
+  private LogId id(AppendLog log, ReplicaId writer) {
+    long ms = requested == null ? call.db().nowMs() : requested.ms();
+    LogId id = hasSequence ? requested : log.nextId(writer, ms, call.db().hasPeers());
+    LogId last = log.lastId();
+    if (id == null || last.equals(LogId.MAX)) {
+      throw new RedisException(
+          "ERR The stream has exhausted the last possible ID, unable to add more items");
+    }
+    if (!id.isAfter(last) || (requested != null && id.ms() != ms)) {
+      throw new RedisException(
+          "ERR The ID specified in XADD is equal or smaller than the target stream top item");
+    }
+    return id;
+  }
+}
