@@ -81,6 +81,11 @@ public final class DatabaseTransaction {
     return !shard.scope.replication().holders(key.function()).holding().isEmpty();
   }
 
+  /** Returns the maximum size of a value in bytes, for callers that must check it before they allocate. */
+  public long maxValueBytes() {
+    return shard.scope.settings().limits().valueBytes();
+  }
+
   /** Makes sure that names can be used. Unlike separate reads, this waits for all of them at the same time. */
   public void prepare(ObjectKey key, Collection<String> names) {
     ObjectCore object = open(key).object;

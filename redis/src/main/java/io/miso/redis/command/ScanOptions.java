@@ -87,7 +87,7 @@ public record ScanOptions(
 
   private static long cursor(String text) {
     try {
-      return text.startsWith("-") ? Long.parseLong(text) : Long.parseUnsignedLong(text);
+      return Long.parseUnsignedLong(text);
     } catch (NumberFormatException notNumber) {
       throw new RedisException("ERR invalid cursor");
     }

@@ -33,6 +33,9 @@ public final class Database {
   /** The expiry time of a key without a TTL. */
   public static final long NEVER = Deadlines.NEVER;
 
+  /** Redis's own limit. */
+  private static final int MAX_STRING_BYTES = 512 * 1024 * 1024;
+
   private final DatabaseTransaction transaction;
   private final ObjectKey object;
   private final Names names;
@@ -67,6 +70,16 @@ public final class Database {
   /** Returns true if this node knows of a peer that has the function, connected or not. */
   public boolean hasPeers() {
     return transaction.hasPeers(object);
+  }
+
+  /** Returns the maximum size of a string, field value or element in bytes. */
+  public int maxValueBytes() {
+    return (int) Math.min(transaction.maxValueBytes(), MAX_STRING_BYTES);
+  }
+
+  /** Returns the maximum length of a key in bytes. */
+  public int maxKeyBytes() {
+    return names.mostBytes();
   }
 
   /** Cancels a command's flag {@code BLIND}, for options that make the write depend on the earlier value. Call this before any other access. */
@@ -112,11 +125,24 @@ public final class Database {
    * @param empty the empty state of the expected type
    * @throws RedisException if the key has another type
    */
-  @SuppressWarnings("unchecked") // each type has one class
   public <S extends Crdt<S>> S edit(Key key, S empty, Edit<S> edit) {
+    return editCurrent(key, get(key, empty), edit);
+  }
+
+  /**
+   * Like {@link #edit}, but saves a lookup.
+   *
+   * @param current the key's value, or the empty state if the key does not exist
+   */
+  @SuppressWarnings("unchecked") // each type has one class
+  public <S extends Crdt<S>> S editCurrent(Key key, S current, Edit<S> edit) {
     requireValid(key);
-    S before = get(key, empty);
-    return (S) changed(key, before, transaction.edit(object, key.name(), empty.type(), edit));
+    return (S) changed(key, current, transaction.edit(object, key.name(), current.type(), edit));
+  }
+
+  /** Repeats a write that an existing value already shows, so that it survives a concurrent removal. The observer sees no change. */
+  public Crdt<?> repeat(Key key, CrdtType type, Update update) {
+    return transaction.update(object, key.name(), type, update);
   }
 
   /** Like {@link #edit}, with an update as an SDK would make it. The key must have this type, or not exist. */
@@ -185,7 +211,8 @@ public final class Database {
     return key.name().length() <= names.mostBytes();
   }
 
-  private void requireValid(Key key) {
+  /** Throws the error that a write to an invalid key would throw. A command with several writes calls this first. */
+  public void requireValid(Key key) {
     Optional<String> fault = names.faultOf(key.name());
     if (fault.isPresent()) {
       throw new RedisException("ERR the key " + fault.get());

@@ -1,6 +1,7 @@
 package io.miso.redis.keyspace;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * A Redis key, as the name of its CRDT. A UTF-8 key is its own name. The empty key, a key that is not UTF-8, and a key that starts with
@@ -17,6 +18,25 @@ public record Key(String name) {
         text == null || text.isEmpty() || text.startsWith(ESCAPE)
             ? ESCAPE + new String(bytes, StandardCharsets.ISO_8859_1)
             : text);
+  }
+
+  /** Returns prefixes of names, in the order of their code points, that together cover all keys that start with some bytes. */
+  public static List<String> namePrefixes(byte[] start) {
+    String bytes = new String(start, StandardCharsets.ISO_8859_1);
+    String text = Values.utf8(start);
+    if (text == null) {
+      // The bytes may end within a character.
+      text =
+          bytes.substring(0, (int) bytes.chars().takeWhile(each -> each < 0x80).count());
+    }
+    if (text.isEmpty()) {
+      return List.of("");
+    }
+    int order = Integer.compare(text.codePointAt(0), ESCAPE.charAt(0));
+    if (order == 0) {
+      return List.of(ESCAPE + bytes);
+    }
+    return order < 0 ? List.of(text, ESCAPE + bytes) : List.of(ESCAPE + bytes, text);
   }
 
   public byte[] bytes() {

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Converts between Redis's byte strings and the values in CRDTs. UTF-8 is stored as a string, so that SDKs and the console show it as text. */
@@ -50,6 +52,37 @@ public final class Values {
     return value instanceof Value.Real real
         ? Numbers.format(real.value()).getBytes(StandardCharsets.ISO_8859_1)
         : json(value);
+  }
+
+  /** Returns the value that a client would store for the bytes of a value. */
+  public static Value normalized(Value value) {
+    return value instanceof Value.Text ? value : of(bytes(value));
+  }
+
+  /** Returns the strings, byte strings, numbers and booleans that a client sees as these bytes. The first is {@link #of}. */
+  public static List<Value> equivalents(byte[] bytes) {
+    String text = utf8(bytes);
+    if (text == null) {
+      return List.of(Value.of(bytes));
+    }
+    Value typed =
+        text.equals("true") || text.equals("false") ? Value.of(text.equals("true")) : number(bytes);
+    return typed == null
+        ? List.of(Value.of(text), Value.of(bytes))
+        : List.of(Value.of(text), Value.of(bytes), typed);
+  }
+
+  private static @Nullable Value number(byte[] bytes) {
+    OptionalLong whole = Numbers.parseLong(bytes);
+    if (whole.isPresent()) {
+      return Value.of(whole.getAsLong());
+    }
+    boolean mayBeNumber =
+        bytes.length > 0 && (bytes[0] == '-' || (bytes[0] >= '0' && bytes[0] <= '9'));
+    double real = mayBeNumber ? Numbers.parseDouble(bytes) : Double.NaN;
+    return !Double.isNaN(real) && Arrays.equals(bytes(Value.of(real)), bytes)
+        ? Value.of(real)
+        : null;
   }
 
   /** Returns a bulk string, or {@link Reply#NULL}. */

@@ -3,9 +3,13 @@ package io.miso.redis.server;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.geo.GeoCommands;
+import io.miso.redis.hashes.HashCommands;
 import io.miso.redis.hll.HyperLogLogCommands;
+import io.miso.redis.keys.KeyCommands;
 import io.miso.redis.list.ListCommands;
+import io.miso.redis.sets.SetCommands;
 import io.miso.redis.stream.StreamCommands;
+import io.miso.redis.strings.StringCommands;
 import io.miso.redis.zset.SortedSetCommands;
 
 /** Registers every family of commands. */
@@ -23,6 +27,10 @@ public final class AllCommands {
     TransactionCommands.register(table);
 
     // Keys, strings, bitmaps, hashes and sets
+    KeyCommands.register(table, object -> context.node().operations().deleteObject(object));
+    StringCommands.register(table);
+    HashCommands.register(table);
+    SetCommands.register(table);
 
     // Sorted sets, geo, lists and HyperLogLog
     SortedSetCommands.register(table);

@@ -1,0 +1,91 @@
+package io.miso.redis.hashes;
+
+import io.miso.crdt.CountingMap;
+import io.miso.crdt.CountingMap.Entry;
+import io.miso.crdt.ScanPage;
+import io.miso.crdt.Value;
+import io.miso.redis.command.ScanOptions;
+import io.miso.redis.keyspace.Database;
+import io.miso.redis.keyspace.Increments;
+import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.Values;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** A hash that Redis clients have created. */
+final class RedisHash implements HashValue {
+
+  private final Database db;
+  private final Key key;
+  private CountingMap map;
+
+  RedisHash(Database db, Key key, CountingMap map) {
+    this.db = db;
+    this.key = key;
+    this.map = map;
+  }
+
+  @Override
+  public int size() {
+    return map.size();
+  }
+
+  @Override
+  public @Nullable Value get(byte[] field) {
+    return map.get(Values.of(field));
+  }
+
+  @Override
+  public List<Entry> entries() {
+    return map.entries();
+  }
+
+  @Override
+  public IntFunction<Entry> positions() {
+    return map::entryAt;
+  }
+
+  @Override
+  public ScanPage<Entry> scan(ScanOptions options) {
+    return size() <= ScanOptions.SMALL_SIZE
+        ? new ScanPage<>(entries(), 0)
+        : options.page(map::scan);
+  }
+
+  @Override
+  public boolean put(byte[] field, Value value) {
+    int before = size();
+    Value name = Values.of(field);
+    map = db.editCurrent(key, map, (state, writer) -> state.put(writer, db.stamp(), name, value));
+    return size() > before;
+  }
+
+  @Override
+  public boolean remove(byte[] field) {
+    Value name = Values.of(field);
+    if (map.get(name) == null) {
+      return false;
+    }
+    map = db.editCurrent(key, map, (state, writer) -> state.remove(writer, name));
+    return true;
+  }
+
+  @Override
+  public void add(byte[] field, long amount) {
+    increment(Values.of(field), Value.of(amount));
+  }
+
+  @Override
+  public void add(byte[] field, Increments.FloatSum sum) {
+    if (sum.amount() == null) {
+      put(field, sum.result());
+    } else {
+      increment(Values.of(field), sum.amount());
+    }
+  }
+
+  private void increment(Value name, Value amount) {
+    map = db.editCurrent(key, map, (state, writer) -> state.increment(writer, name, amount));
+  }
+}

@@ -1,0 +1,5 @@
+/** The commands for hashes. */
+@NullMarked
+package io.miso.redis.hashes;
+
+import org.jspecify.annotations.NullMarked;
