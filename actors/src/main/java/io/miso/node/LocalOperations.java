@@ -381,7 +381,7 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     renew(object.function());
-    return sync(Covered.all(object), 0, timeout);
+    return sync(List.of(Covered.all(object)), 0, timeout);
   }
 
   @Override
@@ -390,10 +390,17 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     renew(key.object().function());
-    return sync(Covered.only(key), nodes, timeout);
+    return sync(List.of(Covered.only(key)), nodes, timeout);
   }
 
-  private CompletionStage<SyncResult> sync(Covered covered, int enough, Duration timeout) {
+  /** See {@link MisoNode#deliverWrites}. */
+  CompletionStage<SyncResult> deliverWrites(List<ObjectKey> objects, int nodes, Duration timeout) {
+    return switches.leaving
+        ? left()
+        : sync(objects.stream().map(Covered::localWrites).toList(), nodes, timeout);
+  }
+
+  private CompletionStage<SyncResult> sync(List<Covered> covered, int enough, Duration timeout) {
     Optional<Refused> refused = lives.node().durability().refusal();
     if (refused.isPresent()) {
       return CompletableFuture.failedStage(

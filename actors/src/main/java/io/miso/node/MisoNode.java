@@ -14,6 +14,9 @@ import io.miso.node.engine.Databases;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.inspection.Inspection;
 import io.miso.node.operation.NodeOperations;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SyncResult;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.security.Guard;
 import io.miso.node.settings.Names;
@@ -23,6 +26,7 @@ import io.miso.node.storage.Storage;
 import io.miso.node.transport.Listening;
 import io.miso.surroundings.Address;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -182,6 +186,20 @@ public final class MisoNode implements AutoCloseable {
   /** Returns the rules for the names of functions and CRDTs. */
   public Names names() {
     return new Names(settings().limits().nameBytes(), lives.node().limits());
+  }
+
+  /** Returns the exchange of pub/sub messages with peers. */
+  public Broadcasts broadcasts() {
+    return lives.node().replication().table().broadcasts();
+  }
+
+  /**
+   * Like {@link NodeOperations#deliver}, for all writes that this node has made to some objects of one function. Unlike {@link NodeOperations#sync},
+   * it does not visit their CRDTs if the peers have caught up.
+   */
+  public CompletionStage<SyncResult> deliverWrites(
+      List<ObjectKey> objects, int nodes, Duration timeout) {
+    return operations.deliverWrites(objects, nodes, timeout);
   }
 
   /** Returns a read-only view of the node's contents, for monitoring. */

@@ -6,6 +6,7 @@ import io.miso.grpc.node.v1.SecurityStatus;
 import io.miso.node.actor.Lives;
 import io.miso.node.actor.NodeAssembly;
 import io.miso.node.actor.NodeGuardian;
+import io.miso.node.engine.Databases;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeClock;
@@ -117,6 +118,11 @@ public final class SimulatedActors {
   /** Has what a forgotten node held exported, as a node does that leaves. */
   public CompletionStage<Void> export() {
     return started.join().leave();
+  }
+
+  /** Returns the node's databases. Use them only while no actor runs. */
+  public Databases databases() {
+    return started.join().objects().databases();
   }
 
   private NodeAssembly current() {

@@ -14,6 +14,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.FirstRound;
 import io.miso.node.membership.PeerFinder;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeerReplication;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
@@ -77,7 +78,7 @@ public record NodeAssembly(
     NodeClock agreed = new AgreedClock(clock, settings.limits().clockSkew());
     FunctionDirectory directory = directory(kept, storage);
     CrdtTable crdts = new CrdtTable();
-    PeerTable peers = peers(kept, storage);
+    PeerTable peers = peers(kept, storage, new Broadcasts());
     return new NodeAssembly(
         kept,
         storage,
@@ -125,7 +126,11 @@ public record NodeAssembly(
         unknown,
         none,
         intervals,
-        new PeerReplication(unknown, peers(next, storage), none, settings.replication()),
+        new PeerReplication(
+            unknown,
+            peers(next, storage, replication.table().broadcasts()),
+            none,
+            settings.replication()),
         new StreamedRows(),
         new FirstRound(),
         limits,
@@ -179,8 +184,9 @@ public record NodeAssembly(
     return row.build();
   }
 
-  private static PeerTable peers(StoredNode kept, Optional<Storage> storage) {
-    PeerTable peers = new PeerTable();
+  private static PeerTable peers(
+      StoredNode kept, Optional<Storage> storage, Broadcasts broadcasts) {
+    PeerTable peers = new PeerTable(broadcasts);
     storage.ifPresent(disk -> disk.met(() -> peers.some(kept.peers())));
     return peers;
   }

@@ -104,7 +104,7 @@ final class Sweeper {
         dueFunctions.add(function);
       }
       if (isOffered(now) && offered.getOrDefault(function, 0) < MAX_HANDED_OVER) {
-        loadSome(function);
+        loadSome(function, isOffered(now.withCells()));
       }
     }
     unwanted.retain(all);
@@ -118,10 +118,12 @@ final class Sweeper {
     return !holders.wantedHere() && !holders.wanting().isEmpty();
   }
 
-  private void loadSome(String function) {
+  private void loadSome(String function, boolean withCells) {
     shard.offload(
         shard.workers.scanner(),
-        () -> scope.table().scans().someEvicted(function, shard::owns, MAX_HANDED_OVER),
+        () -> withCells
+            ? scope.table().scans().someEvicted(function, shard::owns, MAX_HANDED_OVER)
+            : scope.table().withoutCells(function).someEvicted(shard::owns, MAX_HANDED_OVER),
         some -> some.forEach((key, evicted) -> shard.open(key).whenLoaded(evicted, () -> {})));
   }
 
@@ -221,14 +223,15 @@ final class Sweeper {
     if (unchanged && !replica.hasUnconfirmedResults()) {
       shard.sessions.forget(replica);
     }
-    if (isOffered(holders)) {
+    Holders ofType = holders.of(replica.key().type());
+    if (isOffered(ofType)) {
       // Bounded counters are never evicted, and may have to stay for their rights.
       offered.merge(
           functionName, replica.key().type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
       if (dueFunctions.contains(replica.key().object().function())
           && confirming < MAX_HANDED_OVER) {
         confirming++;
-        handOver(replica, holders);
+        handOver(replica, ofType);
       }
     } else if ((unchanged && replica.published().endsUse())
         || ((tight || replica.published().isPacked()) && replica.mayLeave())) {

@@ -72,7 +72,9 @@ public final class Handshake {
             .setReadsShortAddresses(true)
             .setKnowsWriteTimes(true)
             .setBatchesFetches(true)
-            .setReadsEncodedStates(true))
+            .setReadsEncodedStates(true)
+            .setReadsCellTypes(true)
+            .setReadsBroadcasts(true))
         .build();
   }
 
@@ -174,7 +176,9 @@ public final class Handshake {
             hello.getReadsShortAddresses(),
             hello.getKnowsWriteTimes(),
             hello.getBatchesFetches(),
-            hello.getReadsEncodedStates()),
+            hello.getReadsEncodedStates(),
+            hello.getReadsCellTypes(),
+            hello.getReadsBroadcasts()),
         hello.getStream(),
         hello.getProcess());
   }

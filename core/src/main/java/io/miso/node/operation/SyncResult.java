@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Which nodes that run the function have what was held when {@code sync} or {@code deliver} was called.
  *
- * @param missing are connected and did not acknowledge in time, or have no room for it on their heap
+ * @param missing are connected and did not acknowledge in time, have no room for it on their heap, or run a release that lacks one of its types
  * @param unreachable had no stream or were suspected when asked, or their stream broke before they acknowledged: nobody waits for them,
  *     nor for their return
  */

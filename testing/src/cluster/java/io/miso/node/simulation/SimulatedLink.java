@@ -33,7 +33,8 @@ final class SimulatedLink {
     public void send(PeerFrame frame) {
       synchronized (network) {
         if (!ended && !broken) {
-          queue.add(new InFlight(network.dueAt(from, to, frame.getSerializedSize()), frame));
+          queue.add(new InFlight(
+              network.dueAt(from, to, frame.getSerializedSize()), network.tapped(from, to, frame)));
         }
       }
     }

@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedNetwork {
   private record Direction(Seed from, Seed to) {}
 
+  /** Sees each frame when it is sent, and returns the frame to deliver. */
+  interface Tap {
+    PeerFrame sent(Seed from, Seed to, PeerFrame frame);
+  }
+
   private final SimulatedTime clock;
   private final SimulationExecutor executor;
   private final FrameFaults frames;
@@ -37,6 +42,7 @@ public final class SimulatedNetwork {
   private final Map<Direction, Long> delivered = new HashMap<>();
   private final Map<Direction, Long> bytesPerSecond = new HashMap<>();
   private final Map<Direction, Long> freeAtMs = new HashMap<>();
+  private Tap tap = (from, to, frame) -> frame;
 
   SimulatedNetwork(SimulatedTime clock, SimulationExecutor executor, Random random) {
     this.clock = clock;
@@ -228,6 +234,14 @@ public final class SimulatedNetwork {
       freeAtMs.put(direction, leavesMs);
     }
     return leavesMs + delays.getOrDefault(direction, Duration.ZERO).toMillis();
+  }
+
+  synchronized void tap(Tap next) {
+    tap = next;
+  }
+
+  synchronized PeerFrame tapped(Seed from, Seed to, PeerFrame frame) {
+    return tap.sent(from, to, frame);
   }
 
   long now() {

@@ -5,6 +5,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.LocalNode;
 import io.miso.node.SimulatedActors;
+import io.miso.node.engine.Databases;
 import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeId;
@@ -132,6 +133,10 @@ public final class SimulatedNode implements LocalNode {
   /** Returns the id by which peers know this node. */
   public NodeId id() {
     return actors.id();
+  }
+
+  Databases databases() {
+    return actors.databases();
   }
 
   /** As kill -9 does. */

@@ -280,6 +280,11 @@ public final class CrdtTable {
     }
   }
 
+  /** Returns the function's replicas without the cell-based types. */
+  public WithoutCells withoutCells(String function) {
+    return new WithoutCells(functions.get(function));
+  }
+
   /** Returns the result of the latest {@link #digests}. */
   public FunctionDigests lastDigests(String function) {
     FunctionReplicas replicas = functions.get(function);

@@ -11,6 +11,9 @@ import io.miso.node.replication.digest.EvictedDigests.Range;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * The totals of one function's evicted replicas: their number by type, and their digest sums by
@@ -27,12 +30,23 @@ final class EvictedReplicas {
   private volatile List<CrdtType> types = List.of();
   private volatile Trie<Range> ranges = Trie.empty();
 
+  /** The ranges without the cell-based types, for peers of earlier releases. */
+  private volatile Trie<Range> withoutCells = Trie.empty();
+
+  /** The ranges whose totals from the start may include cell-based types. {@link #withoutCells} lacks them until they are counted again. */
+  private final NavigableSet<Long> mixed = new TreeSet<>();
+
   /** Adds the replicas that were on disk at startup. */
   synchronized void addAll(Totals totals) {
     totals.types().forEach(this::count);
     for (RangeSum each : totals.ranges()) {
       long key = (long) each.range() << (Long.SIZE - StoredReplicas.RANGE_BITS);
       ranges = ranges.plus(new Range(key, each.count(), each.sum(), 0, NEVER_FETCHED));
+    }
+    if (types.stream().noneMatch(CrdtType::isCellBased)) {
+      withoutCells = ranges;
+    } else if (!types.stream().allMatch(CrdtType::isCellBased)) {
+      ranges.forEach(range -> mixed.add(range.key()));
     }
   }
 
@@ -43,25 +57,68 @@ final class EvictedReplicas {
    * @param fetchedInEra the {@link CrdtTable#era} of the replica's last initial fetch
    */
   synchronized void add(Digest replica, long eviction, int fetchedInEra) {
-    Range range = rangeOf(replica.hash());
-    ranges = ranges.plus(new Range(
-        range.key(),
-        range.count() + 1,
-        range.sum() + KeyHash.with(replica.hash(), replica.digest()),
-        eviction,
-        range.count() == 0 ? fetchedInEra : Math.min(range.fetchedInEra(), fetchedInEra)));
+    change(
+        replica,
+        range -> new Range(
+            range.key(),
+            range.count() + 1,
+            range.sum() + KeyHash.with(replica.hash(), replica.digest()),
+            eviction,
+            range.count() == 0 ? fetchedInEra : Math.min(range.fetchedInEra(), fetchedInEra)));
     count(replica.key().type(), 1);
   }
 
   synchronized void remove(Digest replica) {
-    Range range = rangeOf(replica.hash());
-    ranges = ranges.plus(new Range(
-        range.key(),
-        range.count() - 1,
-        range.sum() - KeyHash.with(replica.hash(), replica.digest()),
-        range.lastEviction(),
-        range.fetchedInEra()));
+    change(
+        replica,
+        range -> new Range(
+            range.key(),
+            range.count() - 1,
+            range.sum() - KeyHash.with(replica.hash(), replica.digest()),
+            range.lastEviction(),
+            range.fetchedInEra()));
     count(replica.key().type(), -1);
+  }
+
+  @SuppressWarnings(
+      "ReferenceEquality") // one trie serves as both until a cell-based type is evicted
+  private void change(Digest replica, UnaryOperator<Range> change) {
+    boolean isShared = withoutCells == ranges;
+    Range before = rangeOf(ranges, replica.hash());
+    ranges = ranges.plus(change.apply(before));
+    if (!replica.key().type().isCellBased() && !mixed.contains(before.key())) {
+      withoutCells = isShared
+          ? ranges
+          : withoutCells.plus(change.apply(rangeOf(withoutCells, replica.hash())));
+    }
+  }
+
+  /**
+   * Completes one more range of {@link #withoutCells()} from disk. Returns false if all are complete.
+   *
+   * @param disk visits only the evicted replicas of the other types
+   */
+  synchronized boolean countNextWithoutCells(EvictedDigests.Scanner disk) {
+    Long key = mixed.isEmpty() ? null : mixed.first();
+    if (key == null) {
+      return false;
+    }
+    Range all = rangeOf(ranges, key);
+    int[] count = {0};
+    long[] sum = {0};
+    disk.scan(key, all.lastHash(), entry -> {
+      count[0]++;
+      sum[0] += entry.sum();
+      return true;
+    });
+    withoutCells =
+        withoutCells.plus(new Range(key, count[0], sum[0], all.lastEviction(), all.fetchedInEra()));
+    mixed.remove(key);
+    return true;
+  }
+
+  Trie<Range> withoutCells() {
+    return withoutCells;
   }
 
   private void count(CrdtType type, int delta) {
@@ -71,7 +128,7 @@ final class EvictedReplicas {
     }
   }
 
-  private Range rangeOf(long hash) {
+  private static Range rangeOf(Trie<Range> ranges, long hash) {
     long key = EvictedDigests.rangeKey(hash);
     Range range = ranges.get(key);
     return range == null ? new Range(key, 0, 0, 0, NEVER_FETCHED) : range;
@@ -79,7 +136,7 @@ final class EvictedReplicas {
 
   /** Returns true if all evicted replicas in the range of a key hash had their initial fetch in an era. */
   boolean wereFetched(long hash, int era) {
-    return rangeOf(hash).fetchedInEra() == era;
+    return rangeOf(ranges, hash).fetchedInEra() == era;
   }
 
   int count() {

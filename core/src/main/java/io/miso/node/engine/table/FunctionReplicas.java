@@ -70,6 +70,28 @@ public final class FunctionReplicas {
     return object != null && object.isHidden(key);
   }
 
+  /** Completes the totals of the evicted replicas that are not cell-based. It reads one range at a time, so that evictions and loads continue. */
+  void countWithoutCells() {
+    boolean hasMore = true;
+    while (hasMore) {
+      hasMore = evicted.countNextWithoutCells(this::scanWithoutCells);
+    }
+  }
+
+  /** Visits the evicted replicas that are not cell-based, from one key hash to another, until the visitor returns false. */
+  void scanWithoutCells(long first, long last, Predicate<? super DigestEntry.Evicted> visitor) {
+    reader
+        .stored()
+        .scanDigests(
+            name,
+            first,
+            last,
+            each -> each.key().type().isCellBased()
+                || get(each.key()) != null
+                || isDropped(each.key())
+                || visitor.test(new DigestEntry.Evicted(each.key(), each.hash(), each.digest())));
+  }
+
   int countInMemory() {
     return Math.max(0, count.get() - evicted.count());
   }
@@ -107,6 +129,16 @@ public final class FunctionReplicas {
     @Override
     public Trie<EvictedDigests.Range> ranges() {
       return evicted.ranges();
+    }
+
+    @Override
+    public Trie<EvictedDigests.Range> rangesWithoutCells() {
+      return evicted.withoutCells();
+    }
+
+    @Override
+    public void prepareWithoutCells() {
+      countWithoutCells();
     }
 
     @Override

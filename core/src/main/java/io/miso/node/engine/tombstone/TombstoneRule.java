@@ -70,6 +70,6 @@ public final class TombstoneRule {
     return copy.isLeft()
         && (copy.key().type() != CrdtType.BOUNDED_COUNTER || !hasOlderPeers.getAsBoolean())
         && clock.steadyMillis() >= copy.quietAtMs() + restMs
-        && copy.isWithAll(holders.holding());
+        && copy.isWithAll(holders.of(copy.key().type()).holding());
   }
 }

@@ -34,6 +34,14 @@ public final class DigestIndex {
   public interface Evicted extends EvictedDigests.Scanner {
     Trie<EvictedDigests.Range> ranges();
 
+    /** Returns the ranges without the cell-based types. They are complete after {@link #prepareWithoutCells}. */
+    default Trie<EvictedDigests.Range> rangesWithoutCells() {
+      return ranges();
+    }
+
+    /** Reads from disk what {@link #rangesWithoutCells} needs, once after a start. */
+    default void prepareWithoutCells() {}
+
     /** Runs an action during which no replica is evicted or loaded. Each of those moves has been {@link #note noted} before it ends. */
     void withoutMoves(Runnable action);
   }
@@ -67,6 +75,9 @@ public final class DigestIndex {
   private volatile long taken;
 
   private FunctionDigests latest = FunctionDigests.empty();
+
+  /** The part of {@link #latest} that earlier releases can decode; null while that is all of it. */
+  private @Nullable FunctionDigests withoutCells;
 
   /** Before, nothing is noted. */
   private volatile boolean looked;
@@ -105,6 +116,39 @@ public final class DigestIndex {
       addEvicted(evicted, before);
     }
     return latest;
+  }
+
+  /** Like {@link #look}, without the cell-based types. */
+  public FunctionDigests lookWithoutCells() {
+    if (evicted != null) {
+      evicted.prepareWithoutCells();
+    }
+    synchronized (this) {
+      look();
+      if (evicted != null && !evicted.ranges().isEmpty()) {
+        evicted.withoutMoves(() -> addEvictedWithoutCells(evicted));
+      }
+      return withoutCells == null ? latest : withoutCells;
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same instance unless a cell-based type is evicted
+  private void addEvictedWithoutCells(Evicted source) {
+    addEvicted(source, latest);
+    if (withoutCells == null && source.rangesWithoutCells() == source.ranges()) {
+      return;
+    }
+    FunctionDigests before = withoutCells == null ? latest : withoutCells;
+    FunctionDigests inMemory = new FunctionDigests(before.live(), before.leftovers());
+    EvictedDigests.Scanner all = without(inMemory, source);
+    EvictedDigests.Scanner some = (first, last, visitor) -> all.scan(
+        first,
+        last,
+        entry ->
+            (entry instanceof DigestEntry.Evicted stored && stored.crdt().type().isCellBased())
+                || visitor.test(entry));
+    withoutCells = new FunctionDigests(
+        before.live(), before.leftovers(), new EvictedDigests(source.rangesWithoutCells(), some));
   }
 
   /** Returns the result of the latest {@link #look}, without updating it. */
@@ -173,7 +217,14 @@ public final class DigestIndex {
     for (CrdtKey key = take(left); key != null; key = take(left)) {
       left--;
       Source copy = copies.get(key);
-      latest = latest.with(KeyHash.of(key), key, copy == null ? null : copy.digest(this::note));
+      long hash = KeyHash.of(key);
+      CopyDigest digest = copy == null ? null : copy.digest(this::note);
+      if (key.type().isCellBased()) {
+        withoutCells = withoutCells == null ? latest : withoutCells;
+      } else if (withoutCells != null) {
+        withoutCells = withoutCells.with(hash, key, digest);
+      }
+      latest = latest.with(hash, key, digest);
     }
   }
 
@@ -187,6 +238,9 @@ public final class DigestIndex {
       }
     });
     latest = FunctionDigests.of(digests);
+    withoutCells = digests.removeIf(digest -> digest.key().type().isCellBased())
+        ? FunctionDigests.of(digests)
+        : null;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock

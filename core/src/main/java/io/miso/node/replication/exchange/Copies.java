@@ -145,6 +145,16 @@ public interface Copies extends LogReview.Replicas {
     return new TableCopies(table);
   }
 
+  /** Returns the replicas that a peer of an earlier release can decode. */
+  static Copies withoutCellsIn(CrdtTable table) {
+    return new CopiesWithoutCells(table);
+  }
+
+  /** Returns true if this view hides covered content, so that the peer cannot have all of it. It may also do so if it cannot tell. */
+  default boolean hides(Covered covered) {
+    return false;
+  }
+
   /** Returns false if this node has no replica under the name. Does not read the disk, so it may return true although there is none. */
   default boolean mayHave(ObjectKey object, String name) {
     return true;

@@ -9,8 +9,17 @@ import org.jspecify.annotations.Nullable;
  * What a sync is about.
  *
  * @param crdt one of the object; null for all of them
+ * @param onlyLocalWrites true if the peer need not have the states that this node joined from others, which can save visiting every replica
  */
-public record Covered(ObjectKey object, @Nullable CrdtKey crdt) implements Predicate<CrdtKey> {
+public record Covered(ObjectKey object, @Nullable CrdtKey crdt, boolean onlyLocalWrites)
+    implements Predicate<CrdtKey> {
+  public Covered(ObjectKey object, @Nullable CrdtKey crdt) {
+    this(object, crdt, false);
+  }
+
+  public static Covered localWrites(ObjectKey object) {
+    return new Covered(object, null, true);
+  }
 
   public static Covered all(ObjectKey object) {
     return new Covered(object, null);

@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  * The replicas of a {@link CrdtTable} as peers may see them. A damaged replica has no state to send,
  * so a sync that covers it fails.
  */
-record TableCopies(CrdtTable table) implements Copies {
+sealed class TableCopies implements Copies permits CopiesWithoutCells {
+  final CrdtTable table;
+
+  TableCopies(CrdtTable table) {
+    this.table = table;
+  }
 
   @Override
   public @Nullable Copy of(CrdtKey key) {

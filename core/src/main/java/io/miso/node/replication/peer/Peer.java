@@ -283,7 +283,9 @@ public final class Peer {
   public void enqueue(Map<CrdtKey, Delta> deltas, long nowMs) {
     String function = deltas.keySet().iterator().next().object().function();
     if (!antiEntropy.isUnwanted(function)) {
-      outbox.add(antiEntropy.sent(deltas));
+      Map<CrdtKey, Delta> readable = new LinkedHashMap<>(deltas);
+      readable.keySet().removeIf(key -> !identity.reads(key.type()));
+      outbox.add(antiEntropy.sent(readable));
       ship(nowMs);
     }
   }
@@ -293,7 +295,7 @@ public final class Peer {
     if (antiEntropy.isUnwanted(entries.get(0).function())) {
       return;
     }
-    for (LogEntry entry : entries) {
+    for (LogEntry entry : identity.readsCells() ? entries : LogWriter.withoutCells(entries)) {
       if (identity.readsLog() && !antiEntropy.withheld().isFull()) {
         outbox.log().append(entry);
       } else {
@@ -306,7 +308,7 @@ public final class Peer {
 
   /** The peer is to say whether it has all of a copy, which this node is to drop; one that nobody waits for is not asked. */
   public void confirm(CrdtKey key, long nowMs) {
-    if (reachable(nowMs)) {
+    if (reachable(nowMs) && identity.reads(key.type())) {
       antiEntropy.confirm(key);
       ship(nowMs);
     }
@@ -342,6 +344,11 @@ public final class Peer {
     boolean hasGap = outbox.log().gaps().has(covered.object().function());
     boolean isCovered =
         !hasGap && outbox.known().coverage().covers(covered.object().function());
+    if (isCovered && covered.onlyLocalWrites()) {
+      outbox.whenAcknowledged(covered, over);
+      ship(nowMs);
+      return;
+    }
     Map<CrdtKey, Long> joined = new LinkedHashMap<>();
     List<Copies.Copy> replicas = copies.covered(covered);
     boolean hasAllLive = !hasGap && antiEntropy.hasAllLive(covered.object().function());
@@ -367,6 +374,11 @@ public final class Peer {
       outbox.whenAcknowledged(covered, over);
     }
     ship(nowMs);
+  }
+
+  /** Returns true if the peer cannot decode some of the covered content. A {@link #sync} brings it only the rest. */
+  boolean cannotDecode(Covered covered) {
+    return copies.hides(covered);
   }
 
   /** Whether the peer is there, and has no room for more. */
@@ -503,8 +515,15 @@ public final class Peer {
             .missed(frame.getHeartbeat(), antiEntropy.isPeerKnown(), identity)
             .ifPresent(missed -> antiEntropy.peerRow(missed, nowMs));
       }
-      case FUNCTION_TABLE, KNOWN_NODES, GOODBYE, HELLO, REDIRECT, FRAME_NOT_SET -> {
-        // Of the overlay, or of a later version: nothing to tell.
+      case FUNCTION_TABLE,
+          KNOWN_NODES,
+          GOODBYE,
+          HELLO,
+          REDIRECT,
+          BROADCAST,
+          BROADCAST_HANDLED,
+          FRAME_NOT_SET -> {
+        // These are for membership or pub/sub, or from a later version.
         return;
       }
     }

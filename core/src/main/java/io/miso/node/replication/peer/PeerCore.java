@@ -110,6 +110,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     public void on(PeerCore core) {
       core.peer.attached(identity, link, core.now());
       core.shortcut.attached(link);
+      core.broadcasts.attached(link);
     }
   }
 
@@ -142,7 +143,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
    * How a sync went with this peer.
    *
    * @param acknowledged false where it could not be reached, from the start or before it acknowledged, or where it is full
-   * @param full whether it has no room for all of it
+   * @param full true if it cannot take all of it, because its heap is full or it does not know a type
    */
   record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {}
 
@@ -205,6 +206,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private final Intake intake;
   private final Peer peer;
   private final FetchShortcut shortcut;
+  private final PeerBroadcasts broadcasts;
 
   private PeerCore(
       Scope scope,
@@ -221,11 +223,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
         scope.settings(),
         identity,
         scope.directory()::view,
-        Copies.in(scope.objects().table()),
+        identity.readsCells()
+            ? Copies.in(scope.objects().table())
+            : Copies.withoutCellsIn(scope.objects().table()),
         traffic,
         scope.liveness().get(),
         new Effects(identity));
     this.shortcut = new FetchShortcut(peer, scope.clock(), () -> !isGone());
+    this.broadcasts = new PeerBroadcasts(
+        scope, table.broadcasts(), peer, task -> runner.tell(core -> task.run()));
     table.setFetchTarget(identity.id(), peer.fetchTarget());
     runner.tellEvery(
         "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));
@@ -244,7 +250,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   @Override
   public void handle(Command command) {
-    shortcut.exclude(() -> command.on(this));
+    shortcut.exclude(() -> {
+      command.on(this);
+      broadcasts.closeIfEnded();
+    });
   }
 
   /** For who looks on. */
@@ -259,8 +268,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   private void sync(Sync sync) {
     NodeInfo info = peer.identity().info();
-    Consumer<Boolean> over =
-        had -> sync.reply().accept(new SyncAnswer(info, had, !had && peer.isFull()));
+    boolean isPartial = peer.cannotDecode(sync.covered());
+    Consumer<Boolean> over = had -> sync.reply()
+        .accept(new SyncAnswer(info, had && !isPartial, had ? isPartial : peer.isFull()));
     peer.sync(sync.covered(), over, now());
     sync.cancelled()
         .whenComplete((done, error) -> runner.tell(core -> core.peer.stopWaiting(over)));
@@ -418,6 +428,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
     switch (frame.getFrameCase()) {
       case FUNCTION_ROW -> listeners.rowReceived().accept(peer.identity());
+      case BROADCAST, BROADCAST_HANDLED -> broadcasts.take(frame);
       case HEARTBEAT -> scope.rows().alive(peer.identity().id());
       case KNOWN_NODES -> listeners.introduced().accept(frame.getKnownNodes());
       case GOODBYE -> {
@@ -435,6 +446,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   @Override
   public void stopped() {
     shortcut.exclude(peer::close);
+    broadcasts.closeIfEnded();
   }
 
   /** Performs what the peer decides. */

@@ -17,6 +17,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,7 +212,10 @@ public final class PeerReplication implements Replication {
   public Holders holders(String function) {
     FunctionView view = directory.view();
     return new Holders(
-        view.wantsHere(function), view.interestedPeers(function), view.holdingPeers(function));
+        view.wantsHere(function),
+        view.interestedPeers(function),
+        view.holdingPeers(function),
+        table.connectedWithoutCells());
   }
 
   @Override
@@ -258,12 +263,27 @@ public final class PeerReplication implements Replication {
     private final Map<NodeId, FetchTarget> fetchTargets = new ConcurrentHashMap<>();
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
+    private final Broadcasts broadcasts;
 
     /** Cached, because every write reads it. */
     private volatile boolean hasLegacyExpiry;
 
     private volatile boolean allExpire = true;
     private volatile boolean allEndFields = true;
+    private volatile boolean allReadCells = true;
+
+    public PeerTable() {
+      this(new Broadcasts());
+    }
+
+    /** Creates the table of a node that keeps its subscribers, because it only takes a new id. */
+    public PeerTable(Broadcasts broadcasts) {
+      this.broadcasts = broadcasts;
+    }
+
+    public Broadcasts broadcasts() {
+      return broadcasts;
+    }
 
     @Nullable
     Mailbox<PeerCore.Command> get(NodeId node) {
@@ -287,6 +307,16 @@ public final class PeerReplication implements Replication {
     /** Whether a peer takes all beginnings of a bounded counter for one. */
     boolean hasOlder() {
       return identities.values().stream().anyMatch(identity -> !identity.givesRights());
+    }
+
+    /** Returns the peers that cannot decode cell-based types. A disconnected one is left out, because it may have been upgraded. */
+    Set<NodeId> connectedWithoutCells() {
+      return allReadCells
+          ? Set.of()
+          : identities.values().stream()
+              .filter(identity -> !identity.readsCells() && connected.contains(identity.id()))
+              .map(PeerIdentity::id)
+              .collect(Collectors.toSet());
     }
 
     /** Returns true if all peers support expiry. */
@@ -315,6 +345,7 @@ public final class PeerReplication implements Replication {
     }
 
     private synchronized void identitiesChanged() {
+      allReadCells = identities.values().stream().allMatch(PeerIdentity::readsCells);
       allExpire = identities.values().stream().allMatch(PeerIdentity::knowsExpiry);
       allEndFields = identities.values().stream().allMatch(PeerIdentity::knowsFieldEnds);
       hasLegacyExpiry = !identities.values().stream().allMatch(PeerIdentity::knowsWriteTimes);

@@ -71,6 +71,11 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
 
   /** A stream to a peer passed the handshake; the action, which must only send a message, runs once its frames are taken. */
   public void attach(PeerIdentity identity, StreamLink link, Runnable attached) {
+    PeerIdentity before = table.identity(identity.id());
+    if (before != null && before.readsCells() != identity.readsCells()) {
+      // The queues and all knowledge of the peer's replicas are about another set of types.
+      remove(identity.id());
+    }
     @Nullable Mailbox<PeerCore.Command> known = table.get(identity.id());
     Mailbox<PeerCore.Command> peer = known == null ? start(identity) : known;
     table.put(identity, peer);
@@ -141,6 +146,12 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
    */
   public void sync(
       Covered covered, int enough, Duration timeout, CompletableFuture<SyncResult> reply) {
+    sync(List.of(covered), enough, timeout, reply);
+  }
+
+  /** Like the method above, for several objects of one function. A peer counts once it has all of them. */
+  public void sync(
+      List<Covered> covered, int enough, Duration timeout, CompletableFuture<SyncResult> reply) {
     if (syncs >= scope.settings().limits().syncs()) {
       reply.completeExceptionally(new BusyException("sync limit reached: " + syncs
           + " syncs are in progress on this node " + scope.limits().refusedBy(Limit.SYNCS)));

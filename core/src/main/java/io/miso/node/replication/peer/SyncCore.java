@@ -13,6 +13,7 @@ import io.miso.node.runtime.Runner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,23 +27,28 @@ import org.jspecify.annotations.Nullable;
 final class SyncCore implements Core<Runnable> {
   private final PeerCore.Scope scope;
   private final PeerTable table;
-  private final Covered covered;
+  private final List<Covered> covered;
   private final int enough;
   private final CompletableFuture<SyncResult> reply;
   private final Runner<Runnable> runner;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private final Map<NodeId, NodeInfo> waiting = new LinkedHashMap<>();
+
+  /** The number of covered objects that each peer has acknowledged. */
+  private final Map<NodeId, Integer> progress = new HashMap<>();
+
   private final List<NodeInfo> acknowledged = new ArrayList<>();
   private final List<NodeInfo> unreachable = new ArrayList<>();
 
-  /** They have no room for it. */
+  /** They have no room for it, or cannot decode all of it. */
   private final List<NodeInfo> full = new ArrayList<>();
 
-  private boolean isFlushed;
+  private int unflushed;
 
   /**
    * Begins.
    *
+   * @param covered at least one, all of the same function
    * @param enough is over once so many peers acknowledged; 0 waits for all
    * @param reply gives up the wait where it is cancelled
    */
@@ -50,7 +56,7 @@ final class SyncCore implements Core<Runnable> {
   SyncCore(
       PeerCore.Scope scope,
       PeerTable table,
-      Covered covered,
+      List<Covered> covered,
       int enough,
       Duration timeout,
       CompletableFuture<SyncResult> reply,
@@ -67,7 +73,10 @@ final class SyncCore implements Core<Runnable> {
         runner.tell(() -> finish(List.of()));
       }
     });
-    scope.objects().flush(covered.object(), covered.crdt(), () -> runner.tell(this::flushed));
+    unflushed = covered.size();
+    for (Covered each : covered) {
+      scope.objects().flush(each.object(), each.crdt(), () -> runner.tell(this::flushed));
+    }
   }
 
   @Override
@@ -78,7 +87,9 @@ final class SyncCore implements Core<Runnable> {
   }
 
   private void flushed() {
-    isFlushed = true;
+    if (--unflushed > 0) {
+      return;
+    }
     for (NodeId node : targets()) {
       @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
       if (peer == null) {
@@ -87,14 +98,18 @@ final class SyncCore implements Core<Runnable> {
       }
       waiting.put(node, described(node));
       runner.whenOver(peer, () -> forgotten(node));
-      peer.tell(
-          new PeerCore.Sync(covered, answer -> runner.tell(() -> answered(node, answer)), over));
+      for (Covered each : covered) {
+        peer.tell(
+            new PeerCore.Sync(each, answer -> runner.tell(() -> answered(node, answer)), over));
+      }
     }
     finishIfOver();
   }
 
   private void answered(NodeId node, SyncAnswer answer) {
-    if (waiting.remove(node) != null) {
+    boolean isDecided =
+        !answer.acknowledged() || progress.merge(node, 1, Integer::sum) == covered.size();
+    if (isDecided && waiting.remove(node) != null) {
       (answer.acknowledged() ? acknowledged : answer.full() ? full : unreachable)
           .add(answer.node());
     }
@@ -112,14 +127,14 @@ final class SyncCore implements Core<Runnable> {
 
   /** Who was not even asked, because changes here were not flushed in time, is missing as well. */
   private void timedOut() {
-    if (!isFlushed) {
+    if (unflushed > 0) {
       targets().forEach(node -> waiting.put(node, described(node)));
     }
     finish(List.copyOf(waiting.values()));
   }
 
   private List<NodeId> targets() {
-    return scope.directory().view().interestedPeers(covered.object().function());
+    return scope.directory().view().interestedPeers(covered.get(0).object().function());
   }
 
   /** Who did not answer by the time that others were enough is in no list: nobody waited for it. */

@@ -1,5 +1,6 @@
 package io.miso.node.replication.stream;
 
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.node.function.RowExchange;
 import io.miso.node.identity.NodeId;
@@ -19,6 +20,8 @@ import io.miso.node.settings.NodeSettings.Seed;
  * @param knowsWriteTimes true if it records write times and supports open lifetimes
  * @param batchesFetches true if it answers a {@code FetchRequest}, and confirms that this node has caught up
  * @param readsLog true if it reads log entries, and therefore bulk transfers
+ * @param readsCells true if it can decode the {@linkplain CrdtType#isCellBased cell-based} types
+ * @param readsBroadcasts true if it exchanges pub/sub messages
  */
 public record PeerIdentity(
     NodeId id,
@@ -33,7 +36,41 @@ public record PeerIdentity(
     boolean readsShortAddresses,
     boolean knowsWriteTimes,
     boolean batchesFetches,
-    boolean readsLog) {
+    boolean readsLog,
+    boolean readsCells,
+    boolean readsBroadcasts) {
+  /** Creates the identity of a node of release 0.3 or earlier. */
+  public PeerIdentity(
+      NodeId id,
+      long incarnation,
+      String name,
+      Seed address,
+      long maxFrameBytes,
+      boolean durable,
+      boolean givesRights,
+      boolean knowsExpiry,
+      boolean knowsFieldEnds,
+      boolean readsShortAddresses,
+      boolean knowsWriteTimes,
+      boolean batchesFetches,
+      boolean readsLog) {
+    this(
+        id,
+        incarnation,
+        name,
+        address,
+        maxFrameBytes,
+        durable,
+        givesRights,
+        knowsExpiry,
+        knowsFieldEnds,
+        readsShortAddresses,
+        knowsWriteTimes,
+        batchesFetches,
+        readsLog,
+        false,
+        false);
+  }
 
   /** A node of this release. */
   public PeerIdentity(
@@ -63,7 +100,14 @@ public record PeerIdentity(
         givesRights,
         givesRights,
         givesRights,
+        givesRights,
+        givesRights,
         givesRights);
+  }
+
+  /** Returns true if the peer can decode states of the type. */
+  public boolean reads(CrdtType type) {
+    return readsCells || !type.isCellBased();
   }
 
   /** Whether it is to be told what deletions left of functions that it only holds, which came with the same release. */

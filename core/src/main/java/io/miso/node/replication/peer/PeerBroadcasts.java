@@ -1,0 +1,57 @@
+package io.miso.node.replication.peer;
+
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.identity.NodeId;
+import io.miso.node.replication.broadcast.BroadcastLink;
+import io.miso.node.replication.broadcast.Broadcasts;
+import io.miso.node.replication.stream.StreamLink;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a {@link BroadcastLink} for as long as a peer's stream is in use. */
+final class PeerBroadcasts {
+  private record Open(StreamLink stream, BroadcastLink link) {}
+
+  private final PeerCore.Scope scope;
+  private final Broadcasts node;
+  private final Peer peer;
+  private final Executor actor;
+  private @Nullable Open open;
+
+  PeerBroadcasts(PeerCore.Scope scope, Broadcasts node, Peer peer, Executor actor) {
+    this.scope = scope;
+    this.node = node;
+    this.peer = peer;
+    this.actor = actor;
+  }
+
+  void attached(StreamLink stream) {
+    closeIfEnded();
+    if (peer.identity().readsBroadcasts()) {
+      NodeId id = peer.identity().id();
+      BroadcastLink.Target target = new BroadcastLink.Target(
+          peer.identity().maxFrameBytes(),
+          function -> scope.directory().view().interestedPeers(function).contains(id),
+          actor,
+          peer::send);
+      open = new Open(
+          stream,
+          BroadcastLink.open(node, target, scope.settings().replication().pendingBytes()));
+    }
+  }
+
+  void take(PeerFrame frame) {
+    if (open != null && frame.hasBroadcast()) {
+      open.link().received(frame.getBroadcast());
+    } else if (open != null) {
+      open.link().confirmed(frame.getBroadcastHandled());
+    }
+  }
+
+  void closeIfEnded() {
+    if (open != null && !peer.uses(open.stream())) {
+      open.link().close();
+      open = null;
+    }
+  }
+}
