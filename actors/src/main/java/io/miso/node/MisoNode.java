@@ -188,6 +188,11 @@ public final class MisoNode implements AutoCloseable {
     return new Names(settings().limits().nameBytes(), lives.node().limits());
   }
 
+  /** Makes this node replicate a function until the node stops, without a lease. */
+  public void pin(String function) {
+    lives.node().uses().pin(function);
+  }
+
   /** Returns the exchange of pub/sub messages with peers. */
   public Broadcasts broadcasts() {
     return lives.node().replication().table().broadcasts();

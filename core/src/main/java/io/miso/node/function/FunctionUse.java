@@ -20,6 +20,7 @@ public final class FunctionUse {
   private final FunctionUses uses;
   private final AtomicReference<State> state = new AtomicReference<>(State.INACTIVE);
   private volatile long lastUsedMs;
+  private volatile boolean isPinned;
 
   FunctionUse(String function, FunctionUses uses) {
     this.function = function;
@@ -43,6 +44,16 @@ public final class FunctionUse {
     if (!active()) {
       activate();
     }
+  }
+
+  /** Makes the function run on this node until the node stops, regardless of its lease and its instances. */
+  void pin() {
+    isPinned = true;
+    touch();
+  }
+
+  boolean isPinned() {
+    return isPinned;
   }
 
   private void activate() {

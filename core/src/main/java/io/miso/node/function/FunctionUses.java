@@ -33,6 +33,16 @@ public final class FunctionUses {
         function, (name, known) -> known == null ? new FunctionUse(name, this) : known);
   }
 
+  /** Makes a function run on this node until the node stops. The limit of functions does not apply. */
+  public void pin(String function) {
+    // The map's lock keeps the use from being released before it is active.
+    uses.compute(function, (name, known) -> {
+      FunctionUse use = known == null ? new FunctionUse(name, this) : known;
+      use.pin();
+      return use;
+    });
+  }
+
   public boolean isKnown(String function) {
     return uses.containsKey(function);
   }

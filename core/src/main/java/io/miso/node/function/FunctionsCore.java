@@ -216,7 +216,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
 
   /** The function runs on until what is pending of it has gone out, so that peers take this node for interested as long. */
   private void end(String function) {
-    if (!endings.isUnderWay(function)) {
+    if (!endings.isUnderWay(function) && !scope.uses().joined(function).isPinned()) {
       scope.uses().joined(function).deactivate();
       HandoverTimeout ending = new HandoverTimeout(function, endings.begin(function));
       Consumer<FunctionsCore> over = functions -> functions.handedOver(ending);

@@ -39,6 +39,9 @@ public interface Call {
   /** Runs an action once the transaction has committed. It does not run if the transaction is discarded. */
   void afterCommit(Runnable action);
 
+  /** Returns the one instance of a class that all commands in this run of the transaction share. The first call creates it. */
+  <T> T attachment(Class<T> type, Supplier<T> factory);
+
   /** Returns true inside {@code MULTI} or a script, where a command can neither block nor be deferred. */
   boolean isNested();
 

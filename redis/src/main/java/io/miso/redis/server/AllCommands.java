@@ -7,6 +7,8 @@ import io.miso.redis.hashes.HashCommands;
 import io.miso.redis.hll.HyperLogLogCommands;
 import io.miso.redis.keys.KeyCommands;
 import io.miso.redis.list.ListCommands;
+import io.miso.redis.pubsub.PubSubCommands;
+import io.miso.redis.replication.WaitCommand;
 import io.miso.redis.sets.SetCommands;
 import io.miso.redis.stream.StreamCommands;
 import io.miso.redis.strings.StringCommands;
@@ -44,6 +46,8 @@ public final class AllCommands {
     // Scripts and functions
 
     // Pub/sub, keyspace events and replication
+    PubSubCommands.register(context);
+    WaitCommand.register(context);
 
     // Introspection and configuration
 

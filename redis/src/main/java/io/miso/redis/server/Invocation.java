@@ -135,6 +135,11 @@ final class Invocation implements Call {
   }
 
   @Override
+  public <T> T attachment(Class<T> type, Supplier<T> factory) {
+    return run.attachment(type, factory);
+  }
+
+  @Override
   public boolean isNested() {
     return isNested;
   }

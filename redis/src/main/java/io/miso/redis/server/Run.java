@@ -47,6 +47,7 @@ final class Run implements Database.Observer {
   private @Nullable List<Event> events;
   private @Nullable List<DatabaseKey> changedKeys;
   private @Nullable IdentityHashMap<Statistics.OfCommand, Tally> nestedCalls;
+  private @Nullable IdentityHashMap<Class<?>, Object> attachments;
   private @Nullable Key lastRead;
   private boolean countsReads;
   private int hits;
@@ -107,6 +108,11 @@ final class Run implements Database.Observer {
     if (listener != null && listener.wants(type)) {
       events = added(events, new Event(database, type, name, key));
     }
+  }
+
+  <T> T attachment(Class<T> type, Supplier<T> factory) {
+    attachments = attachments == null ? new IdentityHashMap<>() : attachments;
+    return type.cast(attachments.computeIfAbsent(type, absent -> factory.get()));
   }
 
   void afterCommit(Runnable action) {

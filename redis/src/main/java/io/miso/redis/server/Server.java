@@ -55,6 +55,7 @@ public final class Server {
     this.dispatcher = new Dispatcher(this);
     this.databases = node.databases();
     context.config().observe("proto-max-bulk-len", value -> maxBulkBytes = Long.parseLong(value));
+    node.pin(node.settings().redis().function());
     context.start(node, loop, socket.socket().getLocalPort());
     this.connections = new Connections(context, loop, socket, this::open);
     databases.listen(this::changedElsewhere);
@@ -114,12 +115,26 @@ public final class Server {
     seconds++;
     followRejoin();
     connections.resumeAccepting();
+    renewLeases();
     if (logins.hasTokens()) {
       sessions.values().stream()
           .filter(each -> logins.hasEnded(each.login()))
           .toList()
           .forEach(each -> each.connection.abort());
     }
+  }
+
+  /** Keeps the functions of open connections replicated, including those of idle, blocked and subscribed clients. */
+  private void renewLeases() {
+    sessions.values().stream()
+        .filter(Session::isAuthenticated)
+        .map(Session::function)
+        .distinct()
+        .forEach(this::renew);
+  }
+
+  void renew(String function) {
+    node.operations().renew(function);
   }
 
   Databases databases() {

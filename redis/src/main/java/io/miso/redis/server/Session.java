@@ -97,6 +97,7 @@ final class Session implements Client, RequestHandler {
       release();
     }
     login = next;
+    server.renew(next.function());
   }
 
   @Override

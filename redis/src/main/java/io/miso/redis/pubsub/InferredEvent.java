@@ -1,0 +1,62 @@
+package io.miso.redis.pubsub;
+
+import io.miso.crdt.CellBased;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
+import io.miso.crdt.ORSet;
+import io.miso.node.engine.DatabaseListener;
+import io.miso.node.engine.replica.Published;
+import io.miso.redis.command.EventClass;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A keyspace event for a change that no local command made. Peers send states and not commands, so the event's name follows from the two states. */
+record InferredEvent(EventClass type, String name) {
+  static List<InferredEvent> between(
+      Published before, Published after, DatabaseListener.Cause cause) {
+    if (!after.isLive()) {
+      InferredEvent end = cause == DatabaseListener.Cause.EXPIRY
+          ? new InferredEvent(EventClass.EXPIRED, "expired")
+          : new InferredEvent(EventClass.GENERIC, "del");
+      return before.isLive() ? List.of(end) : List.of();
+    }
+    Crdt<?> now = after.shown();
+    Crdt<?> earlier = before.isLive() ? before.shown() : now.type().empty();
+    List<InferredEvent> events = new ArrayList<>(3);
+    if (!before.isLive()) {
+      events.add(new InferredEvent(EventClass.NEW_KEY, "new"));
+    }
+    boolean isWritten =
+        now.withMetadata(earlier.deadlines(), earlier.writeTimes()).digest() != earlier.digest();
+    if (isWritten) {
+      events.add(ofContent(earlier, now));
+    }
+    if (now.endMs() != earlier.endMs() && now.endMs() != Deadlines.NEVER) {
+      events.add(new InferredEvent(EventClass.GENERIC, "expire"));
+    } else if (now.endMs() != earlier.endMs() && !isWritten) {
+      events.add(new InferredEvent(EventClass.GENERIC, "persist"));
+    }
+    return events;
+  }
+
+  private static InferredEvent ofContent(Crdt<?> before, Crdt<?> after) {
+    boolean hasShrunk = size(after) < size(before);
+    return switch (after.type()) {
+      case COUNTING_MAP, OR_MAP -> new InferredEvent(EventClass.HASH, hasShrunk ? "hdel" : "hset");
+      case OR_SET, GSET, RW_SET -> new InferredEvent(EventClass.SET, hasShrunk ? "srem" : "sadd");
+      case SORTED_SET -> new InferredEvent(EventClass.SORTED_SET, hasShrunk ? "zrem" : "zadd");
+      case LIST -> new InferredEvent(EventClass.LIST, hasShrunk ? "lrem" : "rpush");
+      case LOG -> new InferredEvent(EventClass.STREAM, hasShrunk ? "xdel" : "xadd");
+      case HYPER_LOG_LOG -> new InferredEvent(EventClass.STRING, "pfadd");
+      default -> new InferredEvent(EventClass.STRING, "set");
+    };
+  }
+
+  /** Returns 0 for the types that only SDKs write, so their changes count as additions. */
+  private static int size(Crdt<?> state) {
+    if (state instanceof CellBased cells) {
+      return cells.size();
+    }
+    return state instanceof ORSet set ? set.size() : 0;
+  }
+}
