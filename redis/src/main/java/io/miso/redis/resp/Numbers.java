@@ -71,6 +71,18 @@ public final class Numbers {
     };
   }
 
+  /** Like {@link #parseDouble}, for the bound of a range: it may start with spaces, is 0 if empty, and is rounded if it is out of range. */
+  public static double parseBound(byte[] bytes) {
+    double strict = bytes.length == 0 ? 0 : parseDouble(bytes);
+    if (!Double.isNaN(strict) || bytes.length > MAX_DOUBLE_CHARS) {
+      return strict;
+    }
+    String text = new String(bytes, StandardCharsets.ISO_8859_1).stripLeading();
+    return DECIMAL.matcher(text).matches()
+        ? Double.parseDouble(text)
+        : parseDouble(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
   /** The common case: a few digits. Returns NaN for anything else. */
   private static double parseDigits(byte[] text) {
     if (text.length == 0 || text.length > MAX_LONG_CHARS - 2) {

@@ -49,7 +49,7 @@ interface Interval {
     }
 
     private static Predicate<Scored> belowScore(byte[] text, boolean includesEqual) {
-      double score = text.length == 0 ? 0 : Numbers.parseDouble(text);
+      double score = Numbers.parseBound(text);
       if (Double.isNaN(score)) {
         throw new RedisException("ERR min or max is not a float");
       }
