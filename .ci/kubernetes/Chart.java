@@ -27,6 +27,8 @@ final class Chart {
       Map.entry("storage: {path: data}", "/storage/path"),
       Map.entry("ports: {grpc: \"5001\"}", "/ports/grpc"),
       Map.entry("ports: {direct: 0}", "/ports/direct"),
+      Map.entry("redis: {port: 0}", "/redis/port"),
+      Map.entry("env: {MISO_REDIS_PORT: \"6379\"}", "env.MISO_REDIS_PORT"),
       Map.entry("env: {MISO_MIDDLEWARE_REPLICATION_DELAY_MS: 5}", "/env/MISO_MIDDLEWARE_REPLICATION_DELAY_MS"),
       Map.entry("env: {MISO_GRPC_PORT: \"5002\"}", "env.MISO_GRPC_PORT"),
       Map.entry("security: {openTo: [everybody]}", "/security/openTo/0"),
@@ -54,6 +56,7 @@ final class Chart {
     checked.variants();
     checked.refusals();
     checked.securityFiles();
+    checked.redisPort();
     checked.warning();
     checked.archive();
     checked.manifests(args.length > 2 && args[2].equals("--write"));
@@ -98,6 +101,16 @@ final class Chart {
     for (String item : List.of("key: revoked\\s+path: revoked.d/", "key: trusted-cas.pem\\s+path: ca.d/", "\\n  trusted-cas.pem: ", "\\n  revoked: ")) {
       if (!Pattern.compile(item).matcher(rendered).find()) {
         faults.add("the chart must add its CAs and revocations to the Secret's, but nothing matches " + item);
+      }
+    }
+  }
+
+  private void redisPort() throws IOException {
+    String rendered = Files.readString(out.resolve("redis.yaml"));
+    for (String item : List.of("MISO_REDIS_PORT\\s+value: \"6379\"", "MISO_REDIS_FUNCTION\\s+value: \"shop\"", "name: redis\\s+containerPort: 6379",
+        "port: 6379\\s+targetPort: redis", "- port: redis")) {
+      if (!Pattern.compile(item).matcher(rendered).find()) {
+        faults.add("the node, the Service and the network policy must have the Redis port, but nothing matches " + item);
       }
     }
   }

@@ -55,6 +55,14 @@ ports:
   peers: 5002
   management: 8558
 
+# The Redis protocol (docs/redis.md). Clients connect to the Service miso-node, which leads to the node on their own machine.
+# With certificates, their password is a function's token.
+redis:
+  enabled: false
+  port: 6379
+  # The function of clients that send no user name. Every node replicates its data.
+  function: redis
+
 # More environment variables for the node, such as MISO_SEEDS. Values must be strings. They take precedence over
 # the optional ConfigMap miso-node.
 env:
@@ -78,7 +86,7 @@ priorityClassName: ""
 # Restricts which other pods can reach the nodes on the pod network. Has no effect unless the network plugin enforces it.
 networkPolicy:
   enabled: false
-  # NetworkPolicy peers that may use the gRPC and direct ports. The default is all pods in the cluster.
+  # NetworkPolicy peers that may use the gRPC, direct and Redis ports. The default is all pods in the cluster.
   functions:
     - namespaceSelector: {}
   # NetworkPolicy peers that may use the management port. Probes from the machine itself always get through.

@@ -23,6 +23,11 @@ app.kubernetes.io/part-of: miso
 {{- if ne $port "off" }}{{ $port }}{{ end }}
 {{- end }}
 
+{{/* The Redis port; empty if it is off. Values of an earlier release do not have it. */}}
+{{- define "miso.redisPort" -}}
+{{- if (.Values.redis).enabled }}{{ .Values.redis.port | default 6379 }}{{ end }}
+{{- end }}
+
 {{/* The Secret with the certificate of the nodes; empty where they have none. Values of an earlier release have no section for it. */}}
 {{- define "miso.certificate" -}}
 {{- $security := .Values.security | default dict }}

@@ -1,5 +1,5 @@
 {{- $certificate := include "miso.certificate" . }}
-{{- range list "MISO_SECURITY_DIR" "MISO_PEER_PORT" "MISO_NODE_NAME" "MISO_NODE_IP" "MISO_GRPC_HOST" "MISO_GRPC_PORT" "MISO_DIRECT_PORT" "MISO_MANAGEMENT_PORT" "MISO_OVERLAY_DISCOVERY_NODE_TYPE" "MISO_DISCOVERY_SERVICE_NAME" "MISO_DISCOVERY_PORT_NAME" "MISO_DATA_DIR" "MISO_TAKE_OVER" }}
+{{- range list "MISO_SECURITY_DIR" "MISO_PEER_PORT" "MISO_NODE_NAME" "MISO_NODE_IP" "MISO_GRPC_HOST" "MISO_GRPC_PORT" "MISO_DIRECT_PORT" "MISO_MANAGEMENT_PORT" "MISO_OVERLAY_DISCOVERY_NODE_TYPE" "MISO_DISCOVERY_SERVICE_NAME" "MISO_DISCOVERY_PORT_NAME" "MISO_DATA_DIR" "MISO_TAKE_OVER" "MISO_REDIS_PORT" "MISO_REDIS_HOST" "MISO_REDIS_FUNCTION" }}
 {{- if hasKey $.Values.env . }}
 {{- fail (printf "env.%s: the chart sets this variable from other values; remove it from env" .) }}
 {{- end }}
@@ -127,6 +127,14 @@ spec:
               value: {{ include "miso.directPort" . | default "off" | quote }}
             - name: MISO_MANAGEMENT_PORT
               value: {{ .Values.ports.management | quote }}
+            {{- with include "miso.redisPort" . }}
+            - name: MISO_REDIS_PORT
+              value: {{ . | quote }}
+            - name: MISO_REDIS_HOST
+              value: "0.0.0.0"
+            - name: MISO_REDIS_FUNCTION
+              value: {{ $.Values.redis.function | default "redis" | quote }}
+            {{- end }}
             # All listed discovery methods run at the same time; config means MISO_SEEDS.
             - name: MISO_OVERLAY_DISCOVERY_NODE_TYPE
               value: {{ if $hostNetwork }}"akka-dns,mdns,config"{{ else }}"akka-dns,config"{{ end }}
@@ -166,6 +174,11 @@ spec:
               protocol: TCP
             {{- with include "miso.directPort" . }}
             - name: direct
+              containerPort: {{ . }}
+              protocol: TCP
+            {{- end }}
+            {{- with include "miso.redisPort" . }}
+            - name: redis
               containerPort: {{ . }}
               protocol: TCP
             {{- end }}

@@ -30,6 +30,10 @@ spec:
         - port: direct
           protocol: TCP
         {{- end }}
+        {{- if include "miso.redisPort" . }}
+        - port: redis
+          protocol: TCP
+        {{- end }}
     {{- if include "miso.certificate" . }}
     - from:
         - podSelector:

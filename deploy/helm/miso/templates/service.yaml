@@ -26,3 +26,10 @@ spec:
       protocol: TCP
       appProtocol: tcp
     {{- end }}
+    {{- with include "miso.redisPort" . }}
+    - name: redis
+      port: {{ . }}
+      targetPort: redis
+      protocol: TCP
+      appProtocol: tcp
+    {{- end }}

@@ -1,0 +1,7 @@
+redis:
+  enabled: true
+  function: shop
+security:
+  existingSecret: miso-files
+networkPolicy:
+  enabled: true
