@@ -178,6 +178,12 @@ public final class DatabaseTransaction {
     return changes.object.crdts() + changes.created();
   }
 
+  /** Returns figures about the committed names of an object, in a time that does not depend on their number. */
+  public DatabaseFigures figures(ObjectKey key) {
+    ObjectCore object = counted(key).object;
+    return DatabaseFigures.of(object, databases.conflicts.count(key), nowMs());
+  }
+
   /** Returns all names of an object that have content, in no particular order. */
   public Set<String> names(ObjectKey key) {
     UncommittedChanges changes = counted(key);

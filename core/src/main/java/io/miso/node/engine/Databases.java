@@ -15,6 +15,8 @@ public final class Databases {
   /** The index of the event loop that has all databases. */
   public static final int LOOP = 0;
 
+  final TypeConflicts conflicts = new TypeConflicts();
+
   private final Shard shard;
   private @Nullable DatabaseListener listener;
   private boolean isCommitting;
@@ -60,6 +62,7 @@ public final class Databases {
   }
 
   void published(Replica replica, Published before, Published after) {
+    conflicts.update(replica);
     if (listener == null || isCommitting || !replica.object.key().isDatabase()) {
       return;
     }

@@ -333,6 +333,7 @@ final class ObjectCore {
       shard().evictor.entered();
     }
     scope().table().loaded(replicas, loaded, stored.digests());
+    shard().databases.conflicts.update(loaded.get(0));
     for (Replica replica : loaded) {
       if (replica.published().expires()) {
         replica.updater().expire();
@@ -624,6 +625,7 @@ final class ObjectCore {
     CrdtKey crdt = replica.key();
     Published last = replica.published();
     crdts -= last.isLive() ? 1 : 0;
+    shard().databases.conflicts.dropped(replica);
     scope().heap().unloaded(last.weight());
     boolean mayBeStored = scope().durability().keeps();
     if (mayBeStored) {

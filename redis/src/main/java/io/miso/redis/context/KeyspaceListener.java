@@ -8,7 +8,7 @@ import io.miso.redis.keyspace.Key;
 public interface KeyspaceListener {
 
   /** Returns true if events of a class should be collected. Commands call this for every event, so it must be fast. */
-  boolean wants(EventClass type);
+  boolean wants(ObjectKey database, EventClass type);
 
   void event(ObjectKey database, EventClass type, String event, Key key);
 }

@@ -29,6 +29,7 @@ public final class ServerContext {
   private final CommandTable table = new CommandTable();
   private final Statistics statistics = new Statistics();
   private final RuntimeConfig config = new RuntimeConfig();
+  private final InfoFigures info = new InfoFigures();
   private final List<Runnable> startActions = new ArrayList<>();
   private final List<Runnable> stopActions = new ArrayList<>();
   private final List<Runnable> rejoinActions = new ArrayList<>();
@@ -48,6 +49,10 @@ public final class ServerContext {
 
   public RuntimeConfig config() {
     return config;
+  }
+
+  public InfoFigures info() {
+    return info;
   }
 
   /** Returns the node. Any thread may call this, once the server has started. */

@@ -3,6 +3,7 @@ package io.miso.redis.keyspace;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
+import io.miso.node.engine.DatabaseFigures;
 import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.engine.types.Edit;
 import io.miso.node.operation.NamePage;
@@ -194,6 +195,11 @@ public final class Database {
   /** Returns the number of keys in constant time. */
   public int size() {
     return transaction.size(object);
+  }
+
+  /** Returns figures about the committed keys. */
+  public DatabaseFigures figures() {
+    return transaction.figures(object);
   }
 
   /** Returns all keys in no particular order. */

@@ -12,6 +12,8 @@ import io.miso.redis.command.EventClass;
 import io.miso.redis.context.KeyspaceListener;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Key;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Publishes keyspace events to this node's subscribers. Events never travel to peers. Each node reports the changes to its own replicas, whatever their
@@ -21,7 +23,9 @@ final class KeyspaceEvents implements KeyspaceListener, DatabaseListener {
   private static final String PARAMETER = "notify-keyspace-events";
 
   private final Subscriptions subscriptions;
-  private EventSelection selection = EventSelection.parse("");
+
+  /** The selections of the functions that have turned events on. */
+  private final Map<String, EventSelection> selections = new HashMap<>();
 
   private KeyspaceEvents(Subscriptions subscriptions) {
     this.subscriptions = subscriptions;
@@ -32,21 +36,30 @@ final class KeyspaceEvents implements KeyspaceListener, DatabaseListener {
     context
         .config()
         .define(PARAMETER, "", letters -> EventSelection.parse(letters).letters());
-    context
-        .config()
-        .observe(PARAMETER, letters -> events.selection = EventSelection.parse(letters));
+    context.config().observe(PARAMETER, events::select);
     context.setKeyspaceListener(events);
     context.addDatabaseListener(events);
   }
 
+  private void select(String function, String letters) {
+    EventSelection selection = EventSelection.parse(letters);
+    if (selection.byKey() || selection.byEvent()) {
+      selections.put(function, selection);
+    } else {
+      selections.remove(function);
+    }
+  }
+
   @Override
-  public boolean wants(EventClass type) {
-    return selection.includes(type);
+  public boolean wants(ObjectKey database, EventClass type) {
+    EventSelection selection = selections.get(database.function());
+    return selection != null && selection.includes(type);
   }
 
   @Override
   public void event(ObjectKey database, EventClass type, String event, Key key) {
-    if (!wants(type) || !subscriptions.has(database.function())) {
+    EventSelection selection = selections.get(database.function());
+    if (selection == null || !selection.includes(type) || !subscriptions.has(database.function())) {
       return;
     }
     ByteString keyBytes = UnsafeByteOperations.unsafeWrap(key.bytes());
@@ -69,7 +82,7 @@ final class KeyspaceEvents implements KeyspaceListener, DatabaseListener {
 
   @Override
   public void changed(CrdtKey crdt, Published before, Published after, Cause cause) {
-    if ((selection.byKey() || selection.byEvent())
+    if (selections.containsKey(crdt.object().function())
         && subscriptions.has(crdt.object().function())) {
       Key key = new Key(crdt.name());
       for (InferredEvent each : InferredEvent.between(before, after, cause)) {

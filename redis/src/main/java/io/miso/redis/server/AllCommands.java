@@ -1,5 +1,6 @@
 package io.miso.redis.server;
 
+import io.miso.redis.admin.AdminCommands;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.geo.GeoCommands;
@@ -50,6 +51,7 @@ public final class AllCommands {
     WaitCommand.register(context);
 
     // Introspection and configuration
+    AdminCommands.register(context);
 
     return context;
   }

@@ -105,7 +105,7 @@ final class Run implements Database.Observer {
 
   void raise(ObjectKey database, EventClass type, String name, Key key) {
     KeyspaceListener listener = server.context.keyspaceListener();
-    if (listener != null && listener.wants(type)) {
+    if (listener != null && listener.wants(database, type)) {
       events = added(events, new Event(database, type, name, key));
     }
   }

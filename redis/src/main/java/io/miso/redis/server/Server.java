@@ -15,6 +15,7 @@ import io.miso.redis.net.Connection;
 import io.miso.redis.net.Connections;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 public final class Server {
 
   private static final long TICK_MS = 1000;
+  private static final Long NO_LIMIT = Long.MAX_VALUE;
 
   final ServerContext context;
   final Statistics statistics;
@@ -36,9 +38,9 @@ public final class Server {
   final Dispatcher dispatcher;
   private final MisoNode node;
   private final Map<Long, Session> sessions = new LinkedHashMap<>();
+  private final Map<String, Long> maxBulkBytes = new HashMap<>();
   private final Connections connections;
   private Databases databases;
-  private long maxBulkBytes = Long.MAX_VALUE;
   private long lastId;
   private long seconds;
   private boolean isStopped;
@@ -54,7 +56,11 @@ public final class Server {
     this.blocking = new Blocking(statistics);
     this.dispatcher = new Dispatcher(this);
     this.databases = node.databases();
-    context.config().observe("proto-max-bulk-len", value -> maxBulkBytes = Long.parseLong(value));
+    context
+        .config()
+        .observe(
+            "proto-max-bulk-len",
+            (function, value) -> maxBulkBytes.put(function, Long.parseLong(value)));
     node.pin(node.settings().redis().function());
     context.start(node, loop, socket.socket().getLocalPort());
     this.connections = new Connections(context, loop, socket, this::open);
@@ -103,8 +109,8 @@ public final class Server {
     return seconds;
   }
 
-  long maxBulkBytes() {
-    return maxBulkBytes;
+  long maxBulkBytes(String function) {
+    return maxBulkBytes.getOrDefault(function, NO_LIMIT);
   }
 
   private void tick() {

@@ -213,7 +213,7 @@ final class Session implements Client, RequestHandler {
 
   @Override
   public long maxBulkBytes() {
-    return server.maxBulkBytes();
+    return server.maxBulkBytes(function());
   }
 
   @Override

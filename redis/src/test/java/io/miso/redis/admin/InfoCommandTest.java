@@ -1,0 +1,77 @@
+package io.miso.redis.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.redis.TestClient;
+import io.miso.redis.TestNode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class InfoCommandTest {
+  private final String function = TestNode.newFunction();
+  private final TestClient client = TestNode.shared().connect(function);
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  @Test
+  void defaultSections_haveTheFieldsThatClientsRead() {
+    assertThat(client.call("INFO").lines())
+        .contains(
+            "redis_version:7.2.4",
+            "loading:0",
+            "maxmemory_policy:noeviction",
+            "connected_slaves:0",
+            "cluster_enabled:0",
+            "miso_function:" + function,
+            "miso_peers:0")
+        .doesNotContain("# Commandstats");
+  }
+
+  @Test
+  void sections_areSelectedByName() {
+    assertThat(client.call("INFO Modules nothing cluster"))
+        .isEqualTo("# Modules\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n");
+    assertThat(client.call("INFO all"))
+        .containsPattern(
+            "\ncmdstat_info:calls=\\d+,usec=\\d+,usec_per_call=[\\d.]+,rejected_calls=0,failed_calls=0\r");
+  }
+
+  @Test
+  void keyspace_countsTheKeysOfTheClientsFunction() {
+    client.call("RPUSH a x");
+    client.call("SELECT 9");
+    client.call("RPUSH a x");
+    client.call("RPUSH b x");
+
+    assertThat(client.call("INFO keyspace").lines())
+        .containsExactly(
+            "# Keyspace", "db0:keys=1,expires=0,avg_ttl=0", "db9:keys=2,expires=0,avg_ttl=0");
+    try (TestClient other = TestClient.isolated()) {
+      assertThat(other.call("INFO keyspace")).isEqualTo("# Keyspace\r\n");
+    }
+  }
+
+  @Test
+  void info_worksInsideATransaction() {
+    client.call("MULTI");
+    client.call("INFO");
+    assertThat(client.call("EXEC")).contains("miso_type_conflicts:0");
+  }
+
+  @Test
+  void memoryUsage_growsWithTheValue_andIsNullWithoutAKey() {
+    client.call("RPUSH", "k", "x".repeat(1000));
+
+    assertThat(Long.parseLong(client.call("MEMORY USAGE k SAMPLES 0"))).isBetween(1000L, 2000L);
+    assertThat(client.call("MEMORY USAGE nothing")).isEqualTo("nil");
+    assertThat(client.call("MEMORY USAGE k SAMPLES")).isEqualTo("ERR syntax error");
+  }
+
+  @Test
+  void whoAmI_returnsTheFunction() {
+    assertThat(client.call("ACL WHOAMI")).isEqualTo(function);
+  }
+}
