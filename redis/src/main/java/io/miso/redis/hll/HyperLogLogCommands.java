@@ -11,6 +11,7 @@ import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.Scalars;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -65,7 +66,7 @@ public final class HyperLogLogCommands {
     for (int i = 2; i < call.size(); i++) {
       byte[] element = call.arg(i);
       if (!sketch.covers(element)) {
-        sketch = db.edit(key, EMPTY, (current, writer) -> current.add(writer, element));
+        sketch = db.editCurrent(key, sketch, (current, writer) -> current.add(writer, element));
         changed = true;
       }
     }
@@ -107,7 +108,8 @@ public final class HyperLogLogCommands {
     if (state instanceof HyperLogLog sketch) {
       return sketch.registers();
     }
-    Value text = state instanceof CountingRegister register ? register.value() : null;
+    Value text =
+        state instanceof CountingRegister register ? register.value() : Scalars.valueOf(state);
     if (text == null) {
       throw RedisException.wrongType();
     }

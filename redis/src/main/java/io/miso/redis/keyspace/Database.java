@@ -146,6 +146,12 @@ public final class Database {
     return transaction.update(object, key.name(), type, update);
   }
 
+  /** Like {@link #repeat(Key, CrdtType, Update)}, with an edit of the key's current value. */
+  @SuppressWarnings("unchecked") // each type has one class
+  public <S extends Crdt<S>> S repeat(Key key, S current, Edit<S> edit) {
+    return (S) transaction.edit(object, key.name(), current.type(), edit);
+  }
+
   /** Like {@link #edit}, with an update as an SDK would make it. The key must have this type, or not exist. */
   public Crdt<?> update(Key key, CrdtType type, Update update) {
     requireValid(key);

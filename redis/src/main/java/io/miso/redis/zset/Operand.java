@@ -1,12 +1,14 @@
 package io.miso.redis.zset;
 
 import io.miso.crdt.Crdt;
-import io.miso.crdt.ORSet;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.RedisType;
+import io.miso.redis.keyspace.Values;
+import io.miso.redis.sets.SetValue;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,11 +27,14 @@ record Operand(
 
   static Operand read(Database db, Key key) {
     Crdt<?> state = db.find(key);
-    if (state instanceof ORSet set) {
+    if (state != null && RedisType.of(state.type()) == RedisType.SET) {
+      SetValue set = SetValue.of(db, key);
       return new Operand(
           set.size(),
-          () -> set.elements().stream().map(member -> new Scored(member, 1)).toList(),
-          member -> set.contains(member) ? 1.0 : null,
+          () -> set.members().stream()
+              .map(member -> new Scored(Values.normalized(member), 1))
+              .toList(),
+          member -> set.contains(Values.bytes(member)) ? 1.0 : null,
           1);
     }
     ScoredSet set = db.get(key, ScoredSet.empty());

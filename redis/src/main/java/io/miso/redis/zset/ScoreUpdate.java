@@ -2,6 +2,7 @@ package io.miso.redis.zset;
 
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.Edit;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.keyspace.Database;
@@ -110,17 +111,19 @@ public final class ScoreUpdate {
   public Reply assign(double[] scores) {
     Database db = database();
     Key key = call.key(1);
+    ScoredSet set = db.get(key, ScoredSet.empty());
     int groupSize = (call.size() - start) / scores.length;
     int added = 0;
     int changed = 0;
     for (int i = 0; i < scores.length; i++) {
       Value member = call.value(start + (i + 1) * groupSize - 1);
-      Double old = db.get(key, ScoredSet.empty()).score(member);
+      Double old = set.score(member);
       if (allows(old, scores[i])) {
-        // An unchanged score is written too, so that it wins over a concurrent removal.
-        SortedSets.put(db, key, member, scores[i]);
+        boolean isChange = old == null || old != scores[i];
+        Edit<ScoredSet> edit = SortedSets.assignment(db, member, scores[i]);
+        set = isChange ? db.editCurrent(key, set, edit) : db.repeat(key, set, edit);
         added += old == null ? 1 : 0;
-        changed += old == null || old != scores[i] ? 1 : 0;
+        changed += isChange ? 1 : 0;
       }
     }
     if (changed > 0) {
@@ -133,7 +136,8 @@ public final class ScoreUpdate {
     Database db = database();
     Key key = call.key(1);
     Value member = call.value(start + 1);
-    Double old = db.get(key, ScoredSet.empty()).score(member);
+    ScoredSet set = db.get(key, ScoredSet.empty());
+    Double old = set.score(member);
     double sum = old == null ? amount : old + amount;
     if (Double.isNaN(sum) && !onlyNew) {
       throw new RedisException("ERR resulting score is not a number (NaN)");
@@ -141,10 +145,13 @@ public final class ScoreUpdate {
     if (!allows(old, sum)) {
       return Reply.NULL;
     }
-    long stamp = db.stamp();
-    db.edit(key, ScoredSet.empty(), (set, writer) -> set.increment(writer, stamp, member, amount));
+    // An increment that changes nothing still has to keep the member against a concurrent removal.
+    Edit<ScoredSet> edit = (state, writer) -> state.increment(writer, db.stamp(), member, amount);
     if (old == null || old != sum) {
+      db.editCurrent(key, set, edit);
       call.notify(EventClass.SORTED_SET, "zincr", key);
+    } else {
+      db.repeat(key, set, edit);
     }
     return new Reply.Real(sum);
   }

@@ -3,6 +3,7 @@ package io.miso.redis.zset;
 import io.miso.crdt.ScoredSet;
 import io.miso.crdt.ScoredSet.Scored;
 import io.miso.crdt.Value;
+import io.miso.node.engine.types.Edit;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.keyspace.Database;
@@ -29,8 +30,9 @@ public final class SortedSets {
   /** Replaces the value of a key, whatever its type, raises the event, and returns the number of members. */
   public static Reply store(Call call, Key key, List<Scored> members, String event) {
     boolean existed = call.db().delete(key);
+    ScoredSet set = ScoredSet.empty();
     for (Scored each : members) {
-      put(call.db(), key, each.member(), each.score());
+      set = call.db().editCurrent(key, set, assignment(call.db(), each.member(), each.score()));
     }
     if (!members.isEmpty()) {
       call.notify(EventClass.SORTED_SET, event, key);
@@ -40,9 +42,8 @@ public final class SortedSets {
     return Reply.of(members.size());
   }
 
-  static void put(Database db, Key key, Value member, double score) {
-    long stamp = db.stamp();
-    db.edit(key, ScoredSet.empty(), (set, writer) -> set.put(writer, stamp, member, score));
+  static Edit<ScoredSet> assignment(Database db, Value member, double score) {
+    return (set, writer) -> set.put(writer, db.stamp(), member, score);
   }
 
   static Reply reply(List<Scored> members, boolean withScores) {
