@@ -62,12 +62,17 @@ final class InfoCommand {
     if (sections.contains(Section.COMMANDSTATS)) {
       call.afterCommit(times::start);
     }
-    InfoReport report = new InfoReport(
-        context, times, call.client(), databases, startedMs, call.db().nowMs());
-    return call.isNested() || !sections.contains(Section.MISO)
-        ? report.reply(sections, status)
-        : call.defer(() -> refreshStatus()
-            .thenApplyAsync(current -> report.reply(sections, current), context::execute));
+    InfoText text = new InfoReport(
+            context, times, call.client(), databases, startedMs, call.db().nowMs())
+        .write(sections);
+    if (!sections.contains(Section.MISO)) {
+      return text.reply();
+    }
+    boolean isOperator = call.client().isOperator();
+    return call.isNested()
+        ? InfoReport.addStatus(text, status, isOperator)
+        : call.defer(() ->
+            refreshStatus().thenApply(current -> InfoReport.addStatus(text, current, isOperator)));
   }
 
   private CompletionStage<StatusResponse> refreshStatus() {

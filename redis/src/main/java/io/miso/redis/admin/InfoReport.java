@@ -42,8 +42,8 @@ record InfoReport(
     COMMANDSTATS("Commandstats"),
     ERRORSTATS("Errorstats"),
     CLUSTER("Cluster"),
-    MISO("MISO"),
-    KEYSPACE("Keyspace");
+    KEYSPACE("Keyspace"),
+    MISO("MISO");
 
     private final String title;
 
@@ -56,7 +56,8 @@ record InfoReport(
     }
   }
 
-  Reply reply(Set<Section> sections, StatusResponse status) {
+  /** Writes the sections. {@link Section#MISO} is the last, and {@link #addStatus} completes it. */
+  InfoText write(Set<Section> sections) {
     InfoText text = new InfoText();
     for (Section section : sections) {
       text.heading(section.title);
@@ -75,12 +76,12 @@ record InfoReport(
               .errorsByCode()
               .forEach((code, count) -> text.add("errorstat_" + label(code), "count=" + count));
         case CLUSTER -> text.add("cluster_enabled", false);
-        case MISO -> miso(text, status);
+        case MISO -> miso(text);
         case KEYSPACE -> keyspace(text);
       }
       context.info().forEach(section.key(), client.function(), text::add);
     }
-    return text.reply();
+    return text;
   }
 
   private Statistics statistics() {
@@ -168,18 +169,22 @@ record InfoReport(
     }
   }
 
-  private void miso(InfoText text, StatusResponse status) {
+  private void miso(InfoText text) {
     text.add("miso_node", context.node().settings().nodeName())
         .add("miso_function", client.function())
-        .add("miso_storage_mode", status.getStorage().getMode())
-        .add("miso_storage_failing", !status.getStorage().getFault().isEmpty())
-        .add("miso_heap_full", status.getHeap().getFull())
         .add(
             "miso_keys_only_on_disk",
             databases.stream().mapToLong(DatabaseFigures::evicted).sum())
         .add(
             "miso_type_conflicts",
-            databases.stream().mapToLong(DatabaseFigures::conflicts).sum())
+            databases.stream().mapToLong(DatabaseFigures::conflicts).sum());
+  }
+
+  /** Adds the fields that come from the node's status. Any thread may call this. */
+  static Reply addStatus(InfoText text, StatusResponse status, boolean isOperator) {
+    text.add("miso_storage_mode", status.getStorage().getMode())
+        .add("miso_storage_failing", !status.getStorage().getFault().isEmpty())
+        .add("miso_heap_full", status.getHeap().getFull())
         .add("miso_peers", status.getPeersCount())
         .add(
             "miso_reachable_peers",
@@ -187,7 +192,7 @@ record InfoReport(
                 .filter(peer -> peer.getReachability() == PeerStatus.Reachability.REACHABLE)
                 .count());
     // Like the node's status, the details of peers are only for operators.
-    int listed = client.isOperator() ? status.getPeersCount() : 0;
+    int listed = isOperator ? status.getPeersCount() : 0;
     for (int i = 0; i < listed; i++) {
       PeerStatus peer = status.getPeers(i);
       text.add(
@@ -196,6 +201,7 @@ record InfoReport(
               + peer.getReachability().name().toLowerCase(Locale.ROOT) + ",unacknowledged="
               + peer.getUnacknowledged() + ",behind_ms=" + peer.getOldestUnacknowledgedMs());
     }
+    return text.reply();
   }
 
   private void keyspace(InfoText text) {

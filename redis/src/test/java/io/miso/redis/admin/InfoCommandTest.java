@@ -22,6 +22,7 @@ final class InfoCommandTest {
         .contains(
             "redis_version:7.2.4",
             "loading:0",
+            "blocked_clients:0",
             "maxmemory_policy:noeviction",
             "connected_slaves:0",
             "cluster_enabled:0",
