@@ -1,8 +1,10 @@
 package io.miso.redis.command;
 
+import io.miso.crdt.Crdt;
 import io.miso.crdt.ScanPage;
 import io.miso.crdt.Value;
 import io.miso.redis.keyspace.Glob;
+import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -71,6 +73,16 @@ public record ScanOptions(
       }
     }
     return new ScanOptions(cursor, pattern, (int) Math.min(count, MAX_COUNT), type, namesOnly);
+  }
+
+  /** Scans a collection. As in Redis, the cursor is checked before the key's type, and the options only if the key exists. */
+  public static Reply scan(Call call, RedisType type, Function<ScanOptions, Reply> page) {
+    cursor(call.text(2));
+    Crdt<?> state = call.db().find(call.key(1));
+    if (state != null && RedisType.of(state.type()) != type) {
+      throw RedisException.wrongType();
+    }
+    return state == null ? reply(0, List.of()) : page.apply(parse(call));
   }
 
   private static void requireNamesOnlyOption(String command, String option) {

@@ -14,6 +14,7 @@ import io.miso.redis.command.Sampling;
 import io.miso.redis.command.ScanOptions;
 import io.miso.redis.keyspace.Increments;
 import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -196,9 +197,11 @@ public final class HashCommands {
   }
 
   private static Reply scan(Call call) {
-    ScanOptions options = ScanOptions.parse(call);
-    return options.reply(
-        hash(call).scan(options), Entry::key, entry -> Values.reply(entry.value()));
+    return ScanOptions.scan(
+        call,
+        RedisType.HASH,
+        options -> options.reply(
+            hash(call).scan(options), Entry::key, entry -> Values.reply(entry.value())));
   }
 
   /** Returns the number of new fields. */

@@ -47,6 +47,7 @@ public final class KeyCommands {
     Moves.register(group);
     new KeyScans().register(group);
     Sort.register(group);
+    Dumps.register(group);
     ObjectCommands.register(group);
     new DatabaseCommands(deleteObject).register(table.group("server"));
   }

@@ -1,5 +1,6 @@
 package io.miso.redis.keys;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
@@ -15,6 +16,7 @@ import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.sets.SetValue;
+import io.miso.redis.stream.StreamCommands;
 import io.miso.redis.strings.Strings;
 import java.util.List;
 import java.util.Objects;
@@ -40,10 +42,7 @@ record Snapshot(int size, long expiryMs, BiConsumer<Database, Key> content) {
     return switch (RedisType.of(state.type())) {
       case STRING -> new Snapshot(1, expiryMs, string(state));
       case HASH -> {
-        HashValue hash = HashValue.of(db, key);
-        if (state instanceof ORMap map && map.size() > hash.size()) {
-          throw new RedisException("ERR cannot copy a map with fields that a hash does not show");
-        }
+        HashValue hash = completeHash(db, key, state);
         yield new Snapshot(hash.size(), expiryMs, (to, at) -> writeHash(to, at, hash.entries()));
       }
       case SET -> {
@@ -59,8 +58,20 @@ record Snapshot(int size, long expiryMs, BiConsumer<Database, Key> content) {
         List<ScoredSet.Scored> members = ((ScoredSet) state).members();
         yield new Snapshot(members.size(), expiryMs, (to, at) -> writeSortedSet(to, at, members));
       }
-      case STREAM -> throw RedisException.wrongType();
+      case STREAM -> {
+        AppendLog log = (AppendLog) state;
+        yield new Snapshot(log.size(), expiryMs, (to, at) -> StreamCommands.copy(to, at, log));
+      }
     };
+  }
+
+  /** Returns the hash under a key, or throws if it is an SDK's map with more content. */
+  static HashValue completeHash(Database db, Key key, Crdt<?> state) {
+    HashValue hash = HashValue.of(db, key);
+    if (state instanceof ORMap map && map.size() > hash.size()) {
+      throw new RedisException("ERR cannot copy a map with fields that a hash does not show");
+    }
+    return hash;
   }
 
   /** Replaces the value and the TTL of a key. */

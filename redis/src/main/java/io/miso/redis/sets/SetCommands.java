@@ -13,6 +13,7 @@ import io.miso.redis.command.KeySpec;
 import io.miso.redis.command.Sampling;
 import io.miso.redis.command.ScanOptions;
 import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -114,8 +115,10 @@ public final class SetCommands {
   }
 
   private static Reply scan(Call call) {
-    ScanOptions options = ScanOptions.parse(call);
-    return options.reply(set(call).scan(options), member -> member, null);
+    return ScanOptions.scan(
+        call,
+        RedisType.SET,
+        options -> options.reply(set(call).scan(options), member -> member, null));
   }
 
   private static Reply add(Call call) {

@@ -1,0 +1,150 @@
+package io.miso.redis.keys;
+
+import io.miso.crdt.CountingMap;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.ElementList;
+import io.miso.crdt.ScoredSet;
+import io.miso.crdt.Value;
+import io.miso.redis.command.Call;
+import io.miso.redis.command.CommandTable;
+import io.miso.redis.command.EventClass;
+import io.miso.redis.command.ExpiryTimes;
+import io.miso.redis.command.Flag;
+import io.miso.redis.command.KeySpec;
+import io.miso.redis.keyspace.Database;
+import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.RedisType;
+import io.miso.redis.keyspace.Values;
+import io.miso.redis.rdb.RdbValue;
+import io.miso.redis.resp.Numbers;
+import io.miso.redis.resp.RedisException;
+import io.miso.redis.resp.Reply;
+import io.miso.redis.sets.SetValue;
+import io.miso.redis.strings.Strings;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The commands {@code DUMP} and {@code RESTORE}. */
+final class Dumps {
+
+  private static final int MAX_FREQUENCY = 255;
+
+  private Dumps() {}
+
+  static void register(CommandTable.Group group) {
+    group.read(
+        "dump",
+        2,
+        KeySpec.FIRST,
+        Dumps::dump,
+        "Serializes a value other than a stream, in a form that Redis can restore.");
+    group.write(
+        "restore",
+        -4,
+        KeySpec.FIRST,
+        Dumps::restore,
+        "Creates a key from a value that MISO, Redis 7 or Valkey 8 has serialized.",
+        "Deletes and assigns the key, like COPY.",
+        Flag.DENYOOM);
+  }
+
+  private static Reply dump(Call call) {
+    Database db = call.db();
+    Key key = call.key(1);
+    Crdt<?> state = db.find(key);
+    if (state == null) {
+      return Reply.NULL;
+    }
+    RedisType type = RedisType.of(state.type());
+    Stream<Value> values = switch (type) {
+      case STRING -> Stream.ofNullable(Strings.valueOrNull(state));
+      case LIST -> ((ElementList) state).elements().stream();
+      case SET -> SetValue.of(db, key).members().stream();
+      case HASH ->
+        Snapshot.completeHash(db, key, state).entries().stream()
+            .flatMap(entry -> Stream.of(entry.key(), entry.value()));
+      case ZSET ->
+        ((ScoredSet) state)
+            .members().stream()
+                .flatMap(each -> Stream.of(each.member(), Value.of(Numbers.format(each.score()))));
+      case STREAM -> throw new RedisException("ERR DUMP does not support streams, use XRANGE");
+    };
+    return Reply.bulk(new RdbValue(type, values.map(Values::bytes).toList()).encode());
+  }
+
+  private static Reply restore(Call call) {
+    Set<String> options = options(call);
+    Database db = call.db();
+    Key key = call.key(1);
+    if (!options.contains("replace") && db.exists(key)) {
+      throw new RedisException("BUSYKEY Target key name already exists.");
+    }
+    long ttl = call.integer(2);
+    if (ttl < 0) {
+      throw new RedisException("ERR Invalid TTL value, must be >= 0");
+    }
+    RdbValue value = RdbValue.decode(call.arg(3));
+    long expiryMs =
+        ttl == 0 ? Database.NEVER : ExpiryTimes.of(call, ttl, true, options.contains("absttl"));
+    if (expiryMs > db.nowMs()) {
+      new Snapshot(value.items().size(), expiryMs, (to, at) -> write(to, at, value))
+          .writeTo(db, key);
+      call.notify(EventClass.GENERIC, "restore", key);
+    } else if (db.delete(key)) {
+      call.notify(EventClass.GENERIC, "del", key);
+    }
+    return Reply.OK;
+  }
+
+  /** Returns the names of the options. The access statistics are validated, and have no effect. */
+  private static Set<String> options(Call call) {
+    Set<String> options = new HashSet<>();
+    for (int i = 4; i < call.size(); i++) {
+      String option = call.option(i);
+      boolean hasValue = i + 1 < call.size();
+      if (option.equals("idletime") && hasValue && !options.contains("freq")) {
+        if (call.integer(++i) < 0) {
+          throw new RedisException("ERR Invalid IDLETIME value, must be >= 0");
+        }
+      } else if (option.equals("freq") && hasValue && !options.contains("idletime")) {
+        long frequency = call.integer(++i);
+        if (frequency < 0 || frequency > MAX_FREQUENCY) {
+          throw new RedisException("ERR Invalid FREQ value, must be >= 0 and <= " + MAX_FREQUENCY);
+        }
+      } else if (!option.equals("replace") && !option.equals("absttl")) {
+        throw RedisException.syntax();
+      }
+      options.add(option);
+    }
+    return options;
+  }
+
+  private static void write(Database db, Key key, RdbValue value) {
+    List<Value> items = value.items().stream().map(Values::of).toList();
+    switch (value.type()) {
+      case STRING -> Strings.set(db, key, items.get(0));
+      case LIST -> Snapshot.writeList(db, key, items);
+      case SET -> SetValue.create(db, key, items);
+      case HASH -> Snapshot.writeHash(db, key, pairs(items, CountingMap.Entry::new));
+      case ZSET ->
+        Snapshot.writeSortedSet(
+            db,
+            key,
+            pairs(
+                items,
+                (member, score) ->
+                    new ScoredSet.Scored(member, Numbers.parseDouble(Values.bytes(score)))));
+      case STREAM -> throw new IllegalArgumentException("a stream is not an RdbValue");
+    }
+  }
+
+  private static <T> List<T> pairs(List<Value> items, BiFunction<Value, Value, T> pair) {
+    return IntStream.range(0, items.size() / 2)
+        .mapToObj(index -> pair.apply(items.get(2 * index), items.get(2 * index + 1)))
+        .toList();
+  }
+}
