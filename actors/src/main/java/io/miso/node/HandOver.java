@@ -8,7 +8,9 @@ import io.miso.node.transport.OpenConnections;
 import io.miso.node.transport.PassingOn;
 import io.miso.surroundings.Address;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +113,38 @@ final class HandOver {
       }
       return null;
     });
+  }
+
+  /**
+   * Forwards the port of an attached server to the same port of a successor in another container. A successor with an address of this machine needs
+   * the port itself.
+   */
+  void forward(InetSocketAddress from, Address successor) {
+    InetSocketAddress to = new InetSocketAddress(successor.host(), from.getPort());
+    if (passesOn && from.getPort() != 0 && !from.getAddress().isLoopbackAddress() && isRemote(to)) {
+      PassingOn.start(from, to, connections, system.system(), system.streams())
+          .whenComplete((started, failure) -> {
+            if (failure != null) {
+              LOG.warn(
+                  "cannot forward port {} to the successor node: {}",
+                  from.getPort(),
+                  failure.toString());
+            }
+          });
+    }
+  }
+
+  private static boolean isRemote(InetSocketAddress address) {
+    InetAddress host = address.getAddress();
+    try {
+      return host != null
+          && !host.isLoopbackAddress()
+          && !host.isAnyLocalAddress()
+          && NetworkInterface.getByInetAddress(host) == null;
+    } catch (IOException e) {
+      LOG.warn("cannot list the addresses of this machine: {}", e.toString());
+      return false;
+    }
   }
 
   /** Completes when callers come here no more: who sends them needs a moment to learn that this process ends. */

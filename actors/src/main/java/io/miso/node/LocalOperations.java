@@ -58,6 +58,7 @@ public final class LocalOperations implements NodeOperations {
   private final Lives lives;
   private final StatusReport status;
   private final LongAdder operations;
+  private final AttachedServers attached;
   private final BatchCalls batches;
   private final Switches switches;
 
@@ -76,6 +77,7 @@ public final class LocalOperations implements NodeOperations {
     this.lives = lives;
     this.status = status;
     this.operations = new LongAdder();
+    this.attached = new AttachedServers();
     this.batches = new BatchCalls();
     this.switches = new Switches();
     this.mode = null;
@@ -85,9 +87,14 @@ public final class LocalOperations implements NodeOperations {
     this.lives = node.lives;
     this.status = node.status;
     this.operations = node.operations;
+    this.attached = node.attached;
     this.batches = node.batches;
     this.switches = node.switches;
     this.mode = mode;
+  }
+
+  AttachedServers attached() {
+    return attached;
   }
 
   @Override
@@ -478,7 +485,7 @@ public final class LocalOperations implements NodeOperations {
     if (switches.leaving) {
       return left();
     }
-    return status.report(operations.sum());
+    return status.report(operations.sum() + attached.operations());
   }
 
   private static <T> CompletionStage<T> left() {

@@ -23,6 +23,7 @@ import io.miso.node.settings.Names;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.state.Inventory;
 import io.miso.node.storage.Storage;
+import io.miso.node.transport.Descriptors;
 import io.miso.node.transport.Listening;
 import io.miso.surroundings.Address;
 import java.time.Duration;
@@ -69,6 +70,8 @@ public final class MisoNode implements AutoCloseable {
   private final String host;
   private final Guard guard;
   private final HandOver handOver;
+  private final Descriptors descriptors;
+  private final AttachedServers attached;
   private final Farewell farewell;
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final AtomicBoolean stopping = new AtomicBoolean();
@@ -84,7 +87,8 @@ public final class MisoNode implements AutoCloseable {
       Listening listening,
       String host,
       Guard guard,
-      HandOver handOver) {
+      HandOver handOver,
+      Descriptors descriptors) {
     this.system = system;
     this.lives = lives;
     this.firstRound = lives.node().firstRound().ready();
@@ -95,6 +99,8 @@ public final class MisoNode implements AutoCloseable {
     this.host = host;
     this.guard = guard;
     this.handOver = handOver;
+    this.descriptors = descriptors;
+    this.attached = operations.attached();
     this.farewell = new Farewell(lives, operations);
     system.leavesWithHost(this::leave, this::stop);
     lives.over().thenRun(this::actorsStopped);
@@ -181,6 +187,19 @@ public final class MisoNode implements AutoCloseable {
   /** Returns the authentication and authorization of clients, for a server on the databases. */
   public Guard guard() {
     return guard;
+  }
+
+  /** Attaches a server, which is drained before the node replicates its last changes or hands over its data. */
+  public void attach(AttachedServer server) {
+    attached.add(server);
+    if (leaving.get() || stopping.get()) {
+      var unused = server.stop();
+    }
+  }
+
+  /** Returns true if another connection would take a file descriptor that the node needs. */
+  public boolean isShortOfDescriptors() {
+    return descriptors.areShort();
   }
 
   /** Returns the rules for the names of functions and CRDTs. */
@@ -360,6 +379,7 @@ public final class MisoNode implements AutoCloseable {
   public void handOverTo(Address successor) {
     if (leaving.compareAndSet(false, true)) {
       left.complete(Done.getInstance());
+      CompletionStage<?> detached = attached.shutDown();
       handOver
           .begin(successor, listening::unbind)
           .thenCompose(begun -> {
@@ -370,7 +390,9 @@ public final class MisoNode implements AutoCloseable {
                 MOVE_TIMEOUT.plus(MOVE_TIMEOUT),
                 listening.terminate(MOVE_TIMEOUT));
           })
+          .thenCompose(done -> detached)
           .thenCompose(done -> {
+            attached.addresses().forEach(address -> handOver.forward(address, successor));
             operations.leave();
             lives.stop();
             return Farewell.within("stopping", STOP_TIMEOUT, lives.over());
@@ -401,6 +423,7 @@ public final class MisoNode implements AutoCloseable {
     if (leaving.compareAndSet(false, true)) {
       boolean isUsed = services.sessions() > 0;
       services.leave();
+      CompletionStage<?> detached = attached.shutDown();
       Farewell.within(
               "finishing client requests",
               MOVE_TIMEOUT,
@@ -410,6 +433,7 @@ public final class MisoNode implements AutoCloseable {
                   .thenCompose(moved -> isUsed
                       ? Farewell.after(LAST_ANSWERS)
                       : CompletableFuture.completedStage(Done.getInstance())))
+          .thenCompose(moved -> detached)
           .thenCompose(moved -> {
             operations.leave();
             return Farewell.within(
@@ -462,6 +486,7 @@ public final class MisoNode implements AutoCloseable {
     }
     services.leave();
     operations.leave();
+    var unused = attached.stop();
     if (system.isEnding()) {
       stopping.set(true);
       end();

@@ -217,7 +217,8 @@ final class NodeLauncher {
         settings.storage(),
         listening.address(),
         OpenConnections.ofGrpc(settings.connections().most(), descriptors, limits));
-    return new MisoNode(system, lives, operations, served, listening, host, guard, handOver);
+    return new MisoNode(
+        system, lives, operations, served, listening, host, guard, handOver, descriptors);
   }
 
   /** Spreads connections over the event loops. */

@@ -1,23 +1,33 @@
 package io.miso.redis;
 
+import io.miso.node.AttachedServer;
 import io.miso.node.MisoNode;
 import io.miso.node.actor.EventLoops;
 import io.miso.node.engine.Databases;
+import io.miso.node.security.ServerCertificate;
 import io.miso.node.settings.InvalidSettingsException;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.socket.SocketLoop;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.server.Server;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Serves a node's databases over the Redis protocol, until the node shuts down. This class is thread-safe. */
+/** Serves a node's databases over the Redis protocol, until the node shuts down or hands over its data. This class is thread-safe. */
 public final class RedisPort {
+  private static final Logger LOG = LoggerFactory.getLogger(RedisPort.class);
 
   private static final int BACKLOG = 1024;
 
@@ -32,32 +42,79 @@ public final class RedisPort {
   /**
    * Opens the port that the node's settings name, and blocks until it is served.
    *
-   * @throws InvalidSettingsException if the port cannot be opened
+   * @throws InvalidSettingsException if the port is off or in use, or if its function or certificate is invalid
    */
   public static RedisPort start(MisoNode node) {
     NodeSettings.Redis settings = node.settings().redis();
-    ServerSocketChannel socket = bind(settings);
+    node.names().faultOf(settings.function()).ifPresent(fault -> {
+      throw new InvalidSettingsException("redis.function (MISO_REDIS_FUNCTION) " + fault);
+    });
+    SSLContext tls = settings
+        .tls()
+        .map(files -> ServerCertificate.read(files.certificate(), files.key()))
+        .orElse(null);
+    InetSocketAddress requested = new InetSocketAddress(
+        settings.host(),
+        settings
+            .port()
+            .orElseThrow(
+                () -> new InvalidSettingsException("redis.port (MISO_REDIS_PORT) is off")));
+    ServerSocketChannel socket = bind(requested);
+    warnIfExposed(node.settings(), requested);
     SocketLoop loop = EventLoops.of(node.system()).sockets(Databases.LOOP);
-    Server server =
-        CompletableFuture.supplyAsync(() -> serve(node, loop, socket), loop).join();
-    return new RedisPort(server, new Address(settings.host(), socket.socket().getLocalPort()));
+    Server server = CompletableFuture.supplyAsync(() -> serve(node, loop, socket, tls), loop)
+        .join();
+    RedisPort port =
+        new RedisPort(server, new Address(settings.host(), socket.socket().getLocalPort()));
+    node.attach(new Attachment(server, loop, requested));
+    return port;
   }
 
-  private static Server serve(MisoNode node, SocketLoop loop, ServerSocketChannel socket) {
+  private static Server serve(
+      MisoNode node, SocketLoop loop, ServerSocketChannel socket, @Nullable SSLContext tls) {
     try {
-      return new Server(node, loop, socket);
+      return new Server(node, loop, socket, tls);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot serve the Redis port", e);
     }
   }
 
-  private static ServerSocketChannel bind(NodeSettings.Redis settings) {
-    int port =
-        settings.port().orElseThrow(() -> new InvalidSettingsException("miso.redis.port is off"));
+  private static ServerSocketChannel bind(InetSocketAddress address) {
     try {
-      return ServerSocketChannel.open().bind(new InetSocketAddress(settings.host(), port), BACKLOG);
+      ServerSocketChannel socket = ServerSocketChannel.open();
+      try {
+        return socket.bind(address, BACKLOG);
+      } catch (IOException | UnresolvedAddressException e) {
+        socket.close();
+        throw e;
+      }
     } catch (IOException | UnresolvedAddressException e) {
-      throw new InvalidSettingsException("cannot open the Redis port: " + e, e);
+      throw new InvalidSettingsException(
+          "cannot open the Redis port " + new Address(address.getHostString(), address.getPort())
+              + ": " + advice(e),
+          e);
+    }
+  }
+
+  private static String advice(Exception failure) {
+    if (failure instanceof UnresolvedAddressException) {
+      return "the host name does not resolve. Check MISO_REDIS_HOST";
+    }
+    return failure instanceof BindException
+            && String.valueOf(failure.getMessage()).contains("in use")
+        ? "it is in use, perhaps by a Redis server. Stop that program, or set MISO_REDIS_PORT to another port"
+        : failure.getMessage() + ". Check MISO_REDIS_HOST and MISO_REDIS_PORT";
+  }
+
+  private static void warnIfExposed(NodeSettings settings, InetSocketAddress address) {
+    NodeSettings.Security security = settings.security();
+    if (!address.getAddress().isLoopbackAddress()
+        && security.isOpenTo(OpenTo.FUNCTIONS)
+        && !security.isOpenOnPurpose()) {
+      LOG.warn(
+          "the Redis port needs no password: any client that can reach {} can read and change all databases. Set MISO_SECURITY_DIR to require"
+              + " tokens, or set MISO_OPEN_TO=peers,functions if the network is trusted.",
+          address.getHostString());
     }
   }
 
@@ -69,5 +126,33 @@ public final class RedisPort {
   /** Returns the running server's statistics, settings and table. */
   public ServerContext context() {
     return server.context();
+  }
+
+  /** Passes the node's requests to the event loop. A loop that has stopped has closed its sockets. */
+  private record Attachment(Server server, SocketLoop loop, InetSocketAddress socketAddress)
+      implements AttachedServer {
+
+    @Override
+    public long operations() {
+      return server.context().statistics().commandsSinceStart();
+    }
+
+    @Override
+    public CompletionStage<?> drain() {
+      CompletableFuture<Void> drained = new CompletableFuture<>();
+      return loop.tryExecute(() -> server.drain().thenRun(() -> drained.complete(null)))
+          ? drained
+          : CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<?> stop() {
+      CompletableFuture<Void> stopped = new CompletableFuture<>();
+      boolean isQueued = loop.tryExecute(() -> {
+        server.stop();
+        stopped.complete(null);
+      });
+      return isQueued ? stopped : CompletableFuture.completedStage(null);
+    }
   }
 }

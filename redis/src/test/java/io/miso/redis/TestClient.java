@@ -1,5 +1,8 @@
 package io.miso.redis;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.Reply;
 import java.io.BufferedInputStream;
@@ -9,6 +12,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +56,25 @@ public final class TestClient implements AutoCloseable {
     return read();
   }
 
+  /** Repeats an inline command until its reply meets a condition, and returns that reply. */
+  public String callUntil(String command, Predicate<String> condition) {
+    CompletableFuture<Boolean> timeout = new CompletableFuture<Boolean>().completeOnTimeout(true, TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    String reply = call(command);
+    while (!condition.test(reply)) {
+      if (timeout.isDone()) {
+        throw new AssertionError(command + " still returns " + reply);
+      }
+      reply = call(command);
+    }
+    timeout.complete(false);
+    return reply;
+  }
+
+  /** Waits until exactly this number of the function's clients are blocked. */
+  public void awaitBlocked(int clients) {
+    callUntil("CLIENT LIST", list -> list.lines().filter(line -> line.contains(" flags=b")).count() == clients);
+  }
+
   /** Sends a command without reading. A single string is an inline command, such as {@code SET k "a b"}; several strings are the exact arguments. */
   public void send(String... command) {
     if (command.length == 1) {
@@ -85,7 +108,7 @@ public final class TestClient implements AutoCloseable {
     return unchecked(() -> {
       try {
         return input.read() < 0;
-      } catch (java.net.SocketException reset) {
+      } catch (SocketException reset) {
         return true;
       }
     });

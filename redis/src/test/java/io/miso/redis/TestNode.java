@@ -48,7 +48,12 @@ public final class TestNode implements AutoCloseable {
     MisoNode node = MisoNode.start(
         NodeSettings.from(ConfigFactory.parseMap(all).withFallback(ConfigFactory.load())));
     node.firstRound().toCompletableFuture().join();
-    return new TestNode(node);
+    try {
+      return new TestNode(node);
+    } catch (RuntimeException e) {
+      node.close();
+      throw e;
+    }
   }
 
   /** Returns the settings for a data directory, in mode {@code async} or {@code sync}. */

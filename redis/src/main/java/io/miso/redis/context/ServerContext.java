@@ -130,6 +130,9 @@ public final class ServerContext {
         },
         new ThreadPoolExecutor.DiscardPolicy());
     timers.setRemoveOnCancelPolicy(true);
+    // If the actor system ends first, nothing calls stop.
+    timers.setKeepAliveTime(1, TimeUnit.MINUTES);
+    timers.allowCoreThreadTimeOut(true);
     running = new Running(node, loop, timers, port);
     startActions.forEach(Runnable::run);
   }

@@ -69,6 +69,12 @@ public final class Statistics {
 
   private final Map<String, OfCommand> byCommand = new ConcurrentHashMap<>();
   private final Map<String, Count> byErrorCode = new ConcurrentHashMap<>();
+  private final Count commandsBeforeReset = new Count();
+
+  /** Returns the number of commands, including those before a {@link #reset}. */
+  public long commandsSinceStart() {
+    return commandsBeforeReset.get() + commands.get();
+  }
 
   /** Returns the counters of a command, by its name in the table. */
   public OfCommand of(String command) {
@@ -95,6 +101,7 @@ public final class Statistics {
 
   /** Sets the counters to zero, as {@code CONFIG RESETSTAT} does. The gauges and {@link #changes} keep their values. */
   public void reset() {
+    commandsBeforeReset.add(commands.get());
     Stream.of(
             acceptedConnections,
             rejectedConnections,

@@ -116,7 +116,7 @@ public final class Connection implements SocketLoop.Handler {
       isScheduled = true;
       owner.loop().tryExecute(() -> {
         isScheduled = false;
-        serve(transport.hasUnreadBytes() && wantsInput());
+        serve(false);
       });
     }
   }
@@ -136,7 +136,7 @@ public final class Connection implements SocketLoop.Handler {
 
   @Override
   public void ready(SelectionKey selected) {
-    serve(!isClosed && selected.isReadable());
+    serve(wantsInput() && selected.isReadable());
   }
 
   private void serve(boolean reads) {
@@ -185,7 +185,9 @@ public final class Connection implements SocketLoop.Handler {
 
   private void handleRequests(ByteBuffer bytes) {
     try {
-      for (int left = REQUESTS_PER_TURN; left > 0 && acceptsRequests(); left--) {
+      // Verifying a token takes as long as many commands.
+      int turn = handler.isAuthenticated() ? REQUESTS_PER_TURN : 1;
+      for (int left = turn; left > 0 && acceptsRequests(); left--) {
         byte[][] request = parser.next(bytes);
         if (request == null) {
           hasBacklog = false;
@@ -265,7 +267,7 @@ public final class Connection implements SocketLoop.Handler {
     if (key.interestOps() != interests) {
       key.interestOps(interests);
     }
-    if ((hasBacklog && acceptsRequests()) || (reads && transport.hasUnreadBytes())) {
+    if (hasBacklog && acceptsRequests()) {
       resume();
     }
   }
@@ -285,26 +287,41 @@ public final class Connection implements SocketLoop.Handler {
     }
   }
 
-  /** Closes the connection because it has exceeded a limit on buffers. */
-  public void evict() {
-    if (!isClosed) {
-      owner.evicted();
+  /** Closes the connection if its replies wait for the disk of an engine that has stopped. */
+  void abortIfAwaitingDisk() {
+    if (awaitsDisk) {
       abort();
+    }
+  }
+
+  /** Closes the connection because of a limit on buffers. The handler learns of it in a later task, as the caller may be iterating over clients. */
+  public void evict() {
+    if (close()) {
+      owner.evicted();
+      owner.loop().tryExecute(handler::closed);
     }
   }
 
   /** Closes the connection at once. */
   @Override
   public void abort() {
-    if (!isClosed) {
-      isClosed = true;
-      isClosing = true;
-      Connections.close(channel);
-      output.truncate(0);
-      heldBytes = 0;
-      owner.closed(this);
-      account();
+    if (close()) {
       handler.closed();
     }
+  }
+
+  /** Returns false if the connection was already closed. */
+  private boolean close() {
+    if (isClosed) {
+      return false;
+    }
+    isClosed = true;
+    isClosing = true;
+    Connections.close(channel);
+    output.truncate(0);
+    heldBytes = 0;
+    owner.closed(this);
+    account();
+    return true;
   }
 }

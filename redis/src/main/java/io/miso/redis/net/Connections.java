@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,8 @@ public final class Connections implements SocketLoop.Handler {
   private final SelectionKey key;
   private final Function<Connection, RequestHandler> handlers;
   private final NodeSettings.Redis settings;
+  private final @Nullable SSLContext tls;
+  private final ByteBuffer tlsScratch = ByteBuffer.allocate(READ_BYTES);
   private final boolean isStrict;
   private final Set<Connection> open = new LinkedHashSet<>();
   private final ByteBuffer readBuffer = ByteBuffer.allocate(READ_BYTES);
@@ -54,11 +58,13 @@ public final class Connections implements SocketLoop.Handler {
       ServerContext context,
       SocketLoop loop,
       ServerSocketChannel server,
+      @Nullable SSLContext tls,
       Function<Connection, RequestHandler> handlers)
       throws IOException {
     this.context = context;
     this.loop = loop;
     this.server = server;
+    this.tls = tls;
     this.handlers = handlers;
     this.settings = context.settings();
     this.isStrict = context.node().databases().isStrict();
@@ -95,15 +101,19 @@ public final class Connections implements SocketLoop.Handler {
   private void admit(SocketChannel channel) {
     try {
       channel.configureBlocking(false);
-      if (open.size() >= settings.maxClients()) {
+      if (open.size() >= settings.maxClients() || context.node().isShortOfDescriptors()) {
         statistics().rejectedConnections.add(1);
-        channel.write(ByteBuffer.wrap(TOO_MANY));
+        if (tls == null) {
+          channel.write(ByteBuffer.wrap(TOO_MANY));
+        }
         close(channel);
         return;
       }
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       KeepAlive.enable(channel);
-      open.add(new Connection(this, channel, new Transport.Plain(channel)));
+      Transport transport =
+          tls == null ? new Transport.Plain(channel) : new TlsTransport(channel, tls, tlsScratch);
+      open.add(new Connection(this, channel, transport));
       statistics().acceptedConnections.add(1);
       statistics().connectedClients.add(1);
     } catch (IOException e) {
@@ -118,6 +128,11 @@ public final class Connections implements SocketLoop.Handler {
     List.copyOf(open).forEach(Connection::drain);
     completeIfDrained();
     return drained;
+  }
+
+  /** Closes the connections whose replies wait for the disk, after the node has replaced its engine. */
+  public void abortAwaitingDisk() {
+    List.copyOf(open).forEach(Connection::abortIfAwaitingDisk);
   }
 
   /** Closes all sockets at once. */

@@ -18,11 +18,6 @@ interface Transport {
     return false;
   }
 
-  /** Returns true if {@link #read} can return more without new bytes from the socket. */
-  default boolean hasUnreadBytes() {
-    return false;
-  }
-
   /** Returns the heap usage of the transport's own buffers. */
   default int bufferedBytes() {
     return 0;

@@ -85,8 +85,7 @@ public final class RequestParser {
     return request;
   }
 
-  /** Discards the incomplete request. */
-  public void reset() {
+  private void reset() {
     args = NO_ARGUMENTS;
     bulk = NO_BYTES;
     bulkLength = -1;

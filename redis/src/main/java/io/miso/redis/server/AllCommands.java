@@ -27,6 +27,7 @@ public final class AllCommands {
 
     // Connections and transactions
     ConnectionCommands.register(table);
+    ClientCommands.register(table);
     TransactionCommands.register(table);
 
     // Keys, strings, bitmaps, hashes and sets

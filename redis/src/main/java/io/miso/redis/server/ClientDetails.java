@@ -8,6 +8,10 @@ final class ClientDetails {
 
   final long connectedAt;
   long activeAt;
+
+  /** The time of the connection or of the last {@code RESET} that ended a login. */
+  long resetAt;
+
   String name = "";
   String libraryName = "";
   String libraryVersion = "";
@@ -23,6 +27,7 @@ final class ClientDetails {
   ClientDetails(long now) {
     connectedAt = now;
     activeAt = now;
+    resetAt = now;
   }
 
   boolean isSubscriber() {

@@ -17,6 +17,8 @@ final class Dispatcher {
   private static final Reply QUEUED = new Reply.Status("QUEUED");
   private static final Set<String> NEVER_QUEUED =
       Set.of("exec", "discard", "multi", "watch", "quit", "reset");
+  private static final Set<String> AFFECT_OTHER_CLIENTS =
+      Set.of("publish", "spublish", "client|kill", "client|unblock", "script|flush");
   private static final Set<String> IN_SUBSCRIBED_MODE = Set.of(
       "subscribe",
       "ssubscribe",
@@ -83,7 +85,7 @@ final class Dispatcher {
 
   /** Returns the error if a client's token does not allow a command, or null. */
   static @Nullable String checkPermission(Session session, Command command) {
-    boolean isDenied = (!session.login().mayWrite() && writesOrPublishes(command))
+    boolean isDenied = (!session.login().mayWrite() && needsWriteAccess(command))
         || (command.has(Flag.ADMIN) && !session.isOperator());
     return isDenied
         ? "NOPERM User " + session.function() + " has no permissions to run the '" + command.name()
@@ -91,10 +93,8 @@ final class Dispatcher {
         : null;
   }
 
-  private static boolean writesOrPublishes(Command command) {
-    return command.has(Flag.WRITE)
-        || command.name().equals("publish")
-        || command.name().equals("spublish");
+  private static boolean needsWriteAccess(Command command) {
+    return command.has(Flag.WRITE) || AFFECT_OTHER_CLIENTS.contains(command.name());
   }
 
   /** A web page can make a browser send commands in the body of an HTTP request, so such a request ends the connection before its body. */

@@ -80,10 +80,13 @@ final class Execution {
     } catch (NotReadyException e) {
       transaction = current;
       suspend();
-      current.retryWhenReady(this::retry);
+      current.retryWhenReady(() -> retry(current));
       return;
     } catch (TransactionRefusedException e) {
       finish(refusal(e.refused()));
+      return;
+    } catch (RepliesTooLargeException e) {
+      finish(new Reply.Failure(String.valueOf(e.getMessage())));
       return;
     } catch (RuntimeException | StackOverflowError e) {
       LOG.error("the Redis command {} failed", command().name(), e);
@@ -123,8 +126,9 @@ final class Execution {
     }
   }
 
-  private void retry() {
-    if (!isOver) {
+  @SuppressWarnings("ReferenceEquality") // a restart replaces the transaction
+  private void retry(DatabaseTransaction ready) {
+    if (!isOver && transaction == ready) {
       run();
       server.blocking.serveReadyKeys();
     }
@@ -132,7 +136,8 @@ final class Execution {
 
   /** Runs the command on the node's new engine, because the old one no longer ends its waits. */
   void restart() {
-    if (transaction != null) {
+    if (transaction != null && !isOver) {
+      transaction.close();
       transaction = null;
       run();
     } else if (waitsForKeys()) {

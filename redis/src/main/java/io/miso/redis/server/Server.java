@@ -21,12 +21,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** The Redis server of one node. It is single-threaded: all methods run on the databases' event loop. */
 public final class Server {
 
   private static final long TICK_MS = 1000;
   private static final Long NO_LIMIT = Long.MAX_VALUE;
+  private static final long AUTHENTICATION_SECONDS = 30;
 
   final ServerContext context;
   final Statistics statistics;
@@ -46,7 +49,9 @@ public final class Server {
   private boolean isStopped;
 
   /** Starts to serve a bound socket. */
-  public Server(MisoNode node, SocketLoop loop, ServerSocketChannel socket) throws IOException {
+  public Server(
+      MisoNode node, SocketLoop loop, ServerSocketChannel socket, @Nullable SSLContext tls)
+      throws IOException {
     this.node = node;
     this.context = AllCommands.register();
     this.statistics = context.statistics();
@@ -63,7 +68,7 @@ public final class Server {
             (function, value) -> maxBulkBytes.put(function, Long.parseLong(value)));
     node.pin(node.settings().redis().function());
     context.start(node, loop, socket.socket().getLocalPort());
-    this.connections = new Connections(context, loop, socket, this::open);
+    this.connections = new Connections(context, loop, socket, tls, this::open);
     databases.listen(this::changedElsewhere);
     tick();
   }
@@ -100,7 +105,9 @@ public final class Server {
   /** Returns the clients that a client may see: those of its function. */
   List<Session> sessionsVisibleTo(Session viewer) {
     return sessions.values().stream()
-        .filter(each -> each.function().equals(viewer.function()))
+        .filter(each -> each.isAuthenticated()
+            && !each.connection.isClosing()
+            && each.function().equals(viewer.function()))
         .toList();
   }
 
@@ -124,7 +131,7 @@ public final class Server {
     renewLeases();
     if (logins.hasTokens()) {
       sessions.values().stream()
-          .filter(each -> logins.hasEnded(each.login()))
+          .filter(this::lacksValidToken)
           .toList()
           .forEach(each -> each.connection.abort());
     }
@@ -141,6 +148,12 @@ public final class Server {
 
   void renew(String function) {
     node.operations().renew(function);
+  }
+
+  private boolean lacksValidToken(Session session) {
+    return session.isAuthenticated()
+        ? logins.hasEnded(session.login())
+        : seconds - session.details.resetAt > AUTHENTICATION_SECONDS;
   }
 
   Databases databases() {
@@ -163,6 +176,7 @@ public final class Server {
           .toList();
       context.execute(() -> {
         context.rejoined();
+        connections.abortAwaitingDisk();
         waiting.forEach(Execution::restart);
         blocking.serveReadyKeys();
       });

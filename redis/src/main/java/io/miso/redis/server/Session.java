@@ -105,9 +105,7 @@ final class Session implements Client, RequestHandler {
     if (postponesPushes) {
       postponedPushes.add(message);
     } else if (!connection.send(message, protocol)) {
-      // The caller may be iterating over subscriptions that closing would change.
-      connection.closeAfterReplies();
-      server.context.execute(connection::evict);
+      connection.evict();
     }
   }
 
@@ -190,6 +188,9 @@ final class Session implements Client, RequestHandler {
   /** Returns to the state of a new connection. */
   void reset() {
     release();
+    if (isAuthenticated()) {
+      details.resetAt = server.seconds();
+    }
     login = server.logins.anonymous();
     protocol = 2;
     selected = 0;

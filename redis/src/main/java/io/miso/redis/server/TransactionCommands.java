@@ -7,6 +7,7 @@ import io.miso.redis.command.KeySpec;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplySizes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -92,11 +93,20 @@ final class TransactionCommands {
     if (watches.isDirty(exec.session())) {
       return Reply.NULL_ARRAY;
     }
+    return executeAll(exec, queue);
+  }
+
+  private static Reply executeAll(Invocation exec, CommandQueue queue) {
+    long spareBytes = exec.server().context.settings().clientBufferBytes();
     List<Reply> replies = new ArrayList<>(queue.commands().size());
     for (CommandQueue.Queued queued : queue.commands()) {
-      Reply reply = exec.executeNested(queued.entry(), queued.args(), call.protocol());
+      Reply reply = exec.executeNested(queued.entry(), queued.args(), exec.protocol());
+      spareBytes -= ReplySizes.of(reply);
+      if (spareBytes < 0) {
+        throw new RepliesTooLargeException();
+      }
       if (reply instanceof Reply.Failure failure) {
-        call.afterCommit(() -> exec.server().statistics.countError(failure.text()));
+        exec.afterCommit(() -> exec.server().statistics.countError(failure.text()));
       }
       replies.add(reply);
     }

@@ -1,0 +1,48 @@
+package io.miso.node;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/** The servers that are attached to a node. This class is thread-safe. */
+final class AttachedServers {
+
+  /** Both steps together fit into the second that the node's own clients get. */
+  private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(700);
+
+  private static final Duration STOP_TIMEOUT = Duration.ofMillis(300);
+
+  private final List<AttachedServer> servers = new CopyOnWriteArrayList<>();
+
+  void add(AttachedServer server) {
+    servers.add(server);
+  }
+
+  List<InetSocketAddress> addresses() {
+    return servers.stream().map(AttachedServer::socketAddress).toList();
+  }
+
+  long operations() {
+    return servers.stream().mapToLong(AttachedServer::operations).sum();
+  }
+
+  /** Drains and then stops the servers. The stage completes within a second, and never fails. */
+  CompletionStage<?> shutDown() {
+    return Farewell.within("finishing Redis commands", DRAIN_TIMEOUT, all(AttachedServer::drain))
+        .thenCompose(drained -> stop());
+  }
+
+  CompletionStage<?> stop() {
+    return Farewell.within("closing the Redis port", STOP_TIMEOUT, all(AttachedServer::stop));
+  }
+
+  private CompletionStage<?> all(Function<AttachedServer, CompletionStage<?>> step) {
+    return CompletableFuture.allOf(servers.stream()
+        .map(server -> step.apply(server).toCompletableFuture())
+        .toArray(CompletableFuture<?>[]::new));
+  }
+}
