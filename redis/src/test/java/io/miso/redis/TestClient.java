@@ -1,8 +1,5 @@
 package io.miso.redis;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.Reply;
 import java.io.BufferedInputStream;
@@ -16,6 +13,9 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,7 +58,8 @@ public final class TestClient implements AutoCloseable {
 
   /** Repeats an inline command until its reply meets a condition, and returns that reply. */
   public String callUntil(String command, Predicate<String> condition) {
-    CompletableFuture<Boolean> timeout = new CompletableFuture<Boolean>().completeOnTimeout(true, TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    CompletableFuture<Boolean> timeout =
+        new CompletableFuture<Boolean>().completeOnTimeout(true, TIMEOUT_MS, TimeUnit.MILLISECONDS);
     String reply = call(command);
     while (!condition.test(reply)) {
       if (timeout.isDone()) {
@@ -72,7 +73,9 @@ public final class TestClient implements AutoCloseable {
 
   /** Waits until exactly this number of the function's clients are blocked. */
   public void awaitBlocked(int clients) {
-    callUntil("CLIENT LIST", list -> list.lines().filter(line -> line.contains(" flags=b")).count() == clients);
+    callUntil(
+        "CLIENT LIST",
+        list -> list.lines().filter(line -> line.contains(" flags=b")).count() == clients);
   }
 
   /** Sends a command without reading. A single string is an inline command, such as {@code SET k "a b"}; several strings are the exact arguments. */

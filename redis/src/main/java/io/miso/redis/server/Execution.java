@@ -195,6 +195,10 @@ final class Execution {
   }
 
   private void suspend() {
+    if (hasWaited) {
+      // The client may have disconnected while the command waited for data.
+      session.connection.resume();
+    }
     hasWaited = true;
     session.running = this;
     session.sendPostponedPushes();

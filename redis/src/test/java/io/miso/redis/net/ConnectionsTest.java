@@ -29,7 +29,12 @@ final class ConnectionsTest {
   @BeforeAll
   static void start() {
     node = TestNode.start(Map.of(
-        "miso.redis.max-clients", MAX_CLIENTS, "miso.redis.client-buffer", "256 KiB", "miso.redis.total-buffer", "1 MiB"));
+        "miso.redis.max-clients",
+        MAX_CLIENTS,
+        "miso.redis.client-buffer",
+        "256 KiB",
+        "miso.redis.total-buffer",
+        "1 MiB"));
   }
 
   @AfterAll
@@ -72,7 +77,8 @@ final class ConnectionsTest {
 
     slow.sendRaw("INCR sent\r\nGET large\r\n".repeat(count));
 
-    assertThat(Integer.parseInt(redis.callUntil("GET sent", sent -> !sent.equals("nil")))).isLessThan(count);
+    assertThat(Integer.parseInt(redis.callUntil("GET sent", sent -> !sent.equals("nil"))))
+        .isLessThan(count);
     for (int i = 1; i <= count; i++) {
       assertThat(slow.next()).isEqualTo(Integer.toString(i));
       assertThat(slow.next()).isEqualTo(LARGE);
@@ -111,7 +117,8 @@ final class ConnectionsTest {
   @Test
   void transactionWithTooLargeReplies_isDiscarded() {
     redis.call("SET", "large", LARGE);
-    Stream.of("MULTI", "SET discarded v", "GET large", "GET large", "GET large").forEach(redis::call);
+    Stream.of("MULTI", "SET discarded v", "GET large", "GET large", "GET large")
+        .forEach(redis::call);
 
     assertThat(redis.call("EXEC")).startsWith("EXECABORT").contains("replies are too large");
     assertThat(redis.call("GET discarded")).isEqualTo("nil");

@@ -36,7 +36,10 @@ final class ReplyWriterTest {
   }
 
   private String written() {
-    return StandardCharsets.ISO_8859_1.decode(output.head(output.size())).toString().replace("\r\n", "|");
+    return StandardCharsets.ISO_8859_1
+        .decode(output.head(output.size()))
+        .toString()
+        .replace("\r\n", "|");
   }
 
   @ParameterizedTest
@@ -52,7 +55,8 @@ final class ReplyWriterTest {
   void replyBeyondTheLimit_leavesNoPartOfItself() {
     writer.write(Reply.OK, 2);
 
-    assertThat(writer.write(new Reply.Array(Collections.nCopies(Integer.MAX_VALUE, Reply.ONE)), 2)).isFalse();
+    assertThat(writer.write(new Reply.Array(Collections.nCopies(Integer.MAX_VALUE, Reply.ONE)), 2))
+        .isFalse();
     assertThat(written()).isEqualTo("+OK|");
   }
 }

@@ -24,7 +24,8 @@ final class RequestParserTest {
   private static final int MAX_REQUEST_BYTES = 1 << 20;
   private static final String SYNTAX = "*$\r\n-+0123456789 \"'\\x";
 
-  private record Limits(boolean isAuthenticated, long maxBulkBytes) implements RequestParser.Limits {}
+  private record Limits(boolean isAuthenticated, long maxBulkBytes)
+      implements RequestParser.Limits {}
 
   /** The requests in an input, and the error that ended it, if any. */
   private record Parsed(List<List<String>> requests, String error) {}
@@ -47,7 +48,9 @@ final class RequestParserTest {
         fed += count;
         ByteBuffer view = queue.head(queue.size());
         for (byte[][] args = parser.next(view); args != null; args = parser.next(view)) {
-          requests.add(Stream.of(args).map(arg -> new String(arg, StandardCharsets.ISO_8859_1)).toList());
+          requests.add(Stream.of(args)
+              .map(arg -> new String(arg, StandardCharsets.ISO_8859_1))
+              .toList());
         }
         queue.removeFirst(queue.size() - view.remaining());
         assertThat(parser.bufferedBytes()).isLessThanOrEqualTo(5L * fed);
@@ -62,35 +65,49 @@ final class RequestParserTest {
     Long only = Long.getLong("miso.seed");
     for (long seed = only == null ? 0 : only; seed < (only == null ? CASES : only + 1); seed++) {
       Random random = new Random(seed);
-      assertThatCode(() -> property.accept(random)).as("replay with -Dmiso.seed=%d", seed).doesNotThrowAnyException();
+      assertThatCode(() -> property.accept(random))
+          .as("replay with -Dmiso.seed=%d", seed)
+          .doesNotThrowAnyException();
     }
   }
 
   private static char anyByte(Random random) {
-    return random.nextBoolean() ? SYNTAX.charAt(random.nextInt(SYNTAX.length())) : (char) random.nextInt(256);
+    return random.nextBoolean()
+        ? SYNTAX.charAt(random.nextInt(SYNTAX.length()))
+        : (char) random.nextInt(256);
   }
 
   private static String anyArgument(Random random) {
-    return Stream.generate(() -> String.valueOf(anyByte(random))).limit(random.nextInt(1 + random.nextInt(40))).collect(Collectors.joining());
+    return Stream.generate(() -> String.valueOf(anyByte(random)))
+        .limit(random.nextInt(1 + random.nextInt(40)))
+        .collect(Collectors.joining());
   }
 
   private static List<List<String>> anyRequests(Random random) {
-    return Stream.generate(() -> Stream.generate(() -> anyArgument(random)).limit(1 + random.nextInt(4)).toList())
+    return Stream.generate(() -> Stream.generate(() -> anyArgument(random))
+            .limit(1 + random.nextInt(4))
+            .toList())
         .limit(1 + random.nextInt(4))
         .toList();
   }
 
   private static String encode(List<List<String>> requests, Random random) {
-    return requests.stream().map(args -> random.nextInt(4) == 0 ? inline(args) : multibulk(args)).collect(Collectors.joining());
+    return requests.stream()
+        .map(args -> random.nextInt(4) == 0 ? inline(args) : multibulk(args))
+        .collect(Collectors.joining());
   }
 
   private static String multibulk(List<String> args) {
-    return args.stream().map(arg -> "$" + arg.length() + "\r\n" + arg + "\r\n").collect(Collectors.joining("", "*" + args.size() + "\r\n", ""));
+    return args.stream()
+        .map(arg -> "$" + arg.length() + "\r\n" + arg + "\r\n")
+        .collect(Collectors.joining("", "*" + args.size() + "\r\n", ""));
   }
 
   private static String inline(List<String> args) {
     return args.stream()
-        .map(arg -> arg.chars().mapToObj(each -> "\\x" + Integer.toHexString(0x100 | each).substring(1)).collect(Collectors.joining("", "\"", "\"")))
+        .map(arg -> arg.chars()
+            .mapToObj(each -> "\\x" + Integer.toHexString(0x100 | each).substring(1))
+            .collect(Collectors.joining("", "\"", "\"")))
         .collect(Collectors.joining(" ", "", "\r\n"));
   }
 
@@ -114,7 +131,8 @@ final class RequestParserTest {
     forAllSeeds(random -> {
       List<List<String>> requests = anyRequests(random);
 
-      assertThat(parse(encode(requests, random), () -> 1 + random.nextInt(20))).isEqualTo(new Parsed(requests, ""));
+      assertThat(parse(encode(requests, random), () -> 1 + random.nextInt(20)))
+          .isEqualTo(new Parsed(requests, ""));
     });
   }
 
@@ -129,7 +147,8 @@ final class RequestParserTest {
 
   @Test
   void inlineCommand_hasQuotesAndEscapes() {
-    assertThat(parse("set  \"a b\\n\\x41\" 'c\\'d\\n' e\"f\"\n").requests()).containsExactly(List.of("set", "a b\nA", "c'd\\n", "ef"));
+    assertThat(parse("set  \"a b\\n\\x41\" 'c\\'d\\n' e\"f\"\n").requests())
+        .containsExactly(List.of("set", "a b\nA", "c'd\\n", "ef"));
   }
 
   @Test
@@ -138,18 +157,20 @@ final class RequestParserTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = ';', value = {
-    "*x|; invalid multibulk length",
-    "*01|; invalid multibulk length",
-    "*3000000000|; invalid multibulk length",
-    "*1|$-1|; invalid bulk length",
-    "*1|$|; invalid bulk length",
-    "*1|$100001|; invalid bulk length",
-    "*1|$99999999999999999999|; invalid bulk length",
-    "*1|:1|; expected '$', got ':'",
-    "set \"a|; unbalanced quotes in request",
-    "set \"a\"b|; unbalanced quotes in request"
-  })
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "*x|; invalid multibulk length",
+        "*01|; invalid multibulk length",
+        "*3000000000|; invalid multibulk length",
+        "*1|$-1|; invalid bulk length",
+        "*1|$|; invalid bulk length",
+        "*1|$100001|; invalid bulk length",
+        "*1|$99999999999999999999|; invalid bulk length",
+        "*1|:1|; expected '$', got ':'",
+        "set \"a|; unbalanced quotes in request",
+        "set \"a\"b|; unbalanced quotes in request"
+      })
   void malformedRequest_getsTheErrorOfRedis(String lines, String error) {
     assertThat(parse(lines.replace("|", "\r\n")).error()).isEqualTo("ERR Protocol error: " + error);
   }
@@ -165,6 +186,7 @@ final class RequestParserTest {
 
   @Test
   void argumentsThatExceedTheRequestLimitTogether_areRefused() {
-    assertThat(parse(multibulk(Collections.nCopies(11, "x".repeat(100_000)))).error()).contains("the request is larger than");
+    assertThat(parse(multibulk(Collections.nCopies(11, "x".repeat(100_000)))).error())
+        .contains("the request is larger than");
   }
 }

@@ -3,10 +3,10 @@ package io.miso.redis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.TestClient;
+import io.miso.redis.TestClients;
 import io.miso.redis.resp.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import io.miso.redis.TestClients;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class BlockingTest {

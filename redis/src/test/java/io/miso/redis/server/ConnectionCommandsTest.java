@@ -3,10 +3,10 @@ package io.miso.redis.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.TestClient;
+import io.miso.redis.TestClients;
 import io.miso.redis.TestNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import io.miso.redis.TestClients;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class ConnectionCommandsTest {
@@ -27,9 +27,12 @@ final class ConnectionCommandsTest {
 
   @Test
   void unknownCommandsAndSubcommands_getTheErrorsOfRedis() {
-    assertThat(redis.call("nope a b")).isEqualTo("ERR unknown command 'nope', with args beginning with: 'a' 'b' ");
-    assertThat(redis.call("client nope")).isEqualTo("ERR unknown subcommand 'nope'. Try CLIENT HELP.");
-    assertThat(redis.call("CLIENT")).isEqualTo("ERR wrong number of arguments for 'client' command");
+    assertThat(redis.call("nope a b"))
+        .isEqualTo("ERR unknown command 'nope', with args beginning with: 'a' 'b' ");
+    assertThat(redis.call("client nope"))
+        .isEqualTo("ERR unknown subcommand 'nope'. Try CLIENT HELP.");
+    assertThat(redis.call("CLIENT"))
+        .isEqualTo("ERR wrong number of arguments for 'client' command");
     assertThat(redis.call("client|id")).startsWith("ERR unknown command");
     assertThat(redis.call("\u00e9", "\r\n")).startsWith("ERR unknown command");
   }
@@ -62,7 +65,8 @@ final class ConnectionCommandsTest {
 
   @Test
   void clientReply_skipsOneReplyOrAll() {
-    redis.sendRaw("CLIENT REPLY SKIP\r\nINCR n\r\nINCR n\r\nCLIENT REPLY OFF\r\nINCR n\r\nCLIENT REPLY ON\r\nGET n\r\n");
+    redis.sendRaw(
+        "CLIENT REPLY SKIP\r\nINCR n\r\nINCR n\r\nCLIENT REPLY OFF\r\nINCR n\r\nCLIENT REPLY ON\r\nGET n\r\n");
 
     assertThat(List.of(redis.next(), redis.next(), redis.next())).containsExactly("2", "OK", "3");
   }
@@ -89,6 +93,12 @@ final class ConnectionCommandsTest {
   }
 
   private static long operations() {
-    return TestNode.shared().node().operations().status().toCompletableFuture().join().getOperations();
+    return TestNode.shared()
+        .node()
+        .operations()
+        .status()
+        .toCompletableFuture()
+        .join()
+        .getOperations();
   }
 }

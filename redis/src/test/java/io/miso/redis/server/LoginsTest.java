@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.security.cert.CertificateFactory;
 
 /** A port that requires tokens and TLS. */
 final class LoginsTest {
@@ -42,16 +42,23 @@ final class LoginsTest {
     authority = Authority.create(directory.resolve("ca"), "edge");
     files = authority.node("one");
     node = TestNode.start(Map.of(
-        "miso.security.directory", files.toString(),
-        "miso.security.peer-host", "127.0.0.1",
-        "miso.security.peer-port", 0,
-        "miso.security.reread-interval", "100 ms",
-        "miso.redis.tls.certificate", files.resolve("tls.crt").toString(),
-        "miso.redis.tls.key", files.resolve("tls.key").toString()));
+        "miso.security.directory",
+        files.toString(),
+        "miso.security.peer-host",
+        "127.0.0.1",
+        "miso.security.peer-port",
+        0,
+        "miso.security.reread-interval",
+        "100 ms",
+        "miso.redis.tls.certificate",
+        files.resolve("tls.crt").toString(),
+        "miso.redis.tls.key",
+        files.resolve("tls.key").toString()));
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
     try (InputStream pem = Files.newInputStream(files.resolve("ca.crt"))) {
-      trusted.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+      trusted.setCertificateEntry(
+          "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
     }
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(trusted);
@@ -71,7 +78,8 @@ final class LoginsTest {
 
   private static TestClient connect() {
     try {
-      return new TestClient(tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), node.port().address().port()));
+      return new TestClient(tls.getSocketFactory()
+          .createSocket(InetAddress.getLoopbackAddress(), node.port().address().port()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -104,7 +112,8 @@ final class LoginsTest {
 
   @Test
   void tokenThatOnlyReadsAFunction_cannotWriteIt() throws IOException {
-    assertThat(redis.call("HELLO", "3", "AUTH", "shop", token("report", "shop"))).contains("proto, 3");
+    assertThat(redis.call("HELLO", "3", "AUTH", "shop", token("report", "shop")))
+        .contains("proto, 3");
 
     assertThat(redis.call("GET k")).isEqualTo("nil");
     assertThat(redis.call("SET k v")).startsWith("NOPERM");

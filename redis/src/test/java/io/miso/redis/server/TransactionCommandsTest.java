@@ -6,11 +6,11 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.TestClient;
+import io.miso.redis.TestClients;
 import io.miso.redis.TestNode;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import io.miso.redis.TestClients;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class TransactionCommandsTest {
@@ -29,7 +29,8 @@ final class TransactionCommandsTest {
 
   @Test
   void errorInsideExec_keepsTheOtherCommands() {
-    assertThat(exec("SET k a", "INCR k", "APPEND k b")).isEqualTo("[OK, ERR value is not an integer or out of range, 2]");
+    assertThat(exec("SET k a", "INCR k", "APPEND k b"))
+        .isEqualTo("[OK, ERR value is not an integer or out of range, 2]");
     assertThat(redis.call("EXEC")).isEqualTo("ERR EXEC without MULTI");
   }
 
