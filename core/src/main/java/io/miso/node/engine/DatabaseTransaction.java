@@ -284,7 +284,7 @@ public final class DatabaseTransaction {
         return objects.get(i);
       }
     }
-    if (!key.isDatabase()) {
+    if (!key.isOnDatabaseLoop()) {
       throw new IllegalArgumentException("not a database: " + key);
     }
     require(waits == null ? null : waits.refused());

@@ -133,7 +133,7 @@ final class Shard {
   }
 
   static int indexOf(ObjectKey key, int shards) {
-    if (shards == 1 || key.isDatabase()) {
+    if (shards == 1 || key.isOnDatabaseLoop()) {
       return Databases.LOOP;
     }
     // The multiplication spreads ids that differ only in their last characters.

@@ -18,6 +18,7 @@ public record ObjectKey(String function, String objectId) {
   public static final int DATABASES = 16;
 
   private static final String DATABASE_PREFIX = "db";
+  private static final String LIBRARIES_ID = "redis-libraries";
   private static final int DEFAULT_ID_CHARS = 64;
 
   /** The result of the latest {@link #defaultOf}. Replication asks for it once per CRDT, and hashing costs more than most operations. */
@@ -43,9 +44,19 @@ public record ObjectKey(String function, String objectId) {
     return new ObjectKey(function, DATABASE_PREFIX + Objects.checkIndex(index, DATABASES));
   }
 
-  /** Returns true if the id is one of {@code db0} to {@code db15}. These objects share an event loop, so one transaction can span them. */
+  /** Returns the object in which the Redis port stores a function's Lua libraries. */
+  public static ObjectKey libraries(String function) {
+    return new ObjectKey(function, LIBRARIES_ID);
+  }
+
+  /** Returns true if the id is one of {@code db0} to {@code db15}. */
   public boolean isDatabase() {
     return databaseIndex() >= 0;
+  }
+
+  /** Returns true for the databases and the {@link #libraries}. These objects share an event loop, so one transaction can span them. */
+  public boolean isOnDatabaseLoop() {
+    return isDatabase() || objectId.equals(LIBRARIES_ID);
   }
 
   /** Returns the index of a {@link #database}, or -1 for any other object. */

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One execution of a command: its arguments, and the server as the command sees it. The dispatcher has checked the arity. */
 public interface Call {
@@ -32,6 +33,16 @@ public interface Call {
 
   /** Returns a database of the client's function. The index must be valid. */
   Database db(int index);
+
+  /** Returns the object that stores the function's Lua libraries. Clients cannot select it, and it raises no events. */
+  Database libraries();
+
+  /** Returns the command that a request names, or null. The arity is not checked. */
+  @Nullable
+  Command find(byte[][] request);
+
+  /** Returns true if the client has the permission for a command. */
+  boolean isAllowed(Command other);
 
   /** Raises a keyspace event after the commit. */
   void notify(Database db, EventClass type, String event, Key key);

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Parses a command that is one line of words, with the quotes and escapes of {@code redis-cli}. */
-final class InlineRequests {
+public final class InlineRequests {
 
   private static final int HEX_ESCAPE_CHARS = 3;
 
@@ -37,6 +37,11 @@ final class InlineRequests {
     }
     input.position(end + 1);
     return new InlineRequests(input.array(), start, end).words();
+  }
+
+  /** Returns the words of a line without its end. */
+  public static byte[][] split(byte[] line) throws ProtocolException {
+    return new InlineRequests(line, 0, line.length).words();
   }
 
   private byte[][] words() throws ProtocolException {

@@ -10,6 +10,7 @@ import io.miso.redis.keys.KeyCommands;
 import io.miso.redis.list.ListCommands;
 import io.miso.redis.pubsub.PubSubCommands;
 import io.miso.redis.replication.WaitCommand;
+import io.miso.redis.scripting.ScriptCommands;
 import io.miso.redis.sets.SetCommands;
 import io.miso.redis.stream.StreamCommands;
 import io.miso.redis.strings.StringCommands;
@@ -46,6 +47,7 @@ public final class AllCommands {
     StreamCommands.register(table);
 
     // Scripts and functions
+    ScriptCommands.register(context);
 
     // Pub/sub, keyspace events and replication
     PubSubCommands.register(context);

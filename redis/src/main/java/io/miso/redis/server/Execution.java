@@ -5,6 +5,7 @@ import io.miso.node.engine.NotReadyException;
 import io.miso.node.engine.TransactionRefusedException;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.redis.command.Command;
+import io.miso.redis.command.DiscardedException;
 import io.miso.redis.context.CommandListener;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -85,8 +86,8 @@ final class Execution {
     } catch (TransactionRefusedException e) {
       finish(refusal(e.refused()));
       return;
-    } catch (RepliesTooLargeException e) {
-      finish(new Reply.Failure(String.valueOf(e.getMessage())));
+    } catch (DiscardedException e) {
+      finish(e.reply());
       return;
     } catch (RuntimeException | StackOverflowError e) {
       LOG.error("the Redis command {} failed", command().name(), e);

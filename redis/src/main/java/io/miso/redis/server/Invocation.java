@@ -125,6 +125,23 @@ final class Invocation implements Call {
   }
 
   @Override
+  public Database libraries() {
+    ObjectKey object = ObjectKey.libraries(run.session.function());
+    return new Database(run.transaction, object, run.server.names, (database, key, isNew) -> {});
+  }
+
+  @Override
+  public @Nullable Command find(byte[][] request) {
+    CommandIndex.Entry entry = run.server.dispatcher.index().find(request);
+    return entry == null ? null : entry.command();
+  }
+
+  @Override
+  public boolean isAllowed(Command other) {
+    return Dispatcher.checkPermission(run.session, other) == null;
+  }
+
+  @Override
   public void notify(Database db, EventClass type, String event, Key key) {
     run.raise(db.object(), type, event, key);
   }

@@ -2,6 +2,7 @@ package io.miso.redis.server;
 
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
+import io.miso.redis.command.DiscardedException;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.keyspace.Key;
@@ -103,7 +104,9 @@ final class TransactionCommands {
       Reply reply = exec.executeNested(queued.entry(), queued.args(), exec.protocol());
       spareBytes -= ReplySizes.of(reply);
       if (spareBytes < 0) {
-        throw new RepliesTooLargeException();
+        throw new DiscardedException(
+            new Reply.Failure(
+                "EXECABORT Transaction discarded because of: its replies are too large (setting miso.redis.client-buffer)"));
       }
       if (reply instanceof Reply.Failure failure) {
         exec.afterCommit(() -> exec.server().statistics.countError(failure.text()));
