@@ -1,0 +1,77 @@
+package io.miso.redis.admin;
+
+import io.miso.redis.command.Command;
+import io.miso.redis.command.CommandTable;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Generates the manual's command reference from the table. */
+final class CommandReference {
+  private static final String INTRODUCTION = """
+      # Redis commands
+
+      <!-- Generated from the command table. CommandReferenceTest says how to regenerate this file. -->
+
+      The [Redis port](redis.md) has these commands. Any other command fails with `ERR unknown command`. Arguments and replies are those of Valkey 8, except for the
+      [known differences](redis-compatibility.md). The last column says what happens if other nodes write at the same time, or during a network partition.
+      Commands that have subcommands also have `HELP`.
+      """;
+
+  /** The groups with their headings, in the order of the page. */
+  private static final List<Map.Entry<String, String>> GROUPS = List.of(
+      Map.entry("generic", "Keys"),
+      Map.entry("string", "Strings"),
+      Map.entry("bitmap", "Bitmaps"),
+      Map.entry("hash", "Hashes"),
+      Map.entry("set", "Sets"),
+      Map.entry("sorted-set", "Sorted sets"),
+      Map.entry("geo", "Geo"),
+      Map.entry("list", "Lists"),
+      Map.entry("hyperloglog", "HyperLogLog"),
+      Map.entry("stream", "Streams"),
+      Map.entry("pubsub", "Pub/sub"),
+      Map.entry("transactions", "Transactions"),
+      Map.entry("scripting", "Scripts and functions"),
+      Map.entry("connection", "Connections"),
+      Map.entry("server", "Server"));
+
+  private CommandReference() {}
+
+  static String of(CommandTable table) {
+    Map<String, List<Command>> byGroup = table.all().stream()
+        .filter(command -> !command.name().endsWith("|help"))
+        .sorted(Comparator.comparing(CommandReference::name))
+        .collect(Collectors.groupingBy(command -> heading(command.group())));
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    for (Map.Entry<String, String> group : GROUPS) {
+      page.append("\n## ")
+          .append(group.getValue())
+          .append("\n\n| Command | Summary | With several writers |\n|---|---|---|\n");
+      for (Command command : byGroup.getOrDefault(group.getValue(), List.of())) {
+        page.append("| `%s` | %s | %s |\n"
+            .formatted(name(command), cell(command.summary()), cell(command.merge())));
+      }
+    }
+    return page.toString();
+  }
+
+  private static String heading(String group) {
+    return GROUPS.stream()
+        .filter(known -> known.getKey().equals(group))
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalArgumentException("the reference has no heading for the group " + group))
+        .getValue();
+  }
+
+  private static String name(Command command) {
+    return command.name().replace('|', ' ').toUpperCase(Locale.ROOT);
+  }
+
+  private static String cell(String text) {
+    return text.replaceAll("[|*<]", "\\\\$0");
+  }
+}
