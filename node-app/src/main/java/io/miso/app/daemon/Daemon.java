@@ -75,6 +75,7 @@ public final class Daemon {
     tellWhereDataIs(settings.storage());
     NodeHealth.of(node.system().classicSystem())
         .readyAfter(node.firstRound(), node::isFull, node::leadsToANode);
+    redis.ifPresent(metrics::include);
     metrics.areOf(node);
     page.shows(node);
     node.firstRound().thenRun(() -> {

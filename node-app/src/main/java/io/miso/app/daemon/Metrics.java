@@ -18,12 +18,14 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.miso.app.console.Answers;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeMetrics;
+import io.miso.redis.RedisPort;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +36,17 @@ final class Metrics {
 
   private final boolean isOpen;
   private volatile @Nullable MisoNode node;
+  private final List<MeterBinder> others = new CopyOnWriteArrayList<>();
   private @Nullable Measured measured;
 
   /** @param isOpen whether they are shown to everybody, not to operators alone */
   Metrics(boolean isOpen) {
     this.isOpen = isOpen;
+  }
+
+  /** Adds the metrics of the Redis port. Call this before {@link #areOf}. */
+  void include(RedisPort port) {
+    others.add(new RedisMetrics(port.context().statistics()));
   }
 
   /** The node has started. */
@@ -62,6 +70,9 @@ final class Metrics {
   private synchronized Measured measured(MisoNode started) {
     if (measured == null) {
       measured = Measured.of(started);
+      for (MeterBinder binder : others) {
+        binder.bindTo(measured.registry());
+      }
     }
     return measured;
   }

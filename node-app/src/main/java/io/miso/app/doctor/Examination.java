@@ -198,6 +198,7 @@ final class Examination {
         .of(settings.grpcHost(), settings.grpcPort(), settings.managementPort()));
     findings.addAll(PortCheck.ofDirectPort(
         settings.grpcHost(), settings.direct().port().orElse(0), isNodeThere));
+    findings.addAll(new RedisCheck(settings, isNodeThere, LIMIT).findings());
     if (settings.security().isOn()) {
       findings.add(PortCheck.ofPeerPort(
           settings.security().host(), settings.security().port(), isNodeThere));

@@ -70,7 +70,7 @@ record PortCheck(NodeQuestion question, Duration limit) {
     }
   }
 
-  private static Finding foreign(String variable, String host) {
+  static Finding foreign(String variable, String host) {
     return CHECK.fault(
         variable + " '" + host + "' is not an address of this machine",
         "use one of its addresses, 127.0.0.1 or 0.0.0.0");

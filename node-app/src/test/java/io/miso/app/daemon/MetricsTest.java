@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import com.typesafe.config.ConfigFactory;
+import io.miso.app.connection.InlineRedisClient;
 import io.miso.app.process.Stopwatch;
 import io.miso.crdt.CrdtType;
 import io.miso.node.MisoNode;
@@ -13,6 +14,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
 import io.miso.node.settings.NodeSettings;
+import io.miso.redis.RedisPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +51,30 @@ final class MetricsTest {
               () -> page(metrics, 200).contains("miso_replication_batches")))
           .isTrue();
       assertThat(Files.readString(DOCUMENT)).contains(table(page(metrics, 200)));
+    }
+  }
+
+  @Test
+  void redisPort_countsCommandsAndErrors_andEachMetricIsDocumented() throws Exception {
+    try (MisoNode node = node("")) {
+      RedisPort port = RedisPort.start(node);
+      Metrics metrics = new Metrics(true);
+      metrics.include(port);
+      metrics.areOf(node);
+      InlineRedisClient client = new InlineRedisClient(port.address(), Duration.ofSeconds(30));
+      client.call("PING");
+      client.call("NOTHING");
+
+      String page = page(metrics, 200)
+          .lines()
+          .filter(line -> line.contains("miso_redis_"))
+          .collect(Collectors.joining("\n"));
+      assertThat(page)
+          .contains(
+              "miso_redis_connections_total 2.0",
+              "miso_redis_commands_total 1.0",
+              "miso_redis_errors_total 1.0");
+      assertThat(Files.readString(DOCUMENT)).contains(table(page));
     }
   }
 
@@ -103,6 +129,7 @@ final class MetricsTest {
         ConfigFactory.parseString("""
             miso.grpc { host = "127.0.0.1", port = 0 }
             miso.limits.functions = 1
+            miso.redis.port = 0
             miso.discovery { methods = [config], seeds = [%s] }
             """.formatted(seed)).withFallback(ConfigFactory.load())));
   }
