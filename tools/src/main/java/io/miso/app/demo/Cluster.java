@@ -4,6 +4,7 @@ import io.miso.app.child.ChildProcess;
 import io.miso.app.child.NodeVariables;
 import io.miso.app.process.RunDirectory;
 import io.miso.app.terminal.UserFailure;
+import io.miso.surroundings.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class Cluster implements AutoCloseable {
   record Options(int nodes, boolean embedded, boolean secure, boolean keep) {}
 
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final String REDIS = "redis";
 
   private final RunDirectory directory;
   private final Options options;
@@ -71,11 +73,18 @@ final class Cluster implements AutoCloseable {
    * Starts one daemon, without a function.
    *
    * @param told the host that others are told to find it at
-   * @return {@code host:port} where it listens
+   * @param withRedis whether the daemon opens a Redis port
    */
-  String startDaemon(int number, String told, String seed) {
-    return ready(launchDaemon(number, seed, Map.of("MISO_NODE_IP", told)), AllReduce.GRPC);
+  Ports startDaemon(int number, String told, String seed, boolean withRedis) {
+    ChildProcess daemon = launchDaemon(
+        number, seed, Map.of("MISO_NODE_IP", told, "MISO_REDIS_PORT", withRedis ? "0" : "off"));
+    String clients = ready(daemon, withRedis ? REDIS : AllReduce.GRPC);
+    String grpc = address(daemon, daemon.awaitReady(START_LIMIT), AllReduce.GRPC);
+    return new Ports(Address.parse(grpc).port(), Address.parse(clients).port());
   }
+
+  /** The gRPC port of a daemon, and the port for its clients: the Redis port, if it has one. */
+  record Ports(int grpc, int clients) {}
 
   private List<Member> startDaemons(int nodes) {
     List<ChildProcess> daemons = new ArrayList<>();

@@ -2,23 +2,21 @@ package io.miso.app.demo;
 
 import io.miso.app.child.Relay;
 import io.miso.app.demo.Cluster.Member;
+import io.miso.app.demo.Cluster.Ports;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
-import io.miso.sdk.Miso;
-import io.miso.sdk.PNCounter;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Two nodes that are cut apart, take changes on both sides, and agree once the cut is over. Each tells the other an address at which a relay of this
  * process listens, so that nothing goes between them that this process does not let through.
  */
-record CutDemo(Progress progress) {
+record CutDemo(Progress progress, boolean withRedis) {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /** Five times as long as a change takes to the other node. */
@@ -26,22 +24,35 @@ record CutDemo(Progress progress) {
 
   private static final String NODES = "127.0.0.1";
 
+  /** The shared counter, as a client of one node sees it. */
+  interface Counter extends AutoCloseable {
+    void add(long amount);
+
+    long value();
+
+    @Override
+    void close();
+  }
+
   /**
    * Shows it on a cluster that is still empty.
    *
    * @throws UserFailure where the nodes do not agree in time
    */
   List<Member> play(Cluster cluster) {
-    progress.line("Two nodes, a function on each, and one counter that both add to");
+    progress.line(
+        withRedis
+            ? "Two nodes with Redis ports. A client of each counts with INCRBY total, and reads with GET total"
+            : "Two nodes, a function on each, and one counter that both add to");
     String told = otherLoopback();
-    int first = Address.parse(cluster.startDaemon(1, told, "")).port();
-    try (Relay toFirst = relay(told, first)) {
-      int second = Address.parse(cluster.startDaemon(2, told, new Address(told, first).toString()))
-          .port();
-      try (Relay toSecond = relay(told, second);
-          Miso here = function(first);
-          Miso there = function(second)) {
-        play(List.of(toFirst, toSecond), counter(here), counter(there));
+    Ports first = cluster.startDaemon(1, told, "", withRedis);
+    try (Relay toFirst = relay(told, first.grpc())) {
+      Ports second =
+          cluster.startDaemon(2, told, new Address(told, first.grpc()).toString(), withRedis);
+      try (Relay toSecond = relay(told, second.grpc());
+          Counter here = counter(first);
+          Counter there = counter(second)) {
+        play(List.of(toFirst, toSecond), here, there);
       }
     } catch (IOException e) {
       throw new UserFailure("cannot set up the relay between the nodes: " + e.getMessage(), e);
@@ -49,7 +60,7 @@ record CutDemo(Progress progress) {
     return List.of();
   }
 
-  private void play(List<Relay> ways, PNCounter here, PNCounter there) {
+  private void play(List<Relay> ways, Counter here, Counter there) {
     progress.line("");
     progress.line("                                            node-1  node-2");
     here.add(1);
@@ -60,7 +71,7 @@ record CutDemo(Progress progress) {
     ways.forEach(Relay::closeOff);
     here.add(10);
     there.add(100);
-    if (Stopwatch.await(APART, () -> here.getValue() != 12 || there.getValue() != 102)) {
+    if (Stopwatch.await(APART, () -> here.value() != 12 || there.value() != 102)) {
       throw new UserFailure("a change crossed the network partition");
     }
     show("partition: node-1 adds 10, node-2 adds 100", here, there);
@@ -71,28 +82,20 @@ record CutDemo(Progress progress) {
     show("connected again, " + Progress.seconds(watch.elapsed()) + " later", here, there);
   }
 
-  private void show(String what, PNCounter here, PNCounter there) {
-    progress.line("  %-42s%6d  %6d".formatted(what, here.getValue(), there.getValue()));
+  private void show(String what, Counter here, Counter there) {
+    progress.line("  %-42s%6d  %6d".formatted(what, here.value(), there.value()));
   }
 
-  private static void awaitBoth(PNCounter here, PNCounter there, long value) {
-    if (!Stopwatch.await(LIMIT, () -> here.getValue() == value && there.getValue() == value)) {
-      throw new UserFailure("after " + LIMIT.toSeconds() + " s the nodes have " + here.getValue()
-          + " and " + there.getValue() + ", not " + value);
+  private static void awaitBoth(Counter here, Counter there, long value) {
+    if (!Stopwatch.await(LIMIT, () -> here.value() == value && there.value() == value)) {
+      throw new UserFailure("after " + LIMIT.toSeconds() + " s the nodes have " + here.value()
+          + " and " + there.value() + ", not " + value);
     }
   }
 
-  private static Miso function(int port) {
-    return Miso.builder()
-        .environment(Map.of())
-        .host(NODES)
-        .port(port)
-        .function("cut")
-        .connect();
-  }
-
-  private static PNCounter counter(Miso miso) {
-    return miso.statefulObject().getPNCounter("total");
+  private Counter counter(Ports node) {
+    Address address = new Address(NODES, node.clients());
+    return withRedis ? new RedisCounter(address) : new SdkCounter(address);
   }
 
   private static Relay relay(String host, int port) throws IOException {

@@ -66,6 +66,12 @@ public final class DemoCommand implements Tool, Callable<Integer> {
           "Show a network partition instead: two nodes keep counting while disconnected, then converge. Takes no other option.")
   private boolean cut;
 
+  @Option(
+      names = "--redis",
+      description =
+          "Like --partition, with Redis clients that count on both nodes. Takes no other option.")
+  private boolean redis;
+
   /** The released name of {@code --partition}. */
   @Option(names = "--cut", hidden = true)
   void cut(boolean isChosen) {
@@ -80,12 +86,12 @@ public final class DemoCommand implements Tool, Callable<Integer> {
     require(!secure || !embedded, "--secure and --embedded cannot be combined");
     require(numbers == null || input == null, "--numbers and --input cannot be combined");
     Progress progress = new Progress(System.out, Boolean.getBoolean("miso.terminal"));
-    if (cut) {
+    if (cut || redis) {
       require(
           spec.commandLine().getParseResult().matchedOptions().size() == 1,
-          "--partition takes no other option");
+          (cut ? "--partition" : "--redis") + " takes no other option");
       new Demo(new Cluster.Options(2, false, false, false), progress)
-          .run(new CutDemo(progress)::play);
+          .run(new CutDemo(progress, redis)::play);
       return 0;
     }
     Workload workload = Workload.of(integers(), chunkSize);
