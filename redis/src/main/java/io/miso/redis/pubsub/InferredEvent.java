@@ -15,7 +15,11 @@ record InferredEvent(EventClass type, String name) {
   static List<InferredEvent> between(
       Published before, Published after, DatabaseListener.Cause cause) {
     if (!after.isLive()) {
-      InferredEvent end = cause == DatabaseListener.Cause.EXPIRY
+      // A peer's deadline may have passed when it arrives. Unlike a deletion, it only hides the
+      // content.
+      boolean hasExpired =
+          cause == DatabaseListener.Cause.EXPIRY || after.state().isLive();
+      InferredEvent end = hasExpired
           ? new InferredEvent(EventClass.EXPIRED, "expired")
           : new InferredEvent(EventClass.GENERIC, "del");
       return before.isLive() ? List.of(end) : List.of();

@@ -7,6 +7,7 @@ import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
+import io.miso.redis.context.InfoFigures;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Glob;
 import io.miso.redis.resp.RedisException;
@@ -60,6 +61,7 @@ public final class PubSubCommands {
     commands.addSubscribing(group, "s", Family.SHARD_CHANNELS, "shard channels");
     commands.addPublishing(group);
     commands.addIntrospection(group);
+    commands.addFigures();
     KeyspaceEvents.register(context, commands.subscriptions);
     context.onStart(() -> context.node().broadcasts().listen(commands::received));
     context.onStop(() -> context.node().broadcasts().listen(null));
@@ -160,6 +162,24 @@ public final class PubSubCommands {
         call -> new Reply.Array(HELP.stream().map(Reply.Status::new).toList()),
         "Lists the subcommands.",
         LOCAL);
+  }
+
+  private void addFigures() {
+    InfoFigures info = context.info();
+    info.add(
+        "stats",
+        "pubsub_channels",
+        function -> subscriptions.names(function, Family.CHANNELS).size());
+    info.add(
+        "stats",
+        "pubsub_patterns",
+        function -> subscriptions.names(function, Family.PATTERNS).size());
+    info.add(
+        "stats",
+        "pubsubshard_channels",
+        function -> subscriptions.names(function, Family.SHARD_CHANNELS).size());
+    info.add(
+        "stats", "pubsub_lost_messages", function -> context.node().broadcasts().lostMessages());
   }
 
   private Audience audience() {

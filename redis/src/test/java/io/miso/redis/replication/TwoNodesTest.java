@@ -1,0 +1,174 @@
+package io.miso.redis.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.redis.TestClient;
+import io.miso.redis.TestNode;
+import io.miso.redis.context.ServerContext;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Pub/sub, keyspace events, leases and {@code WAIT} between two nodes. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class TwoNodesTest {
+  private static final Map<String, String> SHORT_LEASE =
+      Map.of("miso.functions.lease", "2500 ms", "miso.functions.check-interval", "100 ms");
+
+  private static TestNode first;
+  private static TestNode second;
+
+  private final String function = TestNode.newFunction();
+  private final TestClient here = first.connect(function);
+  private final TestClient there = second.connect(function);
+
+  @BeforeAll
+  static void start() {
+    first = TestNode.start(Map.of());
+    second = first.startPeer(SHORT_LEASE);
+    for (TestNode node : new TestNode[] {first, second}) {
+      ServerContext context = node.port().context();
+      CompletableFuture.runAsync(
+              () -> context.config().set("notify-keyspace-events", "AE"), context::execute)
+          .join();
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    second.close();
+    first.close();
+  }
+
+  @BeforeEach
+  void awaitPeers() {
+    assertThat(here.call("WAIT 1 0")).isEqualTo("1");
+    assertThat(there.call("WAIT 1 0")).isEqualTo("1");
+  }
+
+  @AfterEach
+  void close() {
+    here.close();
+    there.close();
+  }
+
+  @Test
+  void messages_reachTheOtherNodeInOrder_andItsSubscribersAreCounted() {
+    there.call("SUBSCRIBE news");
+    there.call("PSUBSCRIBE x*");
+    await(here, "PUBSUB NUMPAT", "1");
+    assertThat(here.call("PUBSUB NUMSUB news")).isEqualTo("[news, 1]");
+
+    IntStream.range(0, 500).forEach(i -> here.send("PUBLISH news " + i));
+    IntStream.range(0, 500).forEach(i -> assertThat(here.next()).isEqualTo("1"));
+    IntStream.range(0, 500)
+        .forEach(i -> assertThat(there.next()).isEqualTo("[message, news, " + i + "]"));
+    assertThat(here.call("PUBLISH xy z")).isEqualTo("1");
+    assertThat(there.next()).isEqualTo("[pmessage, x*, xy, z]");
+
+    there.close();
+    await(here, "PUBSUB CHANNELS", "[]");
+  }
+
+  @Test
+  void nodeThatJoins_learnsTheSubscribers_andItsOwnAreForgottenWhenItLeaves() {
+    there.call("SUBSCRIBE news");
+    try (TestNode third = first.startPeer(Map.of());
+        TestClient late = third.connect(function);
+        TestClient subscriber = third.connect(function)) {
+      await(late, "PUBSUB NUMSUB news", "[news, 1]");
+      subscriber.call("SUBSCRIBE news");
+      await(here, "PUBSUB NUMSUB news", "[news, 2]");
+      third.close();
+      await(here, "PUBSUB NUMSUB news", "[news, 1]");
+    }
+  }
+
+  @Test
+  void changeOnOneNode_raisesOneEventOnTheOther() {
+    there.call("PSUBSCRIBE __keyevent@0__:*");
+
+    assertEvent("HSET k a 1 b 2", "hset");
+    assertEvent("HDEL k a", "hdel");
+    assertEvent("EXPIRE k 1000", "expire");
+    assertEvent("PERSIST k", "persist");
+    assertEvent("DEL k", "del");
+    assertEvent("SADD k a", "sadd");
+    here.call("PEXPIRE k 100");
+    String event = there.next();
+    // The deadline may have passed when it arrives.
+    assertThat(event.endsWith(":expire, k]") ? there.next() : event).endsWith(":expired, k]");
+    await(here, "EXISTS k", "0");
+    assertEvent("SET k v", "set");
+  }
+
+  private void assertEvent(String command, String event) {
+    here.call(command);
+    assertThat(there.next()).as(command).endsWith(":" + event + ", k]");
+  }
+
+  @Test
+  void wait_returnsOnceThePeerHasTheWritesToAllDatabases() {
+    // The other node then knows both names, so it does not fetch them.
+    Stream.of("GET a", "SELECT 3", "GET b").forEach(there::call);
+    first
+        .node()
+        .operations()
+        .setReplicationInterval(function, Duration.ofHours(1))
+        .toCompletableFuture()
+        .join();
+    Stream.of("SET a 1", "SELECT 3", "SET b 2").forEach(here::call);
+
+    assertThat(here.call("WAIT 1 0")).isEqualTo("1");
+    assertThat(Stream.of("GET b", "SELECT 0", "GET a").map(there::call))
+        .containsExactly("2", "OK", "1");
+  }
+
+  @Test
+  void waitForMorePeersThanExist_returnsTheirNumberAtTheTimeout() {
+    here.call("SET a 1");
+    await(here, "WAIT 2 50", "1");
+    assertThat(here.call("WAIT 1 -1")).isEqualTo("ERR timeout is negative");
+  }
+
+  @Test
+  void waitInATransaction_countsOnlyWhatAnEarlierWaitHasConfirmed() {
+    Stream.of("MULTI", "WAIT 1 0").forEach(here::call);
+    assertThat(here.call("EXEC")).isEqualTo("[1]");
+
+    Stream.of("SET a 1", "MULTI", "WAIT 1 0").forEach(here::call);
+    assertThat(here.call("EXEC")).isEqualTo("[0]");
+  }
+
+  @Test
+  void leaseOfAClosedConnectionEnds_whileAnIdleOneAndThePortsFunctionStay() {
+    String left = TestNode.newFunction();
+    try (TestClient observer = first.connect(left);
+        TestClient ofPort = first.connect()) {
+      try (TestClient leaving = second.connect(left)) {
+        assertThat(leaving.call("PING")).isEqualTo("PONG");
+        assertThat(observer.call("WAIT 1 0")).isEqualTo("1");
+      }
+      await(observer, "WAIT 2 200", "0");
+
+      assertThat(here.call("WAIT 1 5000")).isEqualTo("1");
+      assertThat(ofPort.call("WAIT 1 5000")).isEqualTo("1");
+    }
+  }
+
+  private static void await(TestClient client, String command, String expected) {
+    while (!client.call(command).equals(expected)) {
+      assertThat(Thread.interrupted())
+          .as("%s returns %s in time", command, expected)
+          .isFalse();
+    }
+  }
+}
