@@ -1,6 +1,8 @@
 package io.miso.crdt;
 
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The types whose dots carry a {@link Cell}. They share one encoding, and a deletion that writes resets. */
 public sealed interface CellBased permits CellCrdt {
@@ -14,6 +16,12 @@ public sealed interface CellBased permits CellCrdt {
    * @param replica writes a reset for each contribution of another replica
    */
   Mutation<? extends Crdt<?>> clear(ReplicaId replica);
+
+  /** Returns the keys of all cells in canonical order, including keys that have only resets. Later states reuse the sorting. */
+  List<Value> storedKeys();
+
+  /** Visits the keys that may differ from those of an earlier state, in time proportional to their number. */
+  void forEachChangedKey(CellBased before, Consumer<Value> action);
 
   /** Returns an unmodifiable copy of the live dots and their cells, in dot order. */
   Map<Dot, Cell> liveDots();

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** The base of the types that store {@link Cells}. A type adds its queries, and mutators that use a {@link CellEdit}. */
 abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cells>
@@ -25,6 +26,16 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   @Override
   public final Mutation<S> clear(ReplicaId replica) {
     return edit(replica).replaceAll(null);
+  }
+
+  @Override
+  public final List<Value> storedKeys() {
+    return store().storedKeys();
+  }
+
+  @Override
+  public final void forEachChangedKey(CellBased before, Consumer<Value> action) {
+    store().forEachChangedKey(((CellCrdt<?>) before).store(), action);
   }
 
   @Override

@@ -14,9 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param slots the cells by key
  * @param resets the resets by the replica of their target
  * @param sorted the visible keys in the order of their type; null until a query needs it
+ * @param keyOrder caches the canonical order of the keys; null if they are few
  */
 record CellIndex(
-    Trie<Slot> slots, Trie<Reset> resets, @Nullable Sorted<?> sorted) {
+    Trie<Slot> slots,
+    Trie<Reset> resets,
+    @Nullable Sorted<?> sorted,
+    @Nullable Ordering<Slot, Value> keyOrder) {
 
   /** The order of a type's elements. Different keys must give elements that compare as different. */
   interface Order<T> extends Comparator<T> {
@@ -81,7 +85,7 @@ record CellIndex(
     }
   }
 
-  private static final CellIndex EMPTY = new CellIndex(Trie.empty(), Trie.empty(), null);
+  private static final CellIndex EMPTY = new CellIndex(Trie.empty(), Trie.empty(), null, null);
 
   /** The low bits of a reset's key distinguish the resets of one replica's runs. */
   private static final long WITHIN_REPLICA = (1L << 40) - 1;
@@ -127,7 +131,8 @@ record CellIndex(
     return new CellIndex(
         head == null ? slots.minus(hash) : slots.plus(head),
         resetsAfter(removed, added),
-        sorted == null ? null : sorted.with(before, after));
+        sorted == null ? null : sorted.with(before, after),
+        Ordering.after(keyOrder, slots.count()));
   }
 
   private static List<Live<Cell>> cellsAfter(
@@ -186,7 +191,7 @@ record CellIndex(
   <T> CellIndex sortedBy(Order<T> order) {
     return sorted != null && sorted.order().equals(order)
         ? this
-        : new CellIndex(slots, resets, Sorted.of(order, slots));
+        : new CellIndex(slots, resets, Sorted.of(order, slots), keyOrder);
   }
 
   /** The index must be {@link #sortedBy} the order. */

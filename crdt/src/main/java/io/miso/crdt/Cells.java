@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,6 +137,18 @@ final class Cells extends Store<Cells> {
       Collisions.forEach(first, slots::add);
     }
     return slots;
+  }
+
+  /** See {@link CellBased#storedKeys}. */
+  List<Value> storedKeys() {
+    CellIndex known = index();
+    return Ordering.names(known.keyOrder(), known.slots());
+  }
+
+  /** See {@link CellBased#forEachChangedKey}. */
+  void forEachChangedKey(Cells before, Consumer<Value> action) {
+    Collisions.forEachChanged(
+        before.index().slots(), index().slots(), slot -> action.accept(slot.name()));
   }
 
   /** Returns the visible keys in the order of their hashes. */

@@ -1,5 +1,6 @@
 package io.miso.crdt;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -67,11 +68,11 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
   }
 
   private static <E extends Collisions.Entry<E>> SortedBlocks sorted(Trie<E> trie) {
-    Object[] names = new Object[trie.count()];
-    int[] used = {0};
+    List<Object> all = new ArrayList<>(trie.count());
     for (E first : trie) {
-      Collisions.forEach(first, entry -> names[used[0]++] = entry.name());
+      Collisions.forEach(first, entry -> all.add(entry.name()));
     }
+    Object[] names = all.toArray();
     Arrays.sort(names);
     return SortedBlocks.of(names);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.types.DataTypes;
+import io.miso.node.operation.TypeViews;
 import io.miso.sdk.binding.CrdtKind;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -19,11 +20,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The SDK cannot refer to the node's types at compile time, so this test compares the two lists. */
 final class CrdtKindTest {
   @Test
-  void everyTypeOfTheNode_hasAKindWithTheSameProperties() {
+  void everyListedTypeOfTheNode_hasAKindWithTheSameProperties() {
+    List<CrdtType> listed =
+        Arrays.stream(CrdtType.values()).map(TypeViews::listed).distinct().toList();
     assertThat(Arrays.stream(CrdtKind.values()).map(CrdtKind::name))
-        .containsExactlyElementsOf(
-            Arrays.stream(CrdtType.values()).map(CrdtType::name).toList());
-    for (CrdtType type : CrdtType.values()) {
+        .containsExactlyElementsOf(listed.stream().map(CrdtType::name).toList());
+    for (CrdtType type : listed) {
       CrdtKind kind = CrdtKind.valueOf(type.name());
 
       assertThat(kind.label()).isEqualTo(type.label());

@@ -6,6 +6,7 @@ import io.miso.node.engine.LifeCycle.Event;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.ObjectReplicas;
 import io.miso.node.engine.table.SavedCrdt;
@@ -149,11 +150,41 @@ final class ObjectCore {
       return;
     }
     CrdtCore withRights = CrdtCore.withRights(replica);
-    if (withRights == null) {
+    Replica viewed = replica.viewed();
+    if (viewed != null) {
+      performOnView(replica, viewed, request.operation());
+    } else if (withRights == null) {
       perform(replica, request.operation());
     } else {
       withRights.applyWithRights(request);
     }
+  }
+
+  /** The addressed replica has the session's records and the viewed one has the changes, so one commit must include both. */
+  private void performOnView(Replica addressed, Replica viewed, Operation operation) {
+    Durability durability = scope().durability();
+    List<Consumer<Boolean>> responses = new ArrayList<>(1);
+    durability.atOnce(() -> {
+      try {
+        responses.add(operation.applyTo(addressed.updater()));
+      } catch (RuntimeException bug) {
+        failed(viewed, bug);
+        operation.fail(bug);
+      }
+    });
+    for (Consumer<Boolean> respond : responses) {
+      if (durability.isStrict() && (isUnsaved(viewed) || isUnsaved(addressed))) {
+        durability.whenSafeToAnswer(respond);
+      } else {
+        respond.accept(true);
+      }
+    }
+    countUse(viewed, 1);
+    settle(viewed);
+  }
+
+  private static boolean isUnsaved(Replica replica) {
+    return replica.published().version() != replica.durable().version();
   }
 
   void perform(Replica replica, Operation operation) {
@@ -165,8 +196,7 @@ final class ObjectCore {
       operation.fail(bug);
       return;
     }
-    if (scope().durability().isStrict()
-        && replica.published().version() != replica.durable().version()) {
+    if (scope().durability().isStrict() && isUnsaved(replica)) {
       scope().durability().whenSafeToAnswer(respond);
     } else {
       respond.accept(true);

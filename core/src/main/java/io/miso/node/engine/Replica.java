@@ -7,17 +7,21 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Additions;
+import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.types.NameFields;
+import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Update;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -223,6 +227,39 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     return null;
   }
 
+  @Override
+  public <T> @Nullable T onViewed(Function<Changes, T> action) {
+    Replica owner = viewed();
+    if (owner == null) {
+      return null;
+    }
+    Changes changes = owner.updater().begin(owner);
+    T result = action.apply(changes);
+    owner.updater().commit(changes);
+    return result;
+  }
+
+  /** Returns the replica that owns the name, if this replica's type is one of its views. */
+  @Nullable
+  Replica viewed() {
+    for (CrdtHandle each : namesakes()) {
+      Published latest = each.published().asOf(object.shard().clock.millis());
+      if (latest.isLive()) {
+        return each.key().type().isCellBased() && isViewOf(latest.shown()) ? (Replica) each : null;
+      }
+    }
+    return null;
+  }
+
+  boolean isViewOf(Crdt<?> owner) {
+    return owner.type() != key().type() && Views.as(key().type(), owner) != null;
+  }
+
+  @Override
+  public boolean storesResults() {
+    return object.scope().durability().isStrict();
+  }
+
   @Nullable
   Refused refuseUnlessOwner(CrdtType owner) {
     return owner == key().type()
@@ -231,7 +268,17 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
             Reason.WRONG_TYPE,
             NameFields.CRDT,
             "'" + key().name() + "' is of type " + owner.label() + ", not "
-                + key().type().label());
+                + key().type().label() + viewHint(owner));
+  }
+
+  private static String viewHint(CrdtType owner) {
+    if (!owner.isCellBased()) {
+      return "";
+    }
+    return "; use it as an " + TypeViews.listed(owner).label()
+        + (owner == CrdtType.COUNTING_REGISTER
+            ? ", or as a PNCounter if its value is a 64-bit integer"
+            : "");
   }
 
   @Override

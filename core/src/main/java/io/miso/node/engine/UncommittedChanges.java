@@ -10,6 +10,7 @@ import io.miso.node.operation.Update;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that a transaction has made to the replicas of one object. Their names must be in memory. */
@@ -35,6 +36,19 @@ final class UncommittedChanges {
       Crdt<?> owner =
           replica.namesakes().isEmpty() ? null : lookup(replica.key().name());
       return owner == null ? null : replica.refuseUnlessOwner(owner.type());
+    }
+
+    @Override
+    public <T> @Nullable T onViewed(Function<Changes, T> action) {
+      String name = replica.key().name();
+      Crdt<?> state = lookup(name);
+      if (state == null || !replica.isViewOf(state)) {
+        return null;
+      }
+      Changes owner = of(name, state.type());
+      T result = action.apply(owner);
+      count(true, owner);
+      return result;
     }
 
     @Override

@@ -22,7 +22,7 @@ public sealed interface WatchedNames {
   /** Whether a CRDT of the object is one of those. */
   default boolean contains(CrdtKey key) {
     if (this instanceof One one) {
-      return key.type() == one.type() && key.name().equals(one.name());
+      return TypeViews.reaches(one.type(), key.type()) && key.name().equals(one.name());
     }
     return !(this instanceof Prefix prefix) || key.name().startsWith(prefix.prefix());
   }

@@ -5,6 +5,7 @@ import io.miso.grpc.session.v1.Change;
 import io.miso.grpc.session.v1.Difference;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched.Since;
 import io.miso.node.session.frame.ResultCodec;
 import io.miso.node.session.frame.Tellings;
@@ -24,6 +25,7 @@ final class Following {
   private static final int MOST_MADE = 8;
 
   private final long watch;
+  private final CrdtType type;
   private final Change of;
   private final Change nothing;
   private final Supplier<Since> since;
@@ -48,10 +50,17 @@ final class Following {
    */
   Following(long watch, CrdtType type, Change of, Supplier<Since> since) {
     this.watch = watch;
+    this.type = type;
     this.of = of;
     this.nothing = of.toBuilder().setDifference(Difference.getDefaultInstance()).build();
     this.since = since;
-    this.differences = type == CrdtType.OR_MAP ? new MapDifferences() : new SetDifferences();
+    this.differences =
+        TypeViews.listed(type) == CrdtType.OR_MAP ? new MapDifferences() : new SetDifferences();
+  }
+
+  /** Returns the type of the followed states. */
+  CrdtType type() {
+    return type;
   }
 
   long watch() {

@@ -2,13 +2,10 @@ package io.miso.node.session;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Field;
-import io.miso.crdt.ORMap;
 import io.miso.grpc.session.v1.Difference;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.engine.watch.LargeMaps;
-import io.miso.node.operation.OperationResult;
-import io.miso.node.operation.Question;
 import io.miso.node.session.frame.FrameRoom;
 import io.miso.node.session.frame.ResultCodec;
 import io.miso.node.session.frame.Tellings.Telling;
@@ -32,17 +29,17 @@ final class MapDifferences extends Differences<Field> {
 
   @Override
   Collection<Field> between(Crdt<?> before, Crdt<?> after) {
-    return LargeMaps.difference((ORMap) before, (ORMap) after);
+    return LargeMaps.difference(before, after);
   }
 
   @Override
   List<Field> ordered(Crdt<?> state) {
-    return ((ORMap) state).heldFields();
+    return LargeMaps.ordered(state);
   }
 
   @Override
   boolean shows(Crdt<?> state, Field field) {
-    return ((ORMap) state).shows(field);
+    return LargeMaps.shows(state, field);
   }
 
   @Override
@@ -55,7 +52,7 @@ final class MapDifferences extends Differences<Field> {
       }
       return isTold;
     }
-    Telling value = new Telling(OperationResult.of(((ORMap) state).get(name), Question.WHOLE));
+    Telling value = new Telling(LargeMaps.read(state, name));
     @Nullable Result whole = value.whole(FrameRoom.FULL_BYTES);
     if (whole == null) {
       return addBeginning(told, new Begun(field, value));

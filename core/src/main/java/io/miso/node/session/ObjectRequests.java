@@ -16,6 +16,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.Failures;
 import io.miso.node.session.frame.FrameRoom;
@@ -193,8 +194,9 @@ final class ObjectRequests {
 
   private static ObjectList list(List<CrdtKey> keys) {
     ObjectList.Builder list = ObjectList.newBuilder();
-    keys.forEach(key -> list.addCrdts(
-        ListedCrdt.newBuilder().setName(key.name()).setType(StepCodec.type(key.type()))));
+    keys.forEach(key -> list.addCrdts(ListedCrdt.newBuilder()
+        .setName(key.name())
+        .setType(StepCodec.type(TypeViews.listed(key.type())))));
     return list.build();
   }
 

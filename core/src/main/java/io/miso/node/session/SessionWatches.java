@@ -291,19 +291,19 @@ final class SessionWatches {
   /** Whether what changed is told, and no value; that takes a moment. */
   private boolean isFollowed(Open from, Seen seen) {
     CrdtKey key = seen.key();
-    if (seen.state() == null) {
-      @Nullable Following deleted = from.followed.remove(key);
-      if (deleted != null) {
-        followings.end(deleted);
-      }
-      return false;
-    }
+    @Nullable Crdt<?> state = seen.state();
     @Nullable Following large = from.followed.get(key);
+    // Another type with the same view can replace a CRDT without a deletion in between.
+    if (large != null && (state == null || state.type() != large.type())) {
+      from.followed.remove(key);
+      followings.end(large);
+      large = null;
+    }
     if (large == null) {
-      if (!isToldByDifferences(seen.state())) {
+      if (state == null || !isToldByDifferences(state)) {
         return false;
       }
-      large = new Following(from.number, key.type(), change(key), seen.since());
+      large = new Following(from.number, state.type(), change(key), seen.since());
       from.followed.put(key, large);
     }
     followings.changed(large);

@@ -32,7 +32,7 @@ final class ReadingsCoreTest {
       Reading expected = switch (type) {
         case GCOUNTER, PNCOUNTER, BOUNDED_COUNTER -> new Reading.Count(0);
         case EW_FLAG, DW_FLAG -> new Reading.Flag(false);
-        case OR_MAP -> new Reading.Entries(List.of());
+        case OR_MAP, COUNTING_MAP, SORTED_SET -> new Reading.Entries(List.of());
         default -> new Reading.Values(List.of());
       };
       assertThat(Reading.of(type.empty(), Question.WHOLE)).as(type.label()).isEqualTo(expected);

@@ -7,6 +7,7 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
@@ -155,7 +156,7 @@ final class NodeBinding implements Binding {
     return NodeCall.READ
         .told(open().list(object(objectId)))
         .thenApply(keys -> keys.stream()
-            .map(key -> new CrdtEntry(key.name(), key.type().name()))
+            .map(key -> new CrdtEntry(key.name(), TypeViews.listed(key.type()).name()))
             .toList());
   }
 

@@ -1,8 +1,8 @@
 package io.miso.sdk.embedded;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
-import io.miso.crdt.ORMap;
 import io.miso.node.engine.watch.LargeMaps;
 import io.miso.node.engine.watch.LargeSets;
 import io.miso.node.operation.CrdtKey;
@@ -93,9 +93,9 @@ final class NodeFeed implements Feed {
   private Event difference(CrdtKey key, CrdtRef crdt, Watched.Since now) {
     Crdt<?> before = now.before();
     boolean isBeginning = followed.add(key) || before == null;
-    Crdt<?> told = isBeginning || before == null ? key.type().empty() : before;
-    if (now.state() instanceof ORMap map) {
-      return new FieldsDiffer(crdt, isBeginning, changes((ORMap) told, map));
+    Crdt<?> told = isBeginning || before == null ? now.state().type().empty() : before;
+    if (key.type() == CrdtType.OR_MAP) {
+      return new FieldsDiffer(crdt, isBeginning, changes(told, now.state()));
     }
     Map<Element, Boolean> changes = new LinkedHashMap<>();
     LargeSets.difference(told, now.state())
@@ -103,14 +103,12 @@ final class NodeFeed implements Feed {
     return new Differs(crdt, isBeginning, changes);
   }
 
-  private static Map<Op.Field, @Nullable OpResult> changes(ORMap before, ORMap after) {
+  private static Map<Op.Field, @Nullable OpResult> changes(Crdt<?> before, Crdt<?> after) {
     Map<Op.Field, @Nullable OpResult> changes = new LinkedHashMap<>();
     for (Field field : LargeMaps.difference(before, after)) {
       changes.put(
           Outcomes.field(field),
-          after.shows(field)
-              ? Outcomes.value(OperationResult.of(after.get(field), Question.WHOLE))
-              : null);
+          LargeMaps.shows(after, field) ? Outcomes.value(LargeMaps.read(after, field)) : null);
     }
     return changes;
   }

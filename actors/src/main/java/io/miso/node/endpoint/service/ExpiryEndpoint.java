@@ -4,7 +4,6 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
-import io.miso.crdt.ORMap;
 import io.miso.grpc.node.v1.ExpireObjectRequest;
 import io.miso.grpc.node.v1.ExpireObjectResponse;
 import io.miso.grpc.node.v1.ExpireRequest;
@@ -15,11 +14,13 @@ import io.miso.grpc.node.v1.GetEndResponse;
 import io.miso.grpc.node.v1.GetObjectEndRequest;
 import io.miso.node.endpoint.call.CallDeadline;
 import io.miso.node.endpoint.call.Statuses;
+import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -125,7 +126,9 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperation
   }
 
   private static Crdt<?> meant(Crdt<?> state, @Nullable Field field) {
-    return field == null ? state : ((ORMap) state).get(field);
+    return field == null
+        ? state
+        : Objects.requireNonNullElse(Views.field(state, field), field.type().empty());
   }
 
   /** An empty CRDT exists for as long as it keeps its deadline. */

@@ -141,6 +141,10 @@ record MapEndpoint(CrdtCalls crdts, Requests requests) implements ORMapService {
   }
 
   private static NameMap names(Crdt<?> state) {
-    return new NameMap((ORMap) state);
+    if (!(state instanceof ORMap map)) {
+      throw Statuses.notThisKind("the value is a " + state.type().label()
+          + ", which holds no names of CRDTs; read it through an SDK or the Redis port");
+    }
+    return new NameMap(map);
   }
 }

@@ -10,6 +10,7 @@ import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.Edit;
 import io.miso.node.engine.types.ExpiryRefusals;
 import io.miso.node.engine.types.UpdateRules;
+import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.Outcome;
@@ -21,6 +22,7 @@ import io.miso.node.operation.Update;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A series of local updates to one replica that are published together: the resulting state, and the join of their deltas. */
@@ -38,6 +40,14 @@ public final class Changes {
     /** Returns a refusal if a limit does not allow a write to a CRDT without visible content. */
     @Nullable
     Refused refuseCreation(@Nullable Update update);
+
+    /**
+     * Runs an action on the changes of the cell-based replica that owns the name, if this type is one of its {@linkplain Views views}. Returns the
+     * action's result, or null if there is no such replica.
+     */
+    default <T> @Nullable T onViewed(Function<Changes, T> action) {
+      return null;
+    }
   }
 
   private final CrdtKey key;
@@ -50,6 +60,7 @@ public final class Changes {
   private final TimedChange<?> change;
   private @Nullable ReplicaId replica;
   private boolean marked;
+  private boolean changedViewed;
 
   Changes(
       CrdtKey key,
@@ -100,7 +111,27 @@ public final class Changes {
 
   Outcome apply(Update update) {
     @Nullable Refused refused = make(update);
-    return refused == null ? new Done(visible()) : refused;
+    return refused == null
+        ? new Done(visible())
+        : inView(refused, view -> view.apply(update), Function.identity());
+  }
+
+  /** Repeats a step that was refused for its type on the replica that owns the name, if this type is a view of that replica. */
+  private <T> T inView(
+      Refused refused, Function<ViewChanges, T> step, Function<Refused, ? extends T> otherwise) {
+    T result = refused.reason() != Outcome.Reason.WRONG_TYPE
+        ? null
+        : admission.onViewed(owner -> {
+          T viewed = step.apply(new ViewChanges(key.type(), owner, scope));
+          changedViewed |= owner.delta() != null;
+          return viewed;
+        });
+    return result == null ? otherwise.apply(refused) : result;
+  }
+
+  /** Returns true if a step changed another replica, through a view. */
+  boolean changedViewed() {
+    return changedViewed;
   }
 
   /** Applies an update. Returns the refusal, or null if it was applied. */
@@ -120,7 +151,10 @@ public final class Changes {
       return unwritable.get();
     }
     boolean writes = UpdateRules.writes(type, update);
-    Refused refused = update instanceof Update.Delete ? null : admission.refuseType();
+    Refused refused = admission.refuseType();
+    if (refused != null && update instanceof Update.Delete && !isView()) {
+      refused = null;
+    }
     if (refused == null && writes && !visible().isLive()) {
       refused = admission.refuseCreation(update);
     }
@@ -133,6 +167,11 @@ public final class Changes {
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
     }
+  }
+
+  /** A deletion reaches the viewed replica only if this one has nothing to delete. */
+  private boolean isView() {
+    return !change.exists() && admission.onViewed(owner -> true) != null;
   }
 
   /** Applies an edit of a state of this type. Returns the refusal, or null if it was applied. */
@@ -167,7 +206,9 @@ public final class Changes {
   StepResult change(Update update) {
     Crdt<?> before = visible();
     Refused refused = make(update);
-    return refused == null ? StepResult.after(update, before, visible()) : StepResult.of(refused);
+    return refused == null
+        ? StepResult.after(update, before, visible())
+        : inView(refused, view -> view.change(update), StepResult::of);
   }
 
   public StepResult perform(Step step) {
@@ -179,7 +220,7 @@ public final class Changes {
     }
     Refused wrongType = admission.refuseType();
     if (wrongType != null) {
-      return StepResult.of(wrongType);
+      return inView(wrongType, view -> view.look(step), StepResult::of);
     }
     return step == Step.Look.RIGHTS
         ? CounterRules.rights(visible(), replica)

@@ -61,6 +61,11 @@ public final class ReplicaUpdater {
     /** Returns the records in which the session's results are stored. */
     SessionRecords recordsFor(SessionId session);
 
+    /** Returns true if the records must reach the disk together with the changes. */
+    default boolean storesResults() {
+      return false;
+    }
+
     /** Returns true if a peer may have part of this replica. */
     boolean isShared();
 
@@ -116,9 +121,12 @@ public final class ReplicaUpdater {
   /** Returns the visible state, or a refusal if the name has another type. */
   public Outcome read() {
     Refused wrongType = target.refuseType();
-    return wrongType != null
-        ? wrongType
-        : new Done(target.published().at(scope.clock().millis()));
+    if (wrongType == null) {
+      return new Done(target.published().at(scope.clock().millis()));
+    }
+    Outcome viewed =
+        target.onViewed(owner -> new Done(new ViewChanges(key().type(), owner, scope).visible()));
+    return viewed == null ? wrongType : viewed;
   }
 
   /**
@@ -200,6 +208,7 @@ public final class ReplicaUpdater {
     SessionRecords.Performed performed = records.haveSomeOf(steps)
         ? records.perform(steps, changes::perform)
         : new SessionRecords.Performed(steps, changes.perform(steps.steps()));
+    markIfViewChanged(changes);
     // Record first: a commit that includes the new state must include its results.
     records.note(performed, minVersionAfter(changes));
     commit(changes);
@@ -220,10 +229,18 @@ public final class ReplicaUpdater {
     Changes changes = begin(target);
     List<StepResult> results = changes.perform(steps);
     if (request != null) {
+      markIfViewChanged(changes);
       record(request, results, changes);
     }
     commit(changes);
     return results;
+  }
+
+  /** The results of a view's steps are recorded with this replica, because a retry names it even if the name has changed its type. */
+  private void markIfViewChanged(Changes changes) {
+    if (changes.changedViewed() && target.storesResults()) {
+      changes.mark();
+    }
   }
 
   /** Begins changes that stay invisible until {@link #commit}. To discard them, do not commit. */

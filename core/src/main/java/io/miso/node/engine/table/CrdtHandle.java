@@ -227,6 +227,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   }
 
   /** Returns the replicas of all types under this name by type number, or nothing if this is the only one. */
+  @Override
   public final List<CrdtHandle> namesakes() {
     return extras.namesakes;
   }

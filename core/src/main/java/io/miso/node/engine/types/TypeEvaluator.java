@@ -3,7 +3,6 @@ package io.miso.node.engine.types;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
-import io.miso.crdt.ORMap;
 import io.miso.node.operation.Evaluator;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
@@ -17,10 +16,14 @@ public final class TypeEvaluator implements Evaluator {
   public OperationResult read(Crdt<?> state, Question question) {
     Crdt<?> value = state;
     for (Field field : question.path()) {
-      if (!(value instanceof ORMap map)) {
+      if (!Views.isMap(value)) {
         return unsupported(value);
       }
-      value = map.get(field);
+      Crdt<?> inner = Views.field(value, field);
+      if (inner == null) {
+        return StepResult.of(ViewUpdates.wrongField(value, field));
+      }
+      value = inner;
     }
     DataType<Crdt<?>> type = DataTypes.of(value);
     if (question.what() instanceof Question.OfAnyType shared) {

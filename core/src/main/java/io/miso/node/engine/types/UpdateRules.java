@@ -116,6 +116,11 @@ public final class UpdateRules {
     return mutation;
   }
 
+  /** Returns the rules for updates of {@link Views}. */
+  public ViewUpdates ofViews() {
+    return new ViewUpdates(scope);
+  }
+
   /** Returns a new timestamp of the node's hybrid logical clock. */
   public long nextStamp() {
     return scope.clock().next();

@@ -1,8 +1,13 @@
 package io.miso.node.engine.watch;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.node.engine.types.Views;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched.Seen;
 import io.miso.node.operation.Watched.Since;
+import io.miso.node.operation.WatchedNames;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,12 +61,52 @@ public final class Mark implements Watch.Entry {
   @Nullable
   Seen take() {
     set.set(false);
+    CrdtKey key = reportedKey();
+    Watchable source = source(key.type());
+    if (!source.equals(handle)) {
+      handOver(source);
+      return null;
+    }
     Crdt<?> state = handle.visible();
-    if (taken == null ? !state.isLive() : taken.get() == state) {
+    Crdt<?> shown = state.isLive() ? Views.as(key.type(), state) : null;
+    if (taken == null ? shown == null : taken.get() == state) {
       return null;
     }
     taken = new WeakReference<>(state);
-    return new Seen(handle.key(), state.isLive() ? state : null, this::since);
+    if (shown == null) {
+      followed = null;
+    }
+    return new Seen(key, shown, this::since);
+  }
+
+  /** Returns the key with the type that the watch asked for, or else the type under which the CRDT is listed. */
+  private CrdtKey reportedKey() {
+    CrdtKey key = handle.key();
+    CrdtType type =
+        watch.names() instanceof WatchedNames.One one ? one.type() : TypeViews.listed(key.type());
+    return type == key.type() ? key : new CrdtKey(key.object(), key.name(), type);
+  }
+
+  /** Several types under one name can have the same view. Returns the first that has content, or else this mark's replica. */
+  private Watchable source(CrdtType reported) {
+    for (Watchable each : handle.namesakes()) {
+      if (TypeViews.reaches(reported, each.key().type()) && each.visible().isLive()) {
+        return each;
+      }
+    }
+    return handle;
+  }
+
+  /** Makes another replica's mark report next, even a deletion, if the reader has a value from this one. */
+  private void handOver(Watchable source) {
+    if (taken != null) {
+      taken = null;
+      followed = null;
+      Mark successor = source.marks().of(watch, source);
+      successor.taken = new WeakReference<>(null);
+      successor.followed = null;
+      successor.set();
+    }
   }
 
   private Since since() {

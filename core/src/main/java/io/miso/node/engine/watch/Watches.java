@@ -1,8 +1,10 @@
 package io.miso.node.engine.watch;
 
+import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -93,6 +95,10 @@ public final class Watches {
       return;
     }
     came(ofOne, copy.key(), copy);
+    CrdtKey key = copy.key();
+    for (CrdtType view : TypeViews.of(key.type())) {
+      came(ofOne, new CrdtKey(key.object(), key.name(), view), copy);
+    }
     came(ofMany, copy.key().object(), copy);
   }
 

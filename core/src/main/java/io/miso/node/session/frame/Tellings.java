@@ -1,5 +1,6 @@
 package io.miso.node.session.frame;
 
+import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
@@ -38,11 +39,14 @@ public final class Tellings {
   public static boolean isLong(Crdt<?> state, List<Field> path) {
     Crdt<?> asked = state;
     for (Field field : path) {
+      if (asked instanceof CellBased) {
+        return false;
+      }
       asked = asked instanceof ORMap map ? map.get(field) : asked;
     }
     return LargeSets.isOne(asked)
         || LargeMaps.isOne(asked)
-        || (asked instanceof ORMap && asked.weight() > HEAVY_BYTES);
+        || ((asked instanceof ORMap || asked instanceof CellBased) && asked.weight() > HEAVY_BYTES);
   }
 
   /** Reads a state beside the stream, in whose turn it is handed over. */

@@ -19,6 +19,7 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Update;
 import io.miso.node.settings.LimitCounts;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -71,6 +72,9 @@ final class UpdateRulesCoreTest {
     accepted.put(CrdtType.EW_FLAG, Set.of(5, 6));
     accepted.put(CrdtType.DW_FLAG, Set.of(5, 6));
     accepted.put(CrdtType.OR_MAP, Set.of(6, 8, 9, 10));
+    Arrays.stream(CrdtType.values())
+        .filter(CrdtType::isCellBased)
+        .forEach(type -> accepted.put(type, Set.of(6)));
     for (CrdtType type : CrdtType.values()) {
       for (int i = 0; i < EVERY_UPDATE.size(); i++) {
         assertThat(UpdateRules.accepts(type.empty(), EVERY_UPDATE.get(i)))
