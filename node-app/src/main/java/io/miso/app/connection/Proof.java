@@ -43,7 +43,7 @@ public final class Proof {
    *
    * @throws UserFailure where the file cannot be used
    */
-  static String token(Address node, Map<String, String> variables) {
+  public static String token(Address node, Map<String, String> variables) {
     try {
       return file(node, variables).map(file -> TokenFile.read(file.toString())).orElse("");
     } catch (IllegalArgumentException e) {

@@ -3,6 +3,7 @@ package io.miso.app.export;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.LineReading.Malformed;
 import io.miso.app.value.ElementWord;
+import io.miso.app.value.RedisTypes;
 import io.miso.app.value.TimeText;
 import io.miso.app.value.ValueLines;
 import io.miso.node.operation.ObjectKey;
@@ -124,6 +125,12 @@ final class LineReading {
 
   private CrdtKind kind(Map<String, @Nullable Object> members) throws Malformed {
     String name = name(members, "type").strip();
+    if (RedisTypes.named(name).isPresent()) {
+      throw new Malformed(
+          line,
+          "a " + name + " is a Redis value, which cannot be imported from a file."
+              + " Remove the line, and write the value through the Redis port");
+    }
     return ValueLines.kind(name)
         .orElseThrow(() -> new Malformed(
             line,

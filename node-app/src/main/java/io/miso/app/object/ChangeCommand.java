@@ -11,6 +11,7 @@ import io.miso.app.value.ElementWord.Kinds;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueForm;
 import io.miso.app.value.ValueLines;
+import io.miso.crdt.CrdtType;
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Trait;
@@ -152,7 +153,9 @@ public abstract class ChangeCommand implements Callable<Integer> {
     @Override
     int change(FunctionObject object) {
       Place<?> place = object.toWrite(name, path);
-      TypedPlace<?> typed = place.as(place.kind(path.type()).orElseGet(() -> counter(place)));
+      Optional<CrdtKind> asked =
+          path.type().or(() -> object.redisType(name).flatMap(this::counterView));
+      TypedPlace<?> typed = place.as(place.kind(asked).orElseGet(() -> counter(place)));
       return switch (typed.kind().family()) {
         case COUNTER -> report(object, typed, List.of(Long.toString(typed.add(checkedAmount()))));
         case SET -> {
@@ -164,6 +167,13 @@ public abstract class ChangeCommand implements Callable<Integer> {
               typed.label() + " has type " + typed.kind().label()
                   + ", which does not support 'add'. Use 'assign' for a register or flag, or --key for a map");
       };
+    }
+
+    /** A Redis string and a field of a Redis hash are listed as registers, but can be incremented. */
+    private Optional<CrdtKind> counterView(CrdtType type) {
+      return type == (path.keys.isEmpty() ? CrdtType.COUNTING_REGISTER : CrdtType.COUNTING_MAP)
+          ? Optional.of(CrdtKind.PNCOUNTER)
+          : Optional.empty();
     }
 
     private CrdtKind counter(Place<?> place) {

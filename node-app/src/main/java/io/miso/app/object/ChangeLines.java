@@ -126,7 +126,11 @@ final class ChangeLines implements Watcher<CrdtChange> {
 
   @Override
   public void untold(MisoException why) {
-    end.completeExceptionally(why);
+    if (command.name() == null) {
+      System.err.println("miso: " + Printable.of(String.valueOf(why.getMessage())));
+    } else {
+      end.completeExceptionally(why);
+    }
   }
 
   @Override

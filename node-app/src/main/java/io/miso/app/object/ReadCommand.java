@@ -5,10 +5,15 @@ import io.miso.app.terminal.Output;
 import io.miso.app.terminal.Table;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
+import io.miso.app.value.RedisTypes;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueLines;
+import io.miso.crdt.CrdtType;
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.MisoException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +73,9 @@ public abstract class ReadCommand implements Callable<Integer> {
       Object value = place.read();
       output.print(
           () -> ValueLines.of(value),
-          () -> List.of(ValueLines.members(object.object(), name, path.keys, place.kind(), value)));
+          () -> List.of(withStoredType(
+              ValueLines.members(object.object(), name, path.keys, place.kind(), value),
+              object.redisType(name))));
       return 0;
     }
 
@@ -76,21 +83,49 @@ public abstract class ReadCommand implements Callable<Integer> {
       List<CrdtEntry> entries = object.entries().toList();
       output.print(
           () -> table(object, entries),
-          () -> entries.stream()
-              .map(entry -> {
-                TypedPlace<?> place = object.at(entry);
-                return ValueLines.members(
-                    object.object(), entry.name(), List.of(), place.kind(), place.read());
-              })
-              .toList());
+          () -> entries.stream().map(entry -> members(object, entry)).toList());
       return 0;
+    }
+
+    private static Map<String, @Nullable Object> members(FunctionObject object, CrdtEntry entry) {
+      TypedPlace<?> place = object.at(entry);
+      Optional<Object> value = readIfItFits(place, entry);
+      Map<String, @Nullable Object> members = ValueLines.members(
+          object.object(), entry.name(), List.of(), place.kind(), value.orElse(null));
+      if (value.isEmpty()) {
+        members.put("tooLarge", true);
+      }
+      return withStoredType(members, RedisTypes.named(entry.type()));
+    }
+
+    private static Map<String, @Nullable Object> withStoredType(
+        Map<String, @Nullable Object> members, Optional<CrdtType> stored) {
+      stored.ifPresent(type -> members.put("storedType", type.label()));
+      return members;
+    }
+
+    /** Returns nothing for a Redis list or stream that is too large for one value, so that it does not hide the rest of the object. */
+    private static Optional<Object> readIfItFits(TypedPlace<?> place, CrdtEntry entry) {
+      try {
+        return Optional.of(place.read());
+      } catch (MisoException.LimitExceeded e) {
+        if (RedisTypes.named(entry.type()).isEmpty()) {
+          throw e;
+        }
+        return Optional.empty();
+      }
     }
 
     private static List<String> table(FunctionObject object, List<CrdtEntry> entries) {
       Table table = new Table("NAME", "TYPE", "VALUE");
       for (CrdtEntry entry : entries) {
         TypedPlace<?> place = object.at(entry);
-        table.row(entry.name(), place.kind().label(), ValueLines.inOne(place.read()));
+        table.row(
+            entry.name(),
+            RedisTypes.named(entry.type())
+                .map(CrdtType::label)
+                .orElse(place.kind().label()),
+            readIfItFits(place, entry).map(ValueLines::inOne).orElse("(too large to show)"));
       }
       return table.isEmpty() ? List.of() : table.lines("");
     }

@@ -5,8 +5,10 @@ import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportWriter;
 import io.miso.app.process.Stopwatch;
+import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
+import io.miso.app.value.RedisTypes;
 import io.miso.grpc.node.v1.ObjectEntry;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Miso;
@@ -36,7 +38,7 @@ final class Exporter {
   private final ProgressLine progress;
   long written;
 
-  /** CRDTs that have something and are not in the file; each was named. */
+  /** CRDTs that have something and are not in the file; each was reported. */
   long untold;
 
   private long alone;
@@ -110,8 +112,13 @@ final class Exporter {
           + ObjectSnapshot.MAX_CRDTS + " is read at a different time");
     }
     List<CrdtEntry> group = new ArrayList<>();
+    long redisValues = 0;
     for (Iterator<CrdtEntry> all = names.all().iterator(); all.hasNext(); ) {
       CrdtEntry entry = all.next();
+      if (RedisTypes.named(entry.type()).isPresent()) {
+        redisValues++;
+        continue;
+      }
       if (group.size() >= ObjectSnapshot.MAX_CRDTS
           && !entry.name().equals(group.get(group.size() - 1).name())) {
         write(names, group);
@@ -120,6 +127,13 @@ final class Exporter {
       group.add(entry);
     }
     write(names, group);
+    if (redisValues > 0) {
+      untold += redisValues;
+      progress.note("object '" + object.id() + "' of '" + object.function() + "' has "
+          + Plural.of(redisValues, "Redis value") + ", which an export file cannot hold. Use '"
+          + Launcher.command() + " backup' to save them, or '" + Launcher.command()
+          + " import --from' to copy them to another node");
+    }
   }
 
   /** A damaged CRDT fails the read of its whole group. The group is then halved until that CRDT is alone. */

@@ -4,13 +4,17 @@ import io.miso.app.connection.NodeOption;
 import io.miso.app.export.ExportReader;
 import io.miso.app.export.ImportCheck;
 import io.miso.app.export.ImportSource;
+import io.miso.app.redisimport.RedisImport;
+import io.miso.app.redisimport.RedisImportOptions;
 import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
+import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.sdk.MisoException;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,21 +25,27 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code miso import}: gives a node what a file of {@code miso export} has. */
+/** {@code miso import}: writes an export file, or the databases of a Redis server, to a node. */
 @Command(
     name = "import",
     description = {
       "Import a file written by 'export', or by a node into MISO_EXPORT_DIR. Restores expiry times and skips expired data.",
-      "The whole file is validated first. An import is idempotent: if it is interrupted, run it again on the same node."
+      "The whole file is validated first. An import is idempotent: if it is interrupted, run it again on the same node.",
+      "With --from, copy a Redis or Valkey server's keys and TTLs through the node's Redis port instead. Keys with the same name are replaced."
     })
 public final class ImportCommand implements Callable<Integer> {
   private static final long BYTES_OF_A_MEGABYTE = 1 << 20;
+  private static final List<String> FILE_OPTIONS =
+      List.of("--dry-run", "--exact", "--max-line-size", "--longest-line", "--node");
 
   @Spec
   private CommandSpec spec = CommandSpec.create();
 
   @Mixin
   private NodeOption node = new NodeOption();
+
+  @Mixin
+  private RedisImportOptions redis = new RedisImportOptions();
 
   @Option(names = "--dry-run", description = "List the changes without applying them.")
   private boolean isDryRun;
@@ -66,6 +76,25 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (file != null && file.toString().matches("(?s)(redis|valkey)s?:/.*")) {
+      // The message must not quote the argument, which may have a password.
+      throw new Misuse("to import from a Redis server, put --from before its URL");
+    }
+    return redis.isChosen() ? importRedis() : importFile();
+  }
+
+  private int importRedis() {
+    if (file != null
+        || FILE_OPTIONS.stream().anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
+      throw new Misuse(
+          "--from cannot be used with a FILE, --dry-run, --exact, --max-line-size or --node; name the node with --to");
+    }
+    RedisImport.Result result = redis.run(System.getenv(), ProgressLine.ofProcess());
+    System.out.println(result.line());
+    return result.failed() == 0 ? 0 : 1;
+  }
+
+  private int importFile() {
     if (longestLine < 1 || longestLine > Integer.MAX_VALUE) {
       throw new ParameterException(
           spec.commandLine(), "--max-line-size must be from 1 to " + Integer.MAX_VALUE);

@@ -7,6 +7,7 @@ import io.miso.app.export.Expiry;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.transfer.ObjectSnapshot.Reading.Shown;
+import io.miso.app.value.RedisTypes;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
@@ -72,6 +73,10 @@ final class ObjectImport {
     this.planned = planned;
     if (choice.isExact()) {
       surplus.addAll(ObjectSnapshot.kinds(stored.all().toList(), unknown -> {
+            if (RedisTypes.named(unknown.type()).isPresent()) {
+              throw new UserFailure(place(unknown.name()) + " is a Redis value, which an export"
+                  + " file cannot hold, so --exact would delete it. Import without --exact");
+            }
             throw new UserFailure("cannot compare " + place(unknown.name())
                 + " with the file: this release does not know the type " + unknown.type()
                 + ". Use the command line of the node's release");
@@ -157,15 +162,22 @@ final class ObjectImport {
 
   /** What is there of the CRDTs that wait, without those that are deleted or refused for their type. */
   private Map<String, Shown> present() throws IOException {
+    Set<String> redisValues = new HashSet<>();
     Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(
         stored.find(waiting.stream().map(ExportedCrdt::name).collect(Collectors.toSet())),
-        unknown -> {});
+        unknown ->
+            RedisTypes.named(unknown.type()).ifPresent(type -> redisValues.add(unknown.name())));
     Map<String, CrdtKind> reading = new LinkedHashMap<>();
     Map<String, ExportedCrdt> crdts = new HashMap<>();
     for (ExportedCrdt crdt : waiting) {
       crdts.put(crdt.name(), crdt);
       @Nullable CrdtKind kind = kinds.get(crdt.name());
-      if (kind == crdt.kind()) {
+      if (kind == null && redisValues.contains(crdt.name())) {
+        refuse(
+            crdt,
+            "is a Redis value on the node and a " + crdt.kind().label()
+                + " in the file. Delete it first to replace it");
+      } else if (kind == crdt.kind()) {
         reading.put(crdt.name(), kind);
       } else if (kind != null && choice.isExact()) {
         delete(crdt.name());

@@ -1,0 +1,43 @@
+package io.miso.app.redisimport;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** A key of the source that is being copied. */
+final class SourceKey {
+  static final long NO_EXPIRY = -1;
+
+  private static final int MAX_SHOWN_CHARS = 200;
+
+  final byte[] name;
+
+  /** Unix time in milliseconds, or {@link #NO_EXPIRY}. */
+  final long expiryMs;
+
+  /** True once a write has replaced the key in the target. */
+  boolean isStarted;
+
+  /** True once the key was reported as not imported. */
+  boolean hasFailed;
+
+  SourceKey(byte[] name, long expiryMs) {
+    this.name = name;
+    this.expiryMs = expiryMs;
+  }
+
+  /** Returns the name in quotes. If it is not UTF-8, bytes outside ASCII are written as {@code \xNN}. */
+  @Override
+  public String toString() {
+    String text = new String(name, StandardCharsets.UTF_8);
+    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), name)) {
+      StringBuilder escaped = new StringBuilder();
+      for (byte each : name) {
+        escaped.append(each < ' ' ? "\\x%02x".formatted(each) : String.valueOf((char) each));
+      }
+      text = escaped.toString();
+    }
+    return text.length() > MAX_SHOWN_CHARS
+        ? "'" + text.substring(0, MAX_SHOWN_CHARS) + "...' (" + name.length + " bytes)"
+        : "'" + text + "'";
+  }
+}
