@@ -41,6 +41,8 @@ public final class Connection implements SocketLoop.Handler {
   private int heldBytes;
 
   private long accountedBytes;
+  private long receivedBytes;
+  private long sentBytes;
   private boolean awaitsDisk;
   private boolean isScheduled;
   private boolean isServing;
@@ -86,6 +88,14 @@ public final class Connection implements SocketLoop.Handler {
 
   public int outputBytes() {
     return output.size();
+  }
+
+  public long receivedBytes() {
+    return receivedBytes;
+  }
+
+  public long sentBytes() {
+    return sentBytes;
   }
 
   /** Returns the heap usage of this connection, as of its last turn. */
@@ -165,6 +175,7 @@ public final class Connection implements SocketLoop.Handler {
   private ByteBuffer read() throws IOException {
     ByteBuffer received = owner.readBuffer().clear();
     isInputOver = !transport.read(received);
+    receivedBytes += received.position();
     owner.statistics().inputBytes.add(received.position());
     return received.flip();
   }
@@ -230,8 +241,10 @@ public final class Connection implements SocketLoop.Handler {
       int count = Math.min(output.size() - heldBytes, WRITE_BYTES);
       ByteBuffer bytes = output.head(count);
       transport.write(bytes);
-      output.removeFirst(count - bytes.remaining());
-      owner.statistics().outputBytes.add(count - bytes.remaining());
+      int sent = count - bytes.remaining();
+      output.removeFirst(sent);
+      sentBytes += sent;
+      owner.statistics().outputBytes.add(sent);
       hasMore = !bytes.hasRemaining() && output.size() > heldBytes;
     }
   }

@@ -20,6 +20,7 @@ final class ClientDetails {
   int patterns;
   int shardChannels;
   long watchedBytes;
+  long commands;
   boolean isNoEvict;
   boolean isNoTouch;
   boolean isReadOnly;

@@ -49,6 +49,9 @@ final class ClientListing {
         + " redir=-1 resp=" + session.protocol()
         + " lib-name=" + details.libraryName
         + " lib-ver=" + details.libraryVersion
+        + " tot-net-in=" + connection.receivedBytes()
+        + " tot-net-out=" + connection.sentBytes()
+        + " tot-cmds=" + details.commands
         + "\n";
   }
 

@@ -15,8 +15,7 @@ final class Dispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   private static final Reply QUEUED = new Reply.Status("QUEUED");
-  private static final Set<String> NEVER_QUEUED =
-      Set.of("exec", "discard", "multi", "watch", "quit", "reset");
+  private static final Set<String> NEVER_QUEUED = Set.of("exec", "discard", "quit", "reset");
   private static final Set<String> AFFECT_OTHER_CLIENTS =
       Set.of("publish", "spublish", "client|kill", "client|unblock", "script|flush");
   private static final Set<String> IN_SUBSCRIBED_MODE = Set.of(

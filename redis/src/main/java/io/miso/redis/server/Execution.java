@@ -211,6 +211,7 @@ final class Execution {
     }
     cancel();
     server.statistics.commands.add(1);
+    session.details.commands++;
     entry.counters().calls().add(1);
     if (reply instanceof Reply.Failure failure) {
       entry.counters().failed().add(1);

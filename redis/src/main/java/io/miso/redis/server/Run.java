@@ -137,6 +137,7 @@ final class Run implements Database.Observer {
     if (nestedCalls != null) {
       nestedCalls.forEach((counters, tally) -> {
         server.statistics.commands.add(tally.calls);
+        session.details.commands += tally.calls;
         counters.calls().add(tally.calls);
         counters.failed().add(tally.failed);
       });

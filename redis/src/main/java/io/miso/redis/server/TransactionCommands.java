@@ -29,6 +29,7 @@ final class TransactionCommands {
         "Starts to queue commands for EXEC.",
         CONNECTION_ONLY,
         Flag.NOSCRIPT,
+        Flag.NO_MULTI,
         Flag.FAST);
     group.add(
         "exec",
@@ -55,6 +56,7 @@ final class TransactionCommands {
         "Makes the next EXEC fail if one of the keys changes before it.",
         "Detects a peer's write only once it has arrived, so it is no compare-and-set across nodes.",
         Flag.NOSCRIPT,
+        Flag.NO_MULTI,
         Flag.FAST);
     group.add(
         "unwatch",
@@ -69,9 +71,6 @@ final class TransactionCommands {
 
   private static Reply multi(Call call) {
     Session session = Invocation.of(call).session();
-    if (session.queue != null) {
-      throw new RedisException("ERR MULTI calls can not be nested");
-    }
     call.afterCommit(() -> session.queue = new CommandQueue());
     return Reply.OK;
   }
@@ -127,9 +126,6 @@ final class TransactionCommands {
 
   private static Reply watch(Call call) {
     Invocation watch = Invocation.of(call);
-    if (watch.session().queue != null) {
-      throw new RedisException("ERR WATCH inside MULTI is not allowed");
-    }
     for (Key key : call.keys(1, call.size())) {
       // An expiry that is due, or the initial fetch, must not count as a later change.
       call.db().find(key);
