@@ -108,7 +108,7 @@ final class Chart {
   private void redisPort() throws IOException {
     String rendered = Files.readString(out.resolve("redis.yaml"));
     for (String item : List.of("MISO_REDIS_PORT\\s+value: \"6379\"", "MISO_REDIS_FUNCTION\\s+value: \"shop\"", "name: redis\\s+containerPort: 6379",
-        "port: 6379\\s+targetPort: redis", "- port: redis")) {
+        "port: 6379\\s+targetPort: redis", "- port: redis", "MISO_REDIS_TLS_KEY", "secretName: redis-tls")) {
       if (!Pattern.compile(item).matcher(rendered).find()) {
         faults.add("the node, the Service and the network policy must have the Redis port, but nothing matches " + item);
       }

@@ -62,6 +62,8 @@ redis:
   port: 6379
   # The function of clients that send no user name. Every node replicates its data.
   function: redis
+  # A Secret with tls.crt and tls.key (PKCS #8) for the name of the Service. With it, the port accepts only TLS. Restart the nodes after a renewal.
+  tlsSecret: ""
 
 # More environment variables for the node, such as MISO_SEEDS. Values must be strings. They take precedence over
 # the optional ConfigMap miso-node.

@@ -1,6 +1,7 @@
 redis:
   enabled: true
   function: shop
+  tlsSecret: redis-tls
 security:
   existingSecret: miso-files
 networkPolicy:

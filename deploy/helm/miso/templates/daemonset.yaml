@@ -1,11 +1,12 @@
 {{- $certificate := include "miso.certificate" . }}
-{{- range list "MISO_SECURITY_DIR" "MISO_PEER_PORT" "MISO_NODE_NAME" "MISO_NODE_IP" "MISO_GRPC_HOST" "MISO_GRPC_PORT" "MISO_DIRECT_PORT" "MISO_MANAGEMENT_PORT" "MISO_OVERLAY_DISCOVERY_NODE_TYPE" "MISO_DISCOVERY_SERVICE_NAME" "MISO_DISCOVERY_PORT_NAME" "MISO_DATA_DIR" "MISO_TAKE_OVER" "MISO_REDIS_PORT" "MISO_REDIS_HOST" "MISO_REDIS_FUNCTION" }}
+{{- range list "MISO_SECURITY_DIR" "MISO_PEER_PORT" "MISO_NODE_NAME" "MISO_NODE_IP" "MISO_GRPC_HOST" "MISO_GRPC_PORT" "MISO_DIRECT_PORT" "MISO_MANAGEMENT_PORT" "MISO_OVERLAY_DISCOVERY_NODE_TYPE" "MISO_DISCOVERY_SERVICE_NAME" "MISO_DISCOVERY_PORT_NAME" "MISO_DATA_DIR" "MISO_TAKE_OVER" "MISO_REDIS_PORT" "MISO_REDIS_HOST" "MISO_REDIS_FUNCTION" "MISO_REDIS_TLS_CERT" "MISO_REDIS_TLS_KEY" }}
 {{- if hasKey $.Values.env . }}
 {{- fail (printf "env.%s: the chart sets this variable from other values; remove it from env" .) }}
 {{- end }}
 {{- end }}
 {{- $onMachine := eq .Values.storage.volume "hostPath" }}
 {{- $hostNetwork := eq .Values.network "host" }}
+{{- $redisTls := and (.Values.redis).enabled (.Values.redis).tlsSecret }}
 # One MISO node on every machine of the cluster.
 apiVersion: apps/v1
 kind: DaemonSet
@@ -135,6 +136,12 @@ spec:
             - name: MISO_REDIS_FUNCTION
               value: {{ $.Values.redis.function | default "redis" | quote }}
             {{- end }}
+            {{- if $redisTls }}
+            - name: MISO_REDIS_TLS_CERT
+              value: "/etc/miso/redis/tls.crt"
+            - name: MISO_REDIS_TLS_KEY
+              value: "/etc/miso/redis/tls.key"
+            {{- end }}
             # All listed discovery methods run at the same time; config means MISO_SEEDS.
             - name: MISO_OVERLAY_DISCOVERY_NODE_TYPE
               value: {{ if $hostNetwork }}"akka-dns,mdns,config"{{ else }}"akka-dns,config"{{ end }}
@@ -228,6 +235,11 @@ spec:
               mountPath: /etc/miso/security
               readOnly: true
             {{- end }}
+            {{- if $redisTls }}
+            - name: redis-tls
+              mountPath: /etc/miso/redis
+              readOnly: true
+            {{- end }}
             # The JVM writes to it.
             - name: tmp
               mountPath: /tmp
@@ -261,6 +273,12 @@ spec:
                       path: ca.d/chart.crt
                     - key: revoked
                       path: revoked.d/chart
+        {{- end }}
+        {{- with $redisTls }}
+        - name: redis-tls
+          secret:
+            secretName: {{ . }}
+            defaultMode: 0440
         {{- end }}
         - name: tmp
           emptyDir:
