@@ -56,7 +56,7 @@ final class Parameters {
     config.define("zset-max-listpack-entries", "128", count);
     config.define("zset-max-listpack-value", "64", size());
     config.define("hll-sparse-max-bytes", "3000", size());
-    optional("stream-node-max-entries", "100", count);
+    config.define("stream-node-max-entries", "100", count);
     config.define("stream-node-max-bytes", "4096", size());
   }
 
@@ -85,7 +85,7 @@ final class Parameters {
     config.define("tcp-keepalive", "300", count);
     config.define("repl-backlog-size", "10485760", size());
     config.define("sanitize-dump-payload", "no", oneOf("no", "yes", "clients"));
-    optional("busy-reply-threshold", "5000", integer(0, Long.MAX_VALUE));
+    config.define("busy-reply-threshold", "5000", integer(0, Long.MAX_VALUE));
   }
 
   private void defineUnsupported() {
@@ -145,12 +145,5 @@ final class Parameters {
     config.define(name, value, requested -> {
       throw new RedisException("can't set immutable config");
     });
-  }
-
-  /** Defines a parameter unless a family of commands has done so. */
-  private void optional(String name, String value, UnaryOperator<String> syntax) {
-    if (!config.names().contains(name)) {
-      config.define(name, value, syntax);
-    }
   }
 }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class InfoCommandTest {
   private final String function = TestNode.newFunction();
@@ -52,6 +55,40 @@ final class InfoCommandTest {
             "# Keyspace", "db0:keys=1,expires=0,avg_ttl=0", "db9:keys=2,expires=0,avg_ttl=0");
     try (TestClient other = TestClient.isolated()) {
       assertThat(other.call("INFO keyspace")).isEqualTo("# Keyspace\r\n");
+    }
+  }
+
+  @Test
+  void keyspace_countsTheKeysWithATtl() {
+    client.call("SET a 1 EX 1000");
+    client.call("SET b 1 EX 5");
+    client.call("PERSIST b");
+
+    assertThat(client.call("INFO keyspace"))
+        .containsPattern("db0:keys=2,expires=1,avg_ttl=\\d{6,7}\r");
+  }
+
+  @Test
+  @Timeout(60)
+  void keyThatTwoNodesCreatedWithDifferentTypes_isCountedUntilItIsDeleted() {
+    try (TestNode one = TestNode.start(Map.of());
+        TestNode two = TestNode.start(Map.of());
+        TestClient first = one.connect();
+        TestClient second = two.connect()) {
+      first.call("SET k 1");
+      second.call("RPUSH k 1");
+      List<String> seeds = List.of(
+          "127.0.0.1:" + one.node().peerPort(), "127.0.0.1:" + two.node().peerPort());
+      try (TestNode link = TestNode.start(Map.of("miso.discovery.seeds", seeds));
+          TestClient third = link.connect()) {
+        while (!third.call("INFO miso").contains("miso_type_conflicts:1")) {
+          assertThat(Thread.interrupted()).isFalse();
+        }
+        assertThat(third.call("INFO miso")).contains("miso_peers:2", "miso_peer1:name=");
+
+        third.call("DEL k");
+        assertThat(third.call("INFO miso")).contains("miso_type_conflicts:0");
+      }
     }
   }
 
