@@ -140,7 +140,7 @@ public final class SetCommands {
       removed += set.remove(call.arg(i)) ? 1 : 0;
     }
     if (removed > 0) {
-      notifyRemoval(call, "srem", set);
+      notifyRemoval(call, "srem");
     }
     return Reply.of(removed);
   }
@@ -155,7 +155,7 @@ public final class SetCommands {
         count >= set.size() ? set.members() : Sampling.sample(count, set.size(), set.positions());
     chosen.forEach(set::removeStored);
     if (!chosen.isEmpty()) {
-      notifyRemoval(call, "spop", set);
+      notifyRemoval(call, "spop");
     }
     return call.size() == 2 ? Values.reply(chosen.isEmpty() ? null : chosen.get(0)) : reply(chosen);
   }
@@ -173,16 +173,16 @@ public final class SetCommands {
     }
     call.db().requireValid(key);
     source.remove(member);
-    notifyRemoval(call, "srem", source);
+    notifyRemoval(call, "srem");
     if (destination.add(member)) {
       call.notify(EventClass.SET, "sadd", key);
     }
     return Reply.ONE;
   }
 
-  private static void notifyRemoval(Call call, String event, SetValue set) {
+  private static void notifyRemoval(Call call, String event) {
     call.notify(EventClass.SET, event, call.key(1));
-    if (set.size() == 0) {
+    if (!call.db().exists(call.key(1))) {
       call.notify(EventClass.GENERIC, "del", call.key(1));
     }
   }
