@@ -46,7 +46,8 @@ final class Metrics {
 
   /** Adds the metrics of the Redis port. Call this before {@link #areOf}. */
   void include(RedisPort port) {
-    others.add(new RedisMetrics(port.context().statistics()));
+    others.add(
+        new RedisMetrics(port.context().statistics(), port.context().node().broadcasts()));
   }
 
   /** The node has started. */

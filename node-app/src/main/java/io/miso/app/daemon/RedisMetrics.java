@@ -4,11 +4,12 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.redis.context.Statistics;
 import io.miso.redis.context.Statistics.Count;
 
 /** Exports the counters of the Redis port. */
-record RedisMetrics(Statistics statistics) implements MeterBinder {
+record RedisMetrics(Statistics statistics, Broadcasts broadcasts) implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
@@ -36,6 +37,9 @@ record RedisMetrics(Statistics statistics) implements MeterBinder {
             statistics.commands)
         .register(registry);
     counter("errors", "Error replies to Redis clients", statistics.errors).register(registry);
+    FunctionCounter.builder("miso.redis.lost.messages", broadcasts, Broadcasts::lostMessages)
+        .description("Pub/sub messages that a connected peer may have missed")
+        .register(registry);
     refusals("connections", statistics.rejectedConnections).register(registry);
     refusals("buffers", statistics.evictedClients).register(registry);
   }
