@@ -84,6 +84,16 @@ class PubSubTest {
   }
 
   @Test
+  void localCommand_raisesOnlyTheSelectedEvents() {
+    publisher.call("CONFIG SET notify-keyspace-events KEg");
+    subscriber.call("PSUBSCRIBE __key*");
+    Stream.of("SELECT 2", "SET k v", "DEL k").forEach(publisher::call);
+
+    assertThat(subscriber.next()).isEqualTo("[pmessage, __key*, __keyspace@2__:k, del]");
+    assertThat(subscriber.next()).isEqualTo("[pmessage, __key*, __keyevent@2__:del, k]");
+  }
+
+  @Test
   void commandBeyondALimit_subscribesToNothing() {
     String longest = "x".repeat(Topic.MAX_NAME_BYTES);
     assertThat(subscriber.call("SUBSCRIBE", "a", longest + "x"))

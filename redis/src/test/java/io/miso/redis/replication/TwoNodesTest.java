@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
-import io.miso.redis.context.ServerContext;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -34,12 +32,6 @@ class TwoNodesTest {
   static void start() {
     first = TestNode.start(Map.of());
     second = first.startPeer(SHORT_LEASE);
-    for (TestNode node : new TestNode[] {first, second}) {
-      ServerContext context = node.port().context();
-      CompletableFuture.runAsync(
-              () -> context.config().set("notify-keyspace-events", "AE"), context::execute)
-          .join();
-    }
   }
 
   @AfterAll
@@ -82,18 +74,18 @@ class TwoNodesTest {
   void nodeThatJoins_learnsTheSubscribers_andItsOwnAreForgottenWhenItLeaves() {
     there.call("SUBSCRIBE news");
     try (TestNode third = first.startPeer(Map.of());
-        TestClient late = third.connect(function);
-        TestClient subscriber = third.connect(function)) {
+        TestClient late = third.connect(function)) {
       await(late, "PUBSUB NUMSUB news", "[news, 1]");
-      subscriber.call("SUBSCRIBE news");
+      late.call("SUBSCRIBE news");
       await(here, "PUBSUB NUMSUB news", "[news, 2]");
-      third.close();
+      third.node().close();
       await(here, "PUBSUB NUMSUB news", "[news, 1]");
     }
   }
 
   @Test
   void changeOnOneNode_raisesOneEventOnTheOther() {
+    Stream.of(here, there).forEach(client -> client.call("CONFIG SET notify-keyspace-events AE"));
     there.call("PSUBSCRIBE __keyevent@0__:*");
 
     assertEvent("HSET k a 1 b 2", "hset");
