@@ -82,7 +82,7 @@ public final class LogGroup {
   /** Returns the first unread entries, in the order of their ids. */
   public List<AppendLog.Entry> unread(int max) {
     LogCursor cursor = cursor();
-    if (log.hasSeveralWriters()) {
+    if (mayHaveLateEntries()) {
       return unreadAfter(cursor).take(max, LogId.MAX);
     }
     List<AppendLog.Entry> all = log.entriesAfter(cursor.last());
@@ -96,10 +96,13 @@ public final class LogGroup {
         + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last()).size();
   }
 
-  /** An entry can be late only if there are several writers. */
+  private boolean mayHaveLateEntries() {
+    return log.context().replicas().size() > 1;
+  }
+
   private UnreadEntries unreadAfter(LogCursor cursor) {
     return new UnreadEntries(
-        log, cursor.passed(), log.hasSeveralWriters() ? cursor.floor() : cursor.last());
+        log, cursor.passed(), mayHaveLateEntries() ? cursor.floor() : cursor.last());
   }
 
   private LogCursor cursor() {

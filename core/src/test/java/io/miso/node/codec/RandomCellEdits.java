@@ -6,6 +6,7 @@ import io.miso.crdt.CountingMap;
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ElementList;
+import io.miso.crdt.HyperLogLog;
 import io.miso.crdt.LogGroup;
 import io.miso.crdt.LogId;
 import io.miso.crdt.Mutation;
@@ -45,7 +46,7 @@ final class RandomCellEdits {
       case SORTED_SET -> edits.of((ScoredSet) crdt);
       case LIST -> edits.of((ElementList) crdt);
       case LOG -> edits.of((AppendLog) crdt);
-      case HYPER_LOG_LOG -> ((CellBased) crdt).clear(replica);
+      case HYPER_LOG_LOG -> ((HyperLogLog) crdt).add(replica, new byte[] {(byte) random.nextInt()});
       default -> throw new IllegalArgumentException("not cell-based: " + crdt.type());
     };
   }

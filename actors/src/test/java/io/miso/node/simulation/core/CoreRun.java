@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One run: operations while faults strike, then quiet until all nodes agree. */
 final class CoreRun {
@@ -33,6 +34,7 @@ final class CoreRun {
 
   private final World world;
   private final Workload workload;
+  private final @Nullable DatabaseWorkload databases;
   private final Faults faults;
   private final Quiet quiet;
   private final Random random;
@@ -51,7 +53,12 @@ final class CoreRun {
     world = new World(nodes, settings, variant, random, traced);
     workload = new Workload(world);
     faults = new Faults(world);
-    quiet = new Quiet(world, workload.keys());
+    databases = variant.usesDatabases() ? new DatabaseWorkload(world) : null;
+    List<CrdtKey> keys = new ArrayList<>(workload.keys());
+    if (databases != null) {
+      keys.addAll(Order.KEYS);
+    }
+    quiet = new Quiet(world, keys);
   }
 
   /** Throws a {@link Violation} where a rule is broken. */
@@ -72,6 +79,10 @@ final class CoreRun {
     }
     // Nothing else goes over a stream at rest, and shows that it broke.
     Expiring.checkGone(world);
+    if (databases != null) {
+      databases.check();
+      databases.checkExpired();
+    }
     if (world.variant().comparesCopies()) {
       new SellOut(world).of(workload.keys(), workload::keepCalling);
       forget();
@@ -171,6 +182,9 @@ final class CoreRun {
         faults.strike();
       }
       workload.step();
+      if (databases != null) {
+        databases.step();
+      }
       passes(random.nextInt((int) LONGEST_STEP_MS));
     }
   }

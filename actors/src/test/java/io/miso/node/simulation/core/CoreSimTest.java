@@ -78,6 +78,8 @@ final class CoreSimTest {
 
   private static final int CASES_OF_DEPARTURES = Effort.of("miso.departures", 6, 50);
 
+  private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 90);
+
   /** For each of wrong clocks, scarce stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
 
@@ -154,6 +156,21 @@ final class CoreSimTest {
       if (CASES >= CASES_THAT_MEET_EVERYTHING) {
         assertMetEverything(report);
       }
+    });
+  }
+
+  @Test
+  void databaseTransactions_takeEffectOnceAndAsAWhole() {
+    CoreVariant withDatabases = new CoreVariant() {
+      @Override
+      public boolean usesDatabases() {
+        return true;
+      }
+    };
+    runs(CASES_WITH_DATABASES, seed -> run(seed, withDatabases), report -> {
+      assertThat(report.transactionsChecked).isPositive();
+      assertThat(report.retriedTransactions).isPositive();
+      assertThat(report.cameBack).isPositive();
     });
   }
 

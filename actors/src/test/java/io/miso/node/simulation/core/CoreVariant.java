@@ -56,6 +56,11 @@ interface CoreVariant {
     return false;
   }
 
+  /** Returns true if the run includes a {@link DatabaseWorkload}. */
+  default boolean usesDatabases() {
+    return false;
+  }
+
   /** How much is added to a stock at once. */
   default long delivery() {
     return 20;

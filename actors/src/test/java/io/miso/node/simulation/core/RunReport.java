@@ -41,6 +41,12 @@ final class RunReport {
   /** Sales of what was left of stocks in quiet. */
   long sold;
 
+  /** Runs of database transactions that had to wait for the disk or for peers. */
+  long retriedTransactions;
+
+  /** Database transactions whose effects were found in the final values. */
+  long transactionsChecked;
+
   long summaries;
 
   /** Key ranges of bulk transfers. */
@@ -77,6 +83,8 @@ final class RunReport {
     dropped += other.dropped;
     evicted += other.evicted;
     cameBack += other.cameBack;
+    retriedTransactions += other.retriedTransactions;
+    transactionsChecked += other.transactionsChecked;
     endsChecked += other.endsChecked;
     outdated += other.outdated;
     readsInParts += other.readsInParts;
