@@ -69,6 +69,23 @@ class CostTest {
     assertThat(allocated(() -> list.remove(B, 0, 1).state().size())).isLessThan(10_000);
   }
 
+  @Test
+  void operationsOnALargeLogAndItsGroup_touchFewEntries() {
+    AppendLog growing = AppendLog.empty().createGroup(A, "g", null, 0).state();
+    for (int ms = 1; ms <= MANY; ms++) {
+      growing = AppendLogTest.appended(growing, ms % 2 == 0 ? A : B, ms);
+      growing = LogGroupTest.pend(growing, A, "consumer " + ms % 2, ms);
+    }
+    LogId middle = new LogId(MANY / 2, 0);
+    AppendLog log = LogGroupTest.group(growing).moveTo(A, middle, 0).state();
+    LogGroup group = LogGroupTest.group(log);
+    assertThat(allocated(() -> log.append(A, LogId.MAX, Value.of(1)))).isLessThan(20_000);
+    assertThat(allocated(() -> log.trim(A, 1))).isLessThan(20_000);
+    assertThat(allocated(() -> log.entriesAfter(middle).get(0))).isLessThan(20_000);
+    assertThat(allocated(group::owners)).isLessThan(20_000);
+    assertThat(allocated(() -> group.markRead(A, 1, 0))).isLessThan(100_000);
+  }
+
   private static ORMap counters() {
     ORMap map = ORMap.empty();
     for (int key = 0; key < MANY; key++) {

@@ -56,6 +56,26 @@ class DigestTest {
             "ormap 50e0c42d1a45c609");
   }
 
+  @Test
+  void digestsOfTheCellTypes_areTheSameInEveryRelease() {
+    Value five = Value.of(5);
+    List<Crdt<?>> states = List.of(
+        CountingRegister.empty().increment(A, five).state().assign(B, 77, X).state(),
+        CountingMap.empty().increment(A, X, five).state(),
+        ScoredSet.empty().put(A, 77, X, 0.5).state(),
+        ElementList.empty().pushLast(A, 77, X).state(),
+        AppendLog.empty()
+            .append(A, new LogId(77, 1), X)
+            .state()
+            .createGroup(B, "g", null, 1)
+            .state(),
+        HyperLogLog.empty().add(A, new byte[] {1}).state());
+
+    assertThat(states)
+        .map(state -> state.type().label() + " " + String.format("%016x", state.digest()))
+        .containsExactly("CountingRegister 002c5d8985ed6f22", "CountingMap b03174c7fb0c57f5", "SortedSet 8db91f92f9a75fd8", "List 0e33f3bb036055ce", "Log bdb23e241616a003", "HyperLogLog f01367f4bfa73af9");
+  }
+
   private static ORSet values() {
     ORSet set = ORSet.empty();
     for (Value value : List.of(

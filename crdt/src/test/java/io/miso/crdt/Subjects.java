@@ -32,6 +32,7 @@ final class Subjects {
         new CellSubjects.Hash(),
         new CellSubjects.Sorted(),
         new CellSubjects.Listed(),
+        new LogSubject(),
         new SketchSubject());
   }
 

@@ -2,13 +2,20 @@ package io.miso.node.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.BoundedCounter;
+import io.miso.crdt.CountingMap;
+import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DWFlag;
 import io.miso.crdt.EWFlag;
+import io.miso.crdt.ElementList;
 import io.miso.crdt.GCounter;
 import io.miso.crdt.GSet;
+import io.miso.crdt.HyperLogLog;
 import io.miso.crdt.LWWRegister;
+import io.miso.crdt.LogGroup;
+import io.miso.crdt.LogId;
 import io.miso.crdt.MVRegister;
 import io.miso.crdt.MaxRegister;
 import io.miso.crdt.MinRegister;
@@ -17,6 +24,7 @@ import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.RWSet;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.ScoredSet;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CrdtState;
 import java.io.IOException;
@@ -26,6 +34,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,7 +101,42 @@ class GoldenStatesTest {
     states.put(
         "ormap-delta",
         orMap().update(KEY, ORSet.empty(), set -> set.add(B, Value.of(1))).delta());
+    addCellTypes(states);
     return states.entrySet().stream();
+  }
+
+  private static void addCellTypes(Map<String, Crdt<?>> states) {
+    long clock = 1_790_000_000_000L;
+    CountingRegister counted =
+        CountingRegister.empty().increment(A, Value.of(7)).state();
+    CountingRegister assigned = counted.assign(B, clock, Value.of("10")).state();
+    states.put("countingregister", assigned.increment(B, Value.of("0.1")).state());
+    states.put("countingregister-cleared", counted.clear(B).state());
+    CountingMap map = CountingMap.empty().put(A, clock, KEY, Value.of("x")).state();
+    states.put("countingmap", map.increment(B, Value.of("n"), Value.of(-3)).state());
+    ScoredSet set = ScoredSet.empty().put(A, clock, KEY, 1.5).state();
+    states.put("sortedset", set.increment(B, clock, KEY, 0.1).state());
+    ElementList list = ElementList.empty().pushLast(A, clock, KEY).state();
+    list = list.pushFirst(B, clock, Value.of(1)).state();
+    states.put("list", list.insert(A, clock, 0, true, Value.of(2)).state());
+    states.put("log", log(clock));
+    HyperLogLog sketch = HyperLogLog.empty().add(A, new byte[] {1}).state();
+    states.put("hyperloglog", sketch.add(B, new byte[] {2}).state());
+  }
+
+  /** Returns a log with every kind of cell. */
+  private static AppendLog log(long clock) {
+    LogId first = new LogId(clock, 0);
+    AppendLog log = AppendLog.empty().createGroup(A, "g", LogId.MIN, 0).state();
+    log = log.append(A, first, KEY).state().append(B, LogId.MAX, KEY).state();
+    log = log.groups().get(0).markRead(B, 1, 1).state();
+    log = log.groups()
+        .get(0)
+        .putConsumer(B, clock, new LogGroup.Consumer("c", clock, -1))
+        .state();
+    LogGroup.Pending pending = new LogGroup.Pending(first, "c", clock, 1);
+    log = log.groups().get(0).putPending(B, clock, List.of(pending)).state();
+    return log.remove(A, Set.of(first)).state();
   }
 
   private static ORMap orMap() {

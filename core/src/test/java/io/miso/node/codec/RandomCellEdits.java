@@ -18,8 +18,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 
-/** One random mutation of a {@link CellBased} state, for {@link RandomStates}. */
-final class RandomCellEdits {
+/** One random mutation of a {@link CellBased} state. */
+public final class RandomCellEdits {
   private final ReplicaId replica;
   private final Random random;
   private final Value value;
@@ -34,7 +34,7 @@ final class RandomCellEdits {
     this.clock = random.nextInt(1000);
   }
 
-  static Mutation<? extends Crdt<?>> mutate(
+  public static Mutation<? extends Crdt<?>> mutate(
       Crdt<?> crdt, ReplicaId replica, Random random, Value value) {
     RandomCellEdits edits = new RandomCellEdits(replica, random, value);
     if (random.nextInt(12) == 0) {

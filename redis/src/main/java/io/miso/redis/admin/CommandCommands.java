@@ -6,6 +6,7 @@ import io.miso.redis.command.CommandTable;
 import io.miso.redis.keyspace.Glob;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplyMap;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

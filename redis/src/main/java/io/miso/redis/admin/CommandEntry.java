@@ -5,6 +5,7 @@ import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplyMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Glob;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplyMap;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -166,7 +166,9 @@ final class Order {
   }
 
   private static BigInteger bits(@Nullable Value value) {
-    return value == null ? BigInteger.ZERO : Objects.requireNonNull(Amounts.decimal(value)).toBigIntegerExact();
+    return value == null
+        ? BigInteger.ZERO
+        : Objects.requireNonNull(Amounts.decimal(value)).toBigIntegerExact();
   }
 
   /** Compares the final states with the effects of these transactions, which are in the order of their ids. */
