@@ -73,7 +73,13 @@ class DigestTest {
 
     assertThat(states)
         .map(state -> state.type().label() + " " + String.format("%016x", state.digest()))
-        .containsExactly("CountingRegister 002c5d8985ed6f22", "CountingMap b03174c7fb0c57f5", "SortedSet 8db91f92f9a75fd8", "List 0e33f3bb036055ce", "Log bdb23e241616a003", "HyperLogLog f01367f4bfa73af9");
+        .containsExactly(
+            "CountingRegister 002c5d8985ed6f22",
+            "CountingMap b03174c7fb0c57f5",
+            "SortedSet 8db91f92f9a75fd8",
+            "List 0e33f3bb036055ce",
+            "Log bdb23e241616a003",
+            "HyperLogLog f01367f4bfa73af9");
   }
 
   private static ORSet values() {

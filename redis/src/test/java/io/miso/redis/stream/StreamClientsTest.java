@@ -1,7 +1,6 @@
 package io.miso.redis.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
@@ -67,6 +66,6 @@ class StreamClientsTest {
   }
 
   private static void awaitReply(TestClient client, String command, String part) {
-    await().untilAsserted(() -> assertThat(client.call(command)).contains(part));
+    client.callUntil(command, reply -> reply.contains(part));
   }
 }

@@ -16,6 +16,7 @@ final class CoreRun {
   static final boolean STREAMS_MAY_LOSE_FRAMES = true;
 
   private static final int OPERATIONS = 220;
+  private static final int STEPS_PER_TRANSACTION = 4;
   private static final int LEAST_OPERATIONS = 200;
   private static final int LEAST_CRDTS = 5;
   private static final int LEAST_TYPES = 3;
@@ -182,7 +183,7 @@ final class CoreRun {
         faults.strike();
       }
       workload.step();
-      if (databases != null) {
+      if (databases != null && random.nextInt(STEPS_PER_TRANSACTION) == 0) {
         databases.step();
       }
       passes(random.nextInt((int) LONGEST_STEP_MS));

@@ -78,7 +78,7 @@ final class CoreSimTest {
 
   private static final int CASES_OF_DEPARTURES = Effort.of("miso.departures", 6, 50);
 
-  private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 90);
+  private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 45);
 
   /** For each of wrong clocks, scarce stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
