@@ -17,6 +17,11 @@ public final class ByteValue implements Value {
     return bytes.clone();
   }
 
+  /** Returns the bytes without copying them. The caller must not modify them. */
+  byte[] shared() {
+    return bytes;
+  }
+
   int compareBytes(ByteValue other) {
     return Arrays.compareUnsigned(bytes, other.bytes);
   }

@@ -4,7 +4,7 @@ import com.dynatrace.hash4j.hashing.HashStream64;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -98,9 +98,13 @@ public final class CausalContext {
     if (dots.size() < 2) {
       return dots.isEmpty() ? EMPTY : of(dots.iterator().next());
     }
-    return ofRanges(dots.stream()
-        .map(dot -> new DotRange(dot.replica(), dot.sequence(), dot.sequence()))
-        .toList());
+    if (dots.size() == 2) {
+      Iterator<Dot> both = dots.iterator();
+      return of(both.next()).join(of(both.next()));
+    }
+    List<DotRange> ranges = new ArrayList<>(dots.size());
+    dots.forEach(dot -> ranges.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence())));
+    return ofRanges(ranges);
   }
 
   /**
@@ -108,7 +112,10 @@ public final class CausalContext {
    */
   public static CausalContext ofRanges(Collection<DotRange> ranges) {
     List<DotRange> ordered = new ArrayList<>(ranges);
-    ordered.sort(Comparator.comparing(DotRange::replica).thenComparingLong(DotRange::first));
+    ordered.sort((one, other) -> {
+      int order = one.replica().compareTo(other.replica());
+      return order != 0 ? order : Long.compare(one.first(), other.first());
+    });
     List<ReplicaId> replicas = new ArrayList<>();
     List<long[]> runs = new ArrayList<>();
     for (int from = 0, to = 0; from < ordered.size(); from = to) {

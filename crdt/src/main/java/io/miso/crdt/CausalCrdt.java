@@ -405,7 +405,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   /** Adds what is not live within a run of dots. */
-  private void addRemoved(DotRange run, List<DotRange> removed) {
+  final void addRemoved(DotRange run, List<DotRange> removed) {
     long first = run.first();
     for (var live = store().dots().within(run); live.hasNext(); ) {
       long sequence = live.next().dot().sequence();

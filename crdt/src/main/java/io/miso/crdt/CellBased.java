@@ -2,6 +2,7 @@ package io.miso.crdt;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The types whose dots carry a {@link Cell}. They share one encoding, and a deletion that writes resets. */
@@ -22,6 +23,12 @@ public sealed interface CellBased permits CellCrdt {
 
   /** Visits the keys that may differ from those of an earlier state, in time proportional to their number. */
   void forEachChangedKey(CellBased before, Consumer<Value> action);
+
+  /** Returns true if a live dot is a reset. */
+  boolean hasResets();
+
+  /** Calls the action for each live dot and its cell, in dot order. */
+  void forEachLive(BiConsumer<Dot, Cell> action);
 
   /** Returns an unmodifiable copy of the live dots and their cells, in dot order. */
   Map<Dot, Cell> liveDots();

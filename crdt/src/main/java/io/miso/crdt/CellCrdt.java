@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The base of the types that store {@link Cells}. A type adds its queries, and mutators that use a {@link CellEdit}. */
@@ -38,12 +39,44 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
     store().forEachChangedKey(((CellCrdt<?>) before).store(), action);
   }
 
+  /** Joins states of this type in one pass. A dot stays live unless one of them has removed it. */
+  final S joinAll(List<Crdt<?>> states) {
+    List<DotRange> seen = new ArrayList<>(2 * states.size());
+    List<DotRange> removed = new ArrayList<>(states.size());
+    List<Live<Cell>> cells = new ArrayList<>(states.size());
+    Deadlines deadlines = Deadlines.NONE;
+    WriteTimes times = WriteTimes.NONE;
+    for (Crdt<?> each : states) {
+      CellCrdt<S> state = cast(each);
+      for (DotRange run : state.context().ranges()) {
+        seen.add(run);
+        state.addRemoved(run, removed);
+      }
+      state.store().dots().forEach(cells::add);
+      deadlines = deadlines.join(state.deadlines());
+      times = times.join(state.writeTimes());
+    }
+    CausalContext dead = CausalContext.ofRanges(removed);
+    cells.removeIf(cell -> dead.contains(cell.dot()));
+    return create(Cells.ofAny(cells), CausalContext.ofRanges(seen), deadlines, times);
+  }
+
+  @Override
+  public final boolean hasResets() {
+    return store().hasResets();
+  }
+
+  @Override
+  public final void forEachLive(BiConsumer<Dot, Cell> action) {
+    for (Live<Cell> each : store().dots()) {
+      action.accept(each.dot(), each.write());
+    }
+  }
+
   @Override
   public final Map<Dot, Cell> liveDots() {
     Map<Dot, Cell> cells = new LinkedHashMap<>();
-    for (Live<Cell> each : store().dots()) {
-      cells.put(each.dot(), each.write());
-    }
+    forEachLive(cells::put);
     return Collections.unmodifiableMap(cells);
   }
 

@@ -2,6 +2,7 @@ package io.miso.crdt;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +18,7 @@ final class Cells extends Store<Cells> {
   static final Cells EMPTY = new Cells(Dots.empty(), 0, 0, 0, null);
 
   private static final long DOT_WEIGHT = 6;
+  private static final int MAX_UNINDEXED = 8;
   private static final Comparator<Live<Cell>> BY_DOT = Comparator.comparing(Live::dot);
 
   private final Dots<Live<Cell>> dots;
@@ -48,6 +50,18 @@ final class Cells extends Store<Cells> {
         count(cells, Cell.Kind.ASSIGNMENT),
         count(cells, Cell.Kind.RESET),
         null);
+  }
+
+  /** Like {@link #of}, but a dot may occur several times. Its greatest cell wins, as in a join. */
+  static Cells ofAny(List<Live<Cell>> cells) {
+    cells.sort(BY_DOT.thenComparing(Live::write, Comparator.reverseOrder()));
+    List<Live<Cell>> distinct = new ArrayList<>(cells.size());
+    for (Live<Cell> cell : cells) {
+      if (distinct.isEmpty() || !distinct.get(distinct.size() - 1).dot().equals(cell.dot())) {
+        distinct.add(cell);
+      }
+    }
+    return of(distinct);
   }
 
   private static long weight(List<Live<Cell>> cells) {
@@ -99,13 +113,25 @@ final class Cells extends Store<Cells> {
   /** Returns the cells of a key, which may all be resets, or null if it has none. */
   @Nullable
   Slot slot(Value key) {
-    if (dots.size() > 1) {
+    if (!isSmall()) {
       return index().slot(key);
     }
     Live<Cell> only = dots.only();
-    return only == null || !only.write().key().equals(key)
-        ? null
-        : new Slot(0, key, List.of(only), Trie.empty());
+    if (only != null) {
+      return only.write().key().equals(key) ? new Slot(0, key, List.of(only), Trie.empty()) : null;
+    }
+    List<Live<Cell>> cells = new ArrayList<>(dots.size());
+    for (Live<Cell> cell : dots) {
+      if (cell.write().key().equals(key)) {
+        cells.add(cell);
+      }
+    }
+    return cells.isEmpty() ? null : new Slot(0, key, cells, Trie.empty());
+  }
+
+  /** Returns true if a scan is about as fast as an index, which would double the memory of a register or a small map. */
+  private boolean isSmall() {
+    return dots.size() <= 1 || (index == null && dots.size() <= MAX_UNINDEXED);
   }
 
   /** Returns the value of a key, or null if the key is not visible. */
@@ -121,19 +147,25 @@ final class Cells extends Store<Cells> {
 
   /** Returns the number of visible keys. */
   int keyCount() {
-    return dots.size() <= 1 ? dots.size() - resets : index().slots().count();
+    if (dots.size() <= 1) {
+      return dots.size() - resets;
+    }
+    if (!isSmall()) {
+      return index().slots().count();
+    }
+    Set<Value> keys = new HashSet<>();
+    for (Live<Cell> cell : dots) {
+      if (cell.write().kind() != Cell.Kind.RESET) {
+        keys.add(cell.write().key());
+      }
+    }
+    return keys.size();
   }
 
   /** Returns the slots of all keys, including those that have only resets, in the order of their hashes. */
   List<Slot> slots() {
-    if (dots.size() <= 1) {
-      Live<Cell> only = dots.only();
-      return only == null
-          ? List.of()
-          : List.of(new Slot(0, only.write().key(), List.of(only), Trie.empty()));
-    }
     List<Slot> slots = new ArrayList<>();
-    for (Slot first : index().slots()) {
+    for (Slot first : (isSmall() ? CellIndex.of(dots) : index()).slots()) {
       Collisions.forEach(first, slots::add);
     }
     return slots;
@@ -164,6 +196,10 @@ final class Cells extends Store<Cells> {
       index = sorted;
     }
     return sorted.elements(order);
+  }
+
+  boolean hasResets() {
+    return resets > 0;
   }
 
   /** Returns true if there is a contribution or a reset. */

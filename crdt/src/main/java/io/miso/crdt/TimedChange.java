@@ -35,6 +35,9 @@ public final class TimedChange<S extends Crdt<S>> {
   private S visible;
   private @Nullable S delta;
 
+  /** All deltas if there are several, and {@link #delta} then caches their join. */
+  private @Nullable DeltaSeries deltas;
+
   private TimedChange(S state, S visible, Context context) {
     this.context = context;
     this.initial = state;
@@ -72,7 +75,15 @@ public final class TimedChange<S extends Crdt<S>> {
 
   /** Returns the delta of all changes so far, which is empty if there were none. */
   public S delta() {
+    if (delta == null && deltas != null) {
+      delta = cast(deltas.join());
+    }
     return delta == null ? cast(state.type().empty()) : delta;
+  }
+
+  /** Returns true if {@link #delta} is not empty, without computing it. */
+  public boolean hasDelta() {
+    return deltas != null || (delta != null && !delta.isEmpty());
   }
 
   /**
@@ -317,7 +328,12 @@ public final class TimedChange<S extends Crdt<S>> {
     state = (state == visible ? visibleAfter : state.join(change)).asOf(context.nowMs());
     visible =
         (state.deadlines().anyPassed(context.nowMs()) ? visibleAfter : state).at(context.nowMs());
-    delta = delta == null ? change : delta.join(change);
+    if (hasDelta()) {
+      deltas = DeltaSeries.plus(deltas == null ? DeltaSeries.plus(null, delta()) : deltas, change);
+      delta = null;
+    } else {
+      delta = change;
+    }
   }
 
   private static CausalCrdt<?, ?> causal(Crdt<?> crdt) {

@@ -47,7 +47,7 @@ final class ValueHash {
     } else if (value instanceof Value.Bool bool) {
       return hash(BOOLEAN, bool.value() ? 1 : 0);
     } else if (value instanceof ByteValue bytes) {
-      return hash(BYTES, hasher.hashBytesToLong(bytes.bytes()));
+      return hash(BYTES, hasher.hashBytesToLong(bytes.shared()));
     } else if (value instanceof ArrayValue array) {
       HashStream64 stream = hasher.hashStream();
       array.elements().forEach(element -> stream.putLong(hash(element)));

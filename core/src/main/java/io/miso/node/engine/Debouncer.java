@@ -3,6 +3,7 @@ package io.miso.node.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DeltaSeries;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
@@ -29,8 +30,8 @@ final class Debouncer {
     private int index;
     private boolean joinsPrevious;
 
-    /** The join of the deltas before {@link #additions}; null if there are none. */
-    private @Nullable Crdt<?> delta;
+    /** The deltas before {@link #additions}; null if there are none. */
+    private @Nullable DeltaSeries deltas;
 
     private @Nullable Versions versions;
 
@@ -49,7 +50,7 @@ final class Debouncer {
 
     void add(Crdt<?> later, Versions laterVersions) {
       joinAdditions();
-      delta = delta == null ? later : Crdt.join(delta, later);
+      deltas = DeltaSeries.plus(deltas, later);
       versions = versions == null ? laterVersions : versions.and(laterVersions);
     }
 
@@ -72,7 +73,7 @@ final class Debouncer {
 
     private Delta toDelta() {
       joinAdditions();
-      return new Delta(requireNonNull(delta), sinceMs, requireNonNull(versions));
+      return new Delta(requireNonNull(deltas).join(), sinceMs, requireNonNull(versions));
     }
   }
 

@@ -12,7 +12,6 @@ import java.util.List;
  */
 final class CommitPrefetcher {
   private static final int GROUP = 64;
-  private static final long SMALL_WEIGHT = 512;
 
   /** Receives the loaded values, so that the compiler cannot remove the loads. */
   @SuppressWarnings("UnusedVariable")
@@ -30,7 +29,7 @@ final class CommitPrefetcher {
           + replicas.get(i).published().version();
     }
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).published().isHeavierThan(SMALL_WEIGHT) ? 1 : 0;
+      sum += replicas.get(i).published().isHeavierThan(Unsaved.MAX_SMALL_WEIGHT) ? 1 : 0;
     }
     sink = sum;
   }

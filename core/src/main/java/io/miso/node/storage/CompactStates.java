@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.CellBased;
 import io.miso.crdt.CounterEntry;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
@@ -20,13 +21,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The compact form of a counter or {@link LWWRegister} with one writer and at most one deadline, such as a
+ * The compact form of a counter, {@link LWWRegister} or {@link CellBased} type with one writer and at most one deadline, such as a
  * rate limit or a session. It takes a fraction of the time of a {@code CrdtState}. The writer's id
  * is stored beside it.
  *
  * <pre>
  * counter:  flags, write time, [lifetime], added, removed
  * register: flags, write time, [lifetime], first dot, further dots, timestamp, value
+ * cells:    flags, write time, [lifetime], {@link CompactCells content}
  * lifetime: assignments, then as differences from the write time: deadline, keep until, start; deletions
  * </pre>
  */
@@ -37,6 +39,8 @@ final class CompactStates {
   /** The register's value is a string. Any other value is a protobuf message. */
   private static final int TEXT = 4;
 
+  private static final int CELLS = 8;
+
   private CompactStates() {}
 
   /** Returns the only replica that a state mentions, or null if the state has no compact form. */
@@ -44,6 +48,9 @@ final class CompactStates {
     ReplicaId writer = state.writeTimes().onlyReplica();
     if (writer == null || !hasOnly(writer, state.deadlines())) {
       return null;
+    }
+    if (state instanceof CellBased) {
+      return CompactCells.fits(state, writer) ? writer : null;
     }
     if (state instanceof LWWRegister register) {
       DotRange dots = register.context().onlyRange();
@@ -78,8 +85,10 @@ final class CompactStates {
     Stamped write = state instanceof LWWRegister register ? register.latest().orElseThrow() : null;
     boolean expires = !state.deadlines().isEmpty();
     long timeMs = state.writeTimes().get(writer);
-    int content =
-        write == null ? 0 : write.value() instanceof Value.Text ? REGISTER | TEXT : REGISTER;
+    int withoutRegister = state instanceof CellBased ? CELLS : 0;
+    int content = write == null
+        ? withoutRegister
+        : write.value() instanceof Value.Text ? REGISTER | TEXT : REGISTER;
     out.putByte(content | (expires ? LIFETIME : 0)).putVarint(timeMs);
     if (expires) {
       Lifetime lifetime = state.deadlines().lifetimes().get(0);
@@ -88,6 +97,10 @@ final class CompactStates {
           .putSigned(lifetime.keepUntilMs() - timeMs)
           .putSigned(lifetime.startMs() - timeMs)
           .putVarint(lifetime.deletions());
+    }
+    if (content == CELLS) {
+      CompactCells.write(out, state);
+      return;
     }
     if (write == null) {
       CounterEntry added = ((PNCounter) state).additions().get(0);
@@ -109,17 +122,13 @@ final class CompactStates {
     try {
       int flags = in.readRawByte();
       long timeMs = in.readRawVarint64();
-      if ((flags & ~(REGISTER | LIFETIME | TEXT)) != 0 || timeMs <= 0) {
+      if ((flags & ~(REGISTER | LIFETIME | TEXT | CELLS)) != 0 || timeMs <= 0) {
         throw new IOException("a compact state has invalid flags or no write time");
       }
       Deadlines deadlines = (flags & LIFETIME) == 0
           ? LWWRegister.empty().deadlines()
           : Deadlines.of(readLifetime(in, writer, timeMs));
-      Crdt<?> content = (flags & REGISTER) == 0
-          ? PNCounter.of(
-              List.of(new CounterEntry(writer, in.readRawVarint64(), in.readRawVarint64())),
-              List.of())
-          : readRegister(in, writer, (flags & TEXT) != 0);
+      Crdt<?> content = readContent(in, writer, flags);
       if (!in.isAtEnd()) {
         throw new IOException("a compact state has trailing bytes");
       }
@@ -127,6 +136,18 @@ final class CompactStates {
     } catch (IllegalArgumentException e) {
       throw new IOException("cannot decode a compact state: " + e.getMessage(), e);
     }
+  }
+
+  private static Crdt<?> readContent(CodedInputStream in, ReplicaId writer, int flags)
+      throws IOException {
+    if ((flags & CELLS) != 0) {
+      return CompactCells.read(in, writer);
+    }
+    return (flags & REGISTER) == 0
+        ? PNCounter.of(
+            List.of(new CounterEntry(writer, in.readRawVarint64(), in.readRawVarint64())),
+            List.of())
+        : readRegister(in, writer, (flags & TEXT) != 0);
   }
 
   private static Lifetime readLifetime(CodedInputStream in, ReplicaId writer, long timeMs)

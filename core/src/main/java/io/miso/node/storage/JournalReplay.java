@@ -1,6 +1,7 @@
 package io.miso.node.storage;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DeltaSeries;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.storage.store.KeyValueStore;
 import java.io.IOException;
@@ -99,16 +100,17 @@ final class JournalReplay {
     if (last.body() == null) {
       return new Outcome(null, null);
     }
-    Crdt<?> joined = null;
+    DeltaSeries changes = null;
     boolean replaces = checkpoint == null;
     for (Change each = last; each != null && each.position() > included; each = each.previous()) {
       replaces |= each.kind() != JournalEntry.Kind.DELTA;
       if (each.body() != null) {
-        Crdt<?> state = Objects.requireNonNull(each.body().state()).get();
-        joined = joined == null ? state : Crdt.join(state, joined);
+        changes = DeltaSeries.plus(
+            changes, Objects.requireNonNull(each.body().state()).get());
       }
     }
-    Crdt<?> state = Objects.requireNonNull(joined);
+    Crdt<?> joined = Objects.requireNonNull(changes).join();
+    Crdt<?> state = joined;
     if (checkpoint != null && !replaces) {
       if (checkpoint.isDamaged()) {
         return null;

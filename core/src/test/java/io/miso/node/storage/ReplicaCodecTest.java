@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.CodedInputStream;
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.LWWRegister;
@@ -26,7 +27,18 @@ final class ReplicaCodecTest {
 
   /** The messages are compared because equality ignores write times. */
   @ParameterizedTest
-  @EnumSource(names = {"PNCOUNTER", "LWW_REGISTER", "MV_REGISTER"})
+  @EnumSource(
+      names = {
+        "PNCOUNTER",
+        "LWW_REGISTER",
+        "MV_REGISTER",
+        "COUNTING_REGISTER",
+        "COUNTING_MAP",
+        "SORTED_SET",
+        "LIST",
+        "LOG",
+        "HYPER_LOG_LOG"
+      })
   void sequenceOfStates_isDecodedUnchanged(CrdtType type) throws IOException {
     int compactWithDeadline = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
@@ -50,7 +62,15 @@ final class ReplicaCodecTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"PNCOUNTER", "LWW_REGISTER"})
+  @EnumSource(
+      names = {
+        "PNCOUNTER",
+        "LWW_REGISTER",
+        "COUNTING_REGISTER",
+        "COUNTING_MAP",
+        "SORTED_SET",
+        "LIST"
+      })
   void changedCompactState_isRejected_orValid(CrdtType type) throws Exception {
     int rejected = 0;
     int accepted = 0;
@@ -94,6 +114,23 @@ final class ReplicaCodecTest {
     String lifetime = "01" + "14" + "14" + "00" + "00";
     assertThat(HexFormat.of().formatHex(out.toArray()))
         .isEqualTo("10" + replica + "0d" + "07" + "64" + lifetime + "010007" + "026869");
+  }
+
+  @Test
+  void cells_haveAFixedEncoding() {
+    ReplicaId writer = new ReplicaId(1, 2, 3);
+    TimedChange<CountingMap> change =
+        TimedChange.of(CountingMap.empty(), TimedChange.Context.at(100));
+    change.write(change.visible().put(writer, 7, Value.of("a"), Value.of("hi")), writer);
+    change.write(change.visible().increment(writer, Value.of("b"), Value.of(5)), writer);
+
+    RecordBuffer out = new RecordBuffer(0);
+    CompactStates.write(out, change.state(), writer);
+
+    String assignment = "01" + "00" + "0161" + "0e" + "026869";
+    String contribution = "01" + "09" + "0162" + "09" + "0a";
+    assertThat(HexFormat.of().formatHex(out.toArray()))
+        .isEqualTo("08" + "64" + "0e" + "010101" + assignment + contribution + "00");
   }
 
   private static List<Crdt<?>> samples(CrdtType type, Random random) {

@@ -306,7 +306,7 @@ public final class Changes {
   }
 
   private void keep(ReplicaId writer) {
-    if (!change.delta().isEmpty()) {
+    if (change.hasDelta()) {
       replica = writer;
     }
   }

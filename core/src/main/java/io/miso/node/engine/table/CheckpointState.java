@@ -1,6 +1,7 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DeltaSeries;
 import io.miso.node.engine.replica.Published;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +19,8 @@ public abstract class CheckpointState {
   /** The position in storage's list of the replicas that need journal entries. */
   private int dirtyIndex;
 
-  /** The join of the deltas since the checkpoint. */
-  private @Nullable Crdt<?> delta;
+  /** The deltas since the checkpoint. */
+  private @Nullable DeltaSeries deltas;
 
   /** True if the changes since the checkpoint are not known as a delta. */
   private boolean replaced;
@@ -60,7 +61,7 @@ public abstract class CheckpointState {
     neededEntry = entry;
     lastEntry = entry;
     replaced = true;
-    delta = null;
+    deltas = null;
   }
 
   /**
@@ -72,7 +73,7 @@ public abstract class CheckpointState {
     neededEntry = neededEntry == 0 ? entry : neededEntry;
     lastEntry = entry;
     replaced |= change == null;
-    delta = change == null || replaced ? null : delta == null ? change : Crdt.join(delta, change);
+    deltas = change == null || replaced ? null : DeltaSeries.plus(deltas, change);
   }
 
   /** Notes that a new checkpoint is about to be written. */
@@ -85,7 +86,7 @@ public abstract class CheckpointState {
   /** Notes that a checkpoint of the durable state is on disk. The parameters are those of {@link #loaded}. */
   public final void checkpointed(long version, long dueMs, int epoch, long digest) {
     neededEntry = 0;
-    delta = null;
+    deltas = null;
     replaced = false;
     loaded(version, dueMs, epoch, digest);
   }
@@ -141,7 +142,7 @@ public abstract class CheckpointState {
 
   /** Returns the changes since the checkpoint, or null if they are not known as a delta. */
   public final @Nullable Crdt<?> delta(Crdt<?> empty) {
-    return replaced ? null : delta == null ? empty : delta;
+    return replaced ? null : deltas == null ? empty : deltas.join();
   }
 
   public final int dirtyIndex() {

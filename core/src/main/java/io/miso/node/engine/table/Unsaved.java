@@ -1,6 +1,7 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.DeltaSeries;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -18,24 +19,24 @@ import org.jspecify.annotations.Nullable;
 public final class Unsaved extends CheckpointState {
 
   /** The {@link Crdt#weight} above which deltas are collected. */
-  private static final long MAX_SMALL_WEIGHT = 512;
+  public static final long MAX_SMALL_WEIGHT = 512;
 
   /** Two deltas above this weight are joined by the thread that commits, not by the event loop. */
   private static final long MAX_JOINED_ON_LOOP = 32 * 1024;
 
   /**
-   * @param latest the state that the delta leads to
-   * @param earlier the large deltas that {@code delta} does not include; the versions do
+   * @param latest the state that the deltas lead to
+   * @param earlier the large deltas that {@code deltas} does not include; the versions do
    */
   private record Collected(
-      Crdt<?> delta,
+      DeltaSeries deltas,
       Versions versions,
       Published latest,
       @Nullable Collected earlier) {
     Crdt<?> joined() {
-      Crdt<?> all = delta;
+      Crdt<?> all = deltas.join();
       for (Collected each = earlier; each != null; each = each.earlier) {
-        all = Crdt.join(each.delta, all);
+        all = Crdt.join(each.deltas.join(), all);
       }
       return all;
     }
@@ -88,7 +89,10 @@ public final class Unsaved extends CheckpointState {
       }
     } else if (collects) {
       Versions versions = new Versions(from, latest.version());
-      COLLECTED.accumulateAndGet(this, new Collected(delta, versions, latest, null), Unsaved::join);
+      COLLECTED.accumulateAndGet(
+          this,
+          new Collected(DeltaSeries.plus(null, delta), versions, latest, null),
+          Unsaved::join);
     }
     return queued == 0 && QUEUED.compareAndSet(this, 0, 1);
   }
@@ -130,9 +134,12 @@ public final class Unsaved extends CheckpointState {
       return next;
     }
     Versions versions = before.versions().and(next.versions());
-    return Math.min(before.delta().weight(), next.delta().weight()) > MAX_JOINED_ON_LOOP
-        ? new Collected(next.delta(), versions, next.latest(), before)
+    return Math.min(before.deltas().weight(), next.deltas().weight()) > MAX_JOINED_ON_LOOP
+        ? new Collected(next.deltas(), versions, next.latest(), before)
         : new Collected(
-            Crdt.join(before.delta(), next.delta()), versions, next.latest(), before.earlier());
+            DeltaSeries.plus(before.deltas(), next.deltas().join()),
+            versions,
+            next.latest(),
+            before.earlier());
   }
 }
