@@ -58,7 +58,8 @@ final class ToolCommands {
         "cluster",
         -2,
         call -> CLUSTER_DISABLED,
-        "Fails, because MISO does not use the Redis Cluster protocol.");
+        "Fails, because MISO does not use the Redis Cluster protocol.",
+        Flag.NOSCRIPT);
     server.add(
         "latency|latest",
         2,

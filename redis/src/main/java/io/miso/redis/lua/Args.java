@@ -68,6 +68,7 @@ public final class Args {
     if (text == null) {
       throw typeError(position, "string");
     }
+    meter().work(text.length() / Long.BYTES);
     return text;
   }
 

@@ -11,6 +11,9 @@ public final class Builtin extends LuaFunction {
     Object call(Args args);
   }
 
+  /** The estimated size of the Java objects in a body that has state, such as an iterator. */
+  private static final int STATE_BYTES = 384;
+
   final Body body;
   private final Object[] captured;
 
@@ -26,6 +29,8 @@ public final class Builtin extends LuaFunction {
 
   @Override
   long measure(Census census) {
-    return OBJECT_BYTES + census.addAll(captured, captured.length);
+    return OBJECT_BYTES
+        + (captured.length == 0 ? 0 : STATE_BYTES)
+        + census.addAll(captured, captured.length);
   }
 }

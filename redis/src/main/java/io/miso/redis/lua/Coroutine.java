@@ -32,7 +32,7 @@ public final class Coroutine extends HeapObject {
   }
 
   /** Runs until the next yield, the end or an error, and sets the status accordingly. */
-  Vm.Outcome proceed(Object[] args) {
+  Vm.Outcome proceed(Object[] args, Meter meter) {
     CallStack stack = interpreter.stack;
     status = Status.RUNNING;
     try {
@@ -46,7 +46,7 @@ public final class Coroutine extends HeapObject {
       interpreter.run(0);
       return new Vm.Outcome(true, stack.popFrom(interpreter.isYielding ? stack.frame().base : 0));
     } catch (LuaError e) {
-      return new Vm.Outcome(false, e.value(stack));
+      return new Vm.Outcome(false, e.value(stack, meter));
     } finally {
       status = interpreter.isYielding ? Status.SUSPENDED : Status.DEAD;
     }

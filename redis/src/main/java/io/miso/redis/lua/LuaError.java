@@ -30,7 +30,8 @@ public final class LuaError extends RuntimeException {
   }
 
   /** Returns the error's value. The stack must still have the frames that raised the error. */
-  Object value(CallStack stack) {
-    return value != null ? value : stack.where(stack.isInBuiltin() ? 1 : 0) + text();
+  Object value(CallStack stack, Meter meter) {
+    Object result = value != null ? value : stack.where(stack.isInBuiltin() ? 1 : 0) + text();
+    return result instanceof String message ? meter.counted(message) : result;
   }
 }

@@ -114,7 +114,8 @@ public final class Meter {
   public long reachableBytes() {
     Census census = new Census(++censuses);
     roots.accept(census);
-    estimate = census.total();
-    return estimate;
+    long reachable = census.total();
+    estimate = reachable + keptByHost;
+    return reachable;
   }
 }

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** Parses and formats numbers as the C library does. */
 public final class NumberText {
 
+  /** A longer text is not a number. */
+  public static final int MAX_CHARS = 5 * 1024;
+
   private static final int LUA_PRECISION = 14;
   private static final double MAX_PLAIN_WHOLE = 1e14;
-  private static final int MAX_CHARS = 5 * 1024;
   private static final Pattern NUMBER = Pattern.compile(
       "(?<sign>[+-]?+)(?:0x(?<hex>\\p{XDigit}++\\.?+\\p{XDigit}*+|\\.\\p{XDigit}++)(?<power>p[+-]?+\\d++)?+"
           + "|(?<decimal>(?:\\d++\\.?+\\d*+|\\.\\d++)(?:e[+-]?+\\d++)?+)|(?<infinity>inf(?:inity)?+)|nan)",
@@ -64,9 +66,6 @@ public final class NumberText {
 
   /** Formats a number as Lua does, with {@code %.14g}. */
   public static String format(double value) {
-    if (value != 0 && value == Math.rint(value) && Math.abs(value) < MAX_PLAIN_WHOLE) {
-      return Long.toString((long) value);
-    }
     return format(value, 'g', LUA_PRECISION, false);
   }
 
@@ -77,6 +76,11 @@ public final class NumberText {
    * @param alternate true for the flag {@code #}
    */
   public static String format(double value, char conversion, int precision, boolean alternate) {
+    boolean isShortWhole =
+        value != 0 && value == Math.rint(value) && Math.abs(value) < MAX_PLAIN_WHOLE;
+    if (isShortWhole && conversion == 'g' && precision >= LUA_PRECISION && !alternate) {
+      return Long.toString((long) value);
+    }
     String sign = Double.doubleToRawLongBits(value) < 0 ? "-" : "";
     if (!Double.isFinite(value)) {
       return sign + (Double.isNaN(value) ? "nan" : "inf");

@@ -116,16 +116,21 @@ public final class Vm {
   public Object[] call(Object function, Object... args) {
     Interpreter interpreter = current().interpreter;
     CallStack stack = interpreter.stack;
-    int slot = stack.top();
+    int height = stack.top();
+    int slot = height + args.length;
     int depth = stack.depth();
     enterFromJava();
     interpreter.callsFromJava++;
     try {
+      // The caller keeps the arguments alive even if the function overwrites its parameters.
+      stack.pushAll(args);
       stack.push(function);
       stack.pushAll(args);
       interpreter.call(slot, Instruction.ALL_VALUES);
       interpreter.run(depth);
-      return stack.popFrom(slot);
+      Object[] results = stack.popFrom(slot);
+      stack.setTop(height);
+      return results;
     } finally {
       interpreter.callsFromJava--;
       callsFromJava--;
@@ -156,9 +161,7 @@ public final class Vm {
     try {
       return new Outcome(true, call(function, args));
     } catch (LuaError e) {
-      Object error = e.value(stack);
-      meter.allocateString(error instanceof String text ? text.length() : 0);
-      Object handled = handler.apply(error);
+      Object handled = handler.apply(e.value(stack, meter));
       stack.unwind(depth, height);
       return new Outcome(false, handled);
     }
@@ -175,7 +178,7 @@ public final class Vm {
     resumer.status = Coroutine.Status.NORMAL;
     active.add(coroutine);
     try {
-      return coroutine.proceed(args);
+      return coroutine.proceed(args, meter);
     } finally {
       active.remove(active.size() - 1);
       resumer.status = Coroutine.Status.RUNNING;

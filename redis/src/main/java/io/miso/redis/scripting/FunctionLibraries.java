@@ -105,7 +105,7 @@ final class FunctionLibraries {
           throw new RedisException(
               "ERR Library " + (isRestore ? name : "'" + name + "'") + " already exists");
         }
-        candidates.put(name, loader().load(name, code));
+        candidates.put(name, loader().load(name, code, ScriptLimits.LOAD_TIME));
       }
       validateCandidates(policy);
       store(call, policy);
@@ -195,7 +195,7 @@ final class FunctionLibraries {
   /** Loads a library that another node or an earlier process has accepted. If that fails, the library has no functions on this node. */
   private Library loadStored(Call call, String name, String code) {
     try {
-      return loader().load(name, code);
+      return loader().load(name, code, ScriptLimits.RUN_TIME);
     } catch (RedisException e) {
       LOG.warn(
           "cannot load a stored Lua library of the function {}: {}",

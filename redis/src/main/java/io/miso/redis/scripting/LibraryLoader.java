@@ -9,6 +9,7 @@ import io.miso.redis.lua.LuaTable;
 import io.miso.redis.lua.Vm;
 import io.miso.redis.lua.compiler.Compiler;
 import io.miso.redis.resp.RedisException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,11 +52,11 @@ final class LibraryLoader {
   }
 
   /** Loads a library, or throws a {@link RedisException}. */
-  Library load(String name, String source) {
+  Library load(String name, String source, Duration timeLimit) {
     Map<String, Library.Export> functions = new LinkedHashMap<>();
     registered = functions;
     forwarder.define("__index", loadGlobals);
-    vm.meter().start(ScriptLimits.LOAD_TIME);
+    vm.meter().start(timeLimit);
     try {
       run(Library.shebang(source).body());
     } catch (LimitExceededException e) {

@@ -47,17 +47,17 @@ final class ScriptCache {
     if (script.bytes() + ENTRY_BYTES > maxBytes) {
       throw new RedisException("ERR the compiled script is larger than " + maxBytes + " bytes");
     }
-    Map<String, Entry> target = isLoaded || loaded.containsKey(script.sha()) ? loaded : evaluated;
+    boolean isKept = isLoaded || loaded.containsKey(script.sha());
     release(evaluated.remove(script.sha()));
     release(loaded.remove(script.sha()));
     bytes += script.bytes() + ENTRY_BYTES;
-    while (bytes > maxBytes || (!isLoaded && evaluated.size() >= MAX_EVALUATED)) {
+    while (bytes > maxBytes || (!isKept && evaluated.size() >= MAX_EVALUATED)) {
       Iterator<Entry> oldest =
           (evaluated.isEmpty() ? loaded : evaluated).values().iterator();
       release(oldest.next());
       oldest.remove();
     }
-    target.put(script.sha(), new Entry(script, ++sequence));
+    (isKept ? loaded : evaluated).put(script.sha(), new Entry(script, ++sequence));
   }
 
   /** Returns an action that removes the current scripts, but keeps those that are added in the meantime. */

@@ -28,6 +28,7 @@ public final class ScriptCommands {
   /** Adds the commands for scripts and functions. */
   public static void register(ServerContext context) {
     Tenants tenants = new Tenants(ScriptLimits.standard());
+    context.info().add("memory", "number_of_cached_scripts", tenants::cachedScripts);
     CommandTable.Group group = context.table().group("scripting");
     Command.Handler eval = tenants.handler((call, tenant) -> run(call, tenant, false));
     Command.Handler evalSha = tenants.handler((call, tenant) -> run(call, tenant, true));

@@ -1,15 +1,14 @@
 package io.miso.redis.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.miso.redis.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,10 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code -Dmiso.cases} sets the number of seeds, and {@code -Dmiso.seed} replays one. */
 final class RequestParserTest {
 
-  private static final int CASES = Integer.getInteger("miso.cases", 2000);
   private static final int MAX_REQUEST_BYTES = 1 << 20;
   private static final String SYNTAX = "*$\r\n-+0123456789 \"'\\x";
 
@@ -58,16 +55,6 @@ final class RequestParserTest {
       return new Parsed(requests, "");
     } catch (ProtocolException e) {
       return new Parsed(requests, String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static void forAllSeeds(Consumer<Random> property) {
-    Long only = Long.getLong("miso.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? CASES : only + 1); seed++) {
-      Random random = new Random(seed);
-      assertThatCode(() -> property.accept(random))
-          .as("replay with -Dmiso.seed=%d", seed)
-          .doesNotThrowAnyException();
     }
   }
 
@@ -128,7 +115,7 @@ final class RequestParserTest {
 
   @Test
   void encodedRequests_areParsedBack_howeverTheyAreSplit() {
-    forAllSeeds(random -> {
+    Seeds.forAll(random -> {
       List<List<String>> requests = anyRequests(random);
 
       assertThat(parse(encode(requests, random), () -> 1 + random.nextInt(20)))
@@ -138,7 +125,7 @@ final class RequestParserTest {
 
   @Test
   void mutatedInput_givesTheSameRequestsAndError_howeverItIsSplit() {
-    forAllSeeds(random -> {
+    Seeds.forAll(random -> {
       String input = mutate(encode(anyRequests(random), random), random);
 
       assertThat(parse(input, () -> 1 + random.nextInt(20))).isEqualTo(parse(input));

@@ -7,6 +7,7 @@ import io.miso.redis.lua.Builtin;
 import io.miso.redis.lua.Lua;
 import io.miso.redis.lua.LuaError;
 import io.miso.redis.lua.LuaTable;
+import io.miso.redis.lua.NumberText;
 import io.miso.redis.lua.Vm;
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -89,7 +90,7 @@ final class BaseLibrary {
     }
     String text = args.string(1).strip();
     args.check(base >= 2 && base <= 36, 2, "base out of range");
-    return parseUnsigned(text, base);
+    return text.length() > NumberText.MAX_CHARS ? NIL : parseUnsigned(text, base);
   }
 
   /** Parses an integer like {@code strtoul}, which negates modulo 2^64 and saturates. */
@@ -174,7 +175,7 @@ final class BaseLibrary {
     return switch (option) {
       case "count" -> args.meter().estimatedBytes() / KILOBYTE;
       case "collect" -> {
-        args.meter().reachableBytes();
+        args.meter().work(args.meter().reachableBytes());
         yield 0.0;
       }
       case "step" -> true;

@@ -15,7 +15,7 @@ import io.miso.redis.lua.compiler.Compiler;
 /** The basic functions that compile source and change the environments of functions. */
 final class ChunkLibrary {
 
-  private static final int MAX_NAME_CHARS = 59;
+  private static final int MAX_NAME_CHARS = 79;
   private static final int MAX_QUOTED_CHARS = 63;
 
   private ChunkLibrary() {}

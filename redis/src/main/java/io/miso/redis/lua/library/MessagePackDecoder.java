@@ -46,7 +46,7 @@ final class MessagePackDecoder {
       case 0xc2, 0xc3 -> format == 0xc3;
       case 0xca -> (double) Float.intBitsToFloat((int) unsigned(Float.BYTES));
       case 0xcb -> Double.longBitsToDouble(unsigned(Double.BYTES));
-      case 0xcc, 0xcd, 0xce, 0xcf -> Integers.unsignedValue(unsigned(1 << (format - 0xcc)));
+      case 0xcc, 0xcd, 0xce, 0xcf -> (double) unsigned(1 << (format - 0xcc));
       case 0xd0, 0xd1, 0xd2, 0xd3 -> signed(1 << (format - 0xd0));
       case 0xd9, 0xda, 0xdb -> string(unsigned(1 << (format - 0xd9)));
       case 0xdc, 0xdd -> array(unsigned(2 << (format - 0xdc)), depth);

@@ -65,7 +65,7 @@ final class StringSearch {
 
   static Builtin iterator(Args args) {
     String text = args.string(1);
-    String pattern = args.string(2);
+    String pattern = args.meter().counted(StringFormat.untilZero(args.string(2)));
     PatternMatcher matcher = new PatternMatcher(args.meter(), text, pattern, false);
     return new Builtin(
         call -> matcher.findNext() ? matcher.captures(true) : Lua.results(), text, pattern);

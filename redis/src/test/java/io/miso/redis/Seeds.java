@@ -1,0 +1,24 @@
+package io.miso.redis;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Runs property tests. {@code -Dmiso.cases} sets the number of seeds, and {@code -Dmiso.seed} replays one. */
+public final class Seeds {
+
+  private static final int CASES = Integer.getInteger("miso.cases", 2000);
+
+  private Seeds() {}
+
+  public static void forAll(Consumer<Random> property) {
+    Long only = Long.getLong("miso.seed");
+    for (long seed = only == null ? 0 : only; seed < (only == null ? CASES : only + 1); seed++) {
+      Random random = new Random(seed);
+      assertThatCode(() -> property.accept(random))
+          .as("replay with -Dmiso.seed=%d", seed)
+          .doesNotThrowAnyException();
+    }
+  }
+}
