@@ -48,6 +48,6 @@ public final class Buffer extends HeapObject {
 
   @Override
   long measure(Census census) {
-    return OBJECT_BYTES + text.capacity();
+    return OBJECT_BYTES + (long) text.capacity();
   }
 }

@@ -79,7 +79,7 @@ public final class Lua {
 
   /** Compares values without metamethods. */
   public static boolean rawEquals(Object left, Object right) {
-    return left instanceof Double x && right instanceof Double y
+    return (left instanceof Double x && right instanceof Double y)
         ? x.doubleValue() == y.doubleValue()
         : left.equals(right);
   }

@@ -74,7 +74,7 @@ final class LibraryDump {
     int compressedLength = length(nextByte(input), input);
     int length = length(nextByte(input), input);
     require(length <= maxBytes);
-    return decompress(ByteBuffer.wrap(take(input, compressedLength)), ByteBuffer.allocate(length));
+    return decompress(ByteBuffer.wrap(take(input, compressedLength)), length);
   }
 
   /** Reads a length of 6, 14 or 32 bits, as the two highest bits of its first byte say. */
@@ -90,7 +90,8 @@ final class LibraryDump {
   }
 
   /** Decompresses LZF. The three highest bits of a control byte are 0 for a literal, and otherwise start the length of a back reference. */
-  private static byte[] decompress(ByteBuffer input, ByteBuffer output) {
+  private static byte[] decompress(ByteBuffer input, int length) {
+    ByteBuffer output = ByteBuffer.allocate(length);
     while (input.hasRemaining()) {
       int control = nextByte(input);
       int kind = control >> 5;

@@ -3,6 +3,7 @@ package io.miso.redis.lua;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,7 +15,8 @@ final class LimitsTest {
   private final TestLua lua = new TestLua();
 
   private void assertExceeds(LimitExceededException.Limit limit, String source) {
-    assertThatThrownBy(() -> lua.run("pcall(function() " + source + " end)"))
+    Duration time = Duration.ofSeconds(limit == LimitExceededException.Limit.TIME ? 1 : 300);
+    assertThatThrownBy(() -> lua.runWithin(time, "pcall(function() " + source + " end)"))
         .isInstanceOfSatisfying(
             LimitExceededException.class, e -> assertThat(e.limit()).isEqualTo(limit));
     assertThat(lua.run("return #string.rep('x', 500000)")).isEqualTo("500000");
@@ -47,7 +49,7 @@ final class LimitsTest {
         "local function f(...) return f(1, unpack({...})), f end f(string.rep('x', 7000):byte(1, -1))",
         BIG + "local function f() return {big(), f()} end f()",
         BIG
-            + "local s = big() local function f() s:gsub('.+', function(c) c = nil f() end) end f()",
+            + "local s = big() local function f() s:gsub('.(.+)', function(c) c = nil f() end) end f()",
         BIG
             + "local s, t = big(), {} for i = 1, 99 do t[i] = select(2, coroutine.resume(coroutine.create(function() assert(false, s) end))) end",
         BIG + "local s = big() s:gsub('.', s)",

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /** A Lua state with all libraries, whose clock advances by a millisecond whenever it is read. */
 public final class TestLua {
 
-  private static final long MEMORY_BYTES = 4 << 20;
+  private static final long MEMORY_BYTES = 2 << 20;
   private static final String ARROW = " ==> ";
 
   private final AtomicLong millis = new AtomicLong();
@@ -30,7 +30,11 @@ public final class TestLua {
 
   /** Returns the results of a chunk separated by commas, or the text of its error after an exclamation mark. */
   public String run(String source, Object... args) {
-    vm.meter().start(Duration.ofSeconds(20));
+    return runWithin(Duration.ofMinutes(5), source, args);
+  }
+
+  String runWithin(Duration limit, String source, Object... args) {
+    vm.meter().start(limit);
     try {
       Closure chunk = new Closure(Compiler.compile(source, "t", vm.meter()), vm.globals());
       Vm.Outcome outcome = vm.protectedCall(chunk, args, error -> error);

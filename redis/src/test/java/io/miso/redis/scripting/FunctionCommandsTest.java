@@ -101,6 +101,22 @@ final class FunctionCommandsTest {
   }
 
   @Test
+  void repeatedRun_appliesOnceAndDrawsTheSameNumbers() {
+    // SCAN reads its page off the event loop, which ends the first run. The library's variable
+    // outlives the runs.
+    String body = """
+        table.insert(state, math.random())
+        local writes = redis.call('incr', 'writes')
+        assert(pcall(redis.call, 'scan', 0))
+        return {writes, #state > 1, state[1] == state[#state]}
+        """;
+    load(library("a", "f", body));
+
+    assertThat(redis.call("FCALL f 0")).isEqualTo("[1, 1, 1]");
+    assertThat(redis.call("FCALL f 0")).isEqualTo("[2, 1, nil]");
+  }
+
+  @Test
   void libraries_surviveARestartAndReachPeers(@TempDir Path directory) {
     try (TestNode node = TestNode.start(TestNode.storage(directory, "async"));
         TestClient client = node.connect()) {

@@ -3,10 +3,8 @@ package io.miso.redis.scripting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.TestClient;
-import io.miso.redis.TestNode;
 import io.miso.redis.resp.Reply;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,22 +145,5 @@ final class ScriptCommandsTest {
     redis.call("EXEC");
 
     assertThat(redis.call("INFO memory")).contains("number_of_cached_scripts:1\r");
-  }
-
-  @Test
-  void repeatedRun_appliesOnceAndDrawsTheSameNumbers() {
-    try (TestNode first = TestNode.start(Map.of());
-        TestNode second = first.startPeer(Map.of());
-        TestClient client = second.connect(TestNode.newFunction())) {
-      // Each new key is fetched from the peer, which ends the run. With other numbers, the next run
-      // would need other keys.
-      String script = """
-          local runs = redis.call('incr', 'runs')
-          for i = 1, 3 do assert(pcall(redis.call, 'get', 'k' .. math.random(1e9))) end
-          return runs
-          """;
-
-      assertThat(client.call("EVAL", script, "0")).isEqualTo("1");
-    }
   }
 }

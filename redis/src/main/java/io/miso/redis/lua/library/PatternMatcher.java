@@ -219,6 +219,7 @@ final class PatternMatcher {
     return NO_MATCH;
   }
 
+  @SuppressWarnings("OrphanedFormatString") // the message quotes a Lua pattern
   private int frontier(int position, int item) {
     if (at(item) != '[') {
       throw new LuaError("missing '[' after '%f' in pattern");
