@@ -58,6 +58,8 @@ final class RedisPortTest {
 
       TestNode peer = node.startPeer(Map.of("miso.replication.interval", "1 h"));
       try (TestClient writer = peer.connect()) {
+        writer.call("SET connected yes");
+        assertThat(writer.call("WAIT 1 0")).isEqualTo("1");
         writer.call("SET k v");
         writer.sendRaw("RPUSH q job\r\nBLPOP never 0\r\n");
         peer.close();
@@ -66,8 +68,8 @@ final class RedisPortTest {
         assertThat(writer.isClosedByServer()).isTrue();
       }
 
-      assertThat(blocked.next()).isEqualTo("[q, job]");
       watching.callUntil("GET k", "v"::equals);
+      assertThat(blocked.next()).isEqualTo("[q, job]");
       watching.call("MULTI");
       assertThat(watching.call("EXEC")).isEqualTo("nil");
     }

@@ -16,10 +16,9 @@ public final class InlineRequests {
   private final int end;
   private int position;
 
-  private InlineRequests(byte[] line, int start, int end) {
+  private InlineRequests(byte[] line) {
     this.line = line;
-    this.position = start;
-    this.end = end;
+    this.end = line.length;
   }
 
   /** Consumes a line and returns its words. Returns null if the line is incomplete. */
@@ -35,13 +34,14 @@ public final class InlineRequests {
     if (end == input.limit()) {
       return null;
     }
-    input.position(end + 1);
-    return new InlineRequests(input.array(), start, end).words();
+    byte[] line = new byte[end + 1 - start];
+    input.get(line);
+    return new InlineRequests(line).words();
   }
 
   /** Returns the words of a line without its end. */
   public static byte[][] split(byte[] line) throws ProtocolException {
-    return new InlineRequests(line, 0, line.length).words();
+    return new InlineRequests(line).words();
   }
 
   private byte[][] words() throws ProtocolException {

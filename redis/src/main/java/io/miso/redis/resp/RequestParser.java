@@ -58,8 +58,6 @@ public final class RequestParser {
 
   /**
    * Returns the next request, which has at least one argument, or null if more input is needed. An incomplete line stays in the input.
-   *
-   * @param input a heap buffer
    */
   public byte @Nullable [][] next(ByteBuffer input) throws ProtocolException {
     while (expected == 0) {
@@ -157,11 +155,10 @@ public final class RequestParser {
 
   /** Consumes a line with a type byte and a number. Returns the number, {@link #INVALID} or {@link #INCOMPLETE}. */
   private static long length(ByteBuffer input, String tooLong) throws ProtocolException {
-    byte[] bytes = input.array();
     int start = input.position();
     int limit = input.limit();
     int end = start;
-    while (end < limit && bytes[end] != '\r') {
+    while (end < limit && input.get(end) != '\r') {
       end++;
     }
     if (end - start > MAX_LINE_BYTES) {
@@ -171,17 +168,18 @@ public final class RequestParser {
       return INCOMPLETE;
     }
     input.position(end + 2);
-    boolean isNegative = bytes[start + 1] == '-';
+    boolean isNegative = input.get(start + 1) == '-';
     int first = isNegative ? start + 2 : start + 1;
-    if (end <= first || end - first > MAX_DIGITS || (bytes[first] == '0' && end > start + 2)) {
+    if (end <= first || end - first > MAX_DIGITS || (input.get(first) == '0' && end > start + 2)) {
       return INVALID;
     }
     long value = 0;
     for (int i = first; i < end; i++) {
-      if (bytes[i] < '0' || bytes[i] > '9') {
+      int digit = input.get(i) - '0';
+      if (digit < 0 || digit > 9) {
         return INVALID;
       }
-      value = value * 10 + (bytes[i] - '0');
+      value = value * 10 + digit;
     }
     return isNegative ? -value : value;
   }
