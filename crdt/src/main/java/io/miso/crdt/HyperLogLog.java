@@ -1,6 +1,9 @@
 package io.miso.crdt;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,17 +77,32 @@ public final class HyperLogLog extends CellCrdt<HyperLogLog> {
     return register(SketchMath.index(hash)) >= SketchMath.value(hash);
   }
 
-  /** Adds an element. The delta has at most one block of registers. */
-  public Mutation<HyperLogLog> add(ReplicaId replica, byte[] element) {
-    long hash = SketchMath.hash(element);
-    return raise(replica, SketchMath.index(hash), SketchMath.value(hash));
+  /** Adds elements. The delta has only the blocks of registers that change. */
+  public Mutation<HyperLogLog> add(ReplicaId replica, List<byte[]> elements) {
+    Map<Integer, byte[]> blocks = new TreeMap<>();
+    for (byte[] element : elements) {
+      long hash = SketchMath.hash(element);
+      want(blocks, SketchMath.index(hash), SketchMath.value(hash));
+    }
+    return raiseAll(replica, blocks);
   }
 
   Mutation<HyperLogLog> raise(ReplicaId replica, int index, int value) {
-    byte[] wanted = new byte[RegisterBlock.SIZE];
-    wanted[index % RegisterBlock.SIZE] = (byte) value;
+    Map<Integer, byte[]> blocks = new TreeMap<>();
+    want(blocks, index, value);
+    return raiseAll(replica, blocks);
+  }
+
+  private static void want(Map<Integer, byte[]> blocks, int index, int value) {
+    byte[] wanted =
+        blocks.computeIfAbsent(index / RegisterBlock.SIZE, block -> new byte[RegisterBlock.SIZE]);
+    int offset = index % RegisterBlock.SIZE;
+    wanted[offset] = (byte) Math.max(wanted[offset], value);
+  }
+
+  private Mutation<HyperLogLog> raiseAll(ReplicaId replica, Map<Integer, byte[]> blocks) {
     CellEdit<HyperLogLog> edit = edit(replica);
-    raiseBlock(edit, index / RegisterBlock.SIZE, wanted);
+    blocks.forEach((block, wanted) -> raiseBlock(edit, block, wanted));
     return edit.finish();
   }
 

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,11 +22,11 @@ class HyperLogLogTest {
   }
 
   private static HyperLogLog sketch(ReplicaId replica, int from, int until) {
-    HyperLogLog sketch = HyperLogLog.empty();
-    for (int i = from; i < until; i++) {
-      sketch = sketch.add(replica, element(i)).state();
-    }
-    return sketch;
+    return HyperLogLog.empty()
+        .add(
+            replica,
+            IntStream.range(from, until).mapToObj(HyperLogLogTest::element).toList())
+        .state();
   }
 
   /** The expected counts come from Valkey 8.0.1. */
@@ -50,9 +51,9 @@ class HyperLogLogTest {
   void addition_writesOneBlock_orNothingIfTheElementIsCovered() {
     HyperLogLog sketch = sketch(A, 0, 1_000);
     assertThat(sketch.covers(element(5))).isTrue();
-    assertThat(sketch.add(B, element(5)).delta().isEmpty()).isTrue();
+    assertThat(sketch.add(B, List.of(element(5))).delta().isEmpty()).isTrue();
     assertThat(sketch.covers(element(-1))).isFalse();
-    assertThat(sketch.add(A, element(-1)).delta().liveDots()).hasSize(1);
+    assertThat(sketch.add(A, List.of(element(-1))).delta().liveDots()).hasSize(1);
   }
 
   @Test

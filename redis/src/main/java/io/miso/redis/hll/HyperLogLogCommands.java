@@ -15,6 +15,8 @@ import io.miso.redis.keyspace.Scalars;
 import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The HyperLogLog commands. They also accept a string in the {@link SketchFormat}, which a write turns into a {@link HyperLogLog}. */
@@ -62,14 +64,12 @@ public final class HyperLogLogCommands {
     Crdt<?> state = db.find(key);
     HyperLogLog sketch =
         state instanceof HyperLogLog existing ? existing : raise(db, key, registers(state));
-    boolean changed = state == null;
-    for (int i = 2; i < call.size(); i++) {
-      byte[] element = call.arg(i);
-      if (!sketch.covers(element)) {
-        sketch = db.editCurrent(key, sketch, (current, writer) -> current.add(writer, element));
-        changed = true;
-      }
+    List<byte[]> elements = Arrays.asList(call.args()).subList(2, call.size());
+    boolean raises = !elements.stream().allMatch(sketch::covers);
+    if (raises) {
+      db.editCurrent(key, sketch, (current, writer) -> current.add(writer, elements));
     }
+    boolean changed = raises || state == null;
     if (changed) {
       call.notify(EventClass.STRING, "pfadd", key);
     }
