@@ -24,6 +24,7 @@ import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -94,8 +95,20 @@ final class Commands implements Runnable {
     }
     commandLine.setExpandAtFiles(false); // @ann is a value, not a file of arguments
     commandLine.setExecutionExceptionHandler(Commands::report);
+    IParameterExceptionHandler standard = commandLine.getParameterExceptionHandler();
+    commandLine.setParameterExceptionHandler(
+        (misuse, given) -> standard.handleParseException(withoutPasswords(misuse), given));
     commandLine.getSubcommands().values().forEach(Commands::configure);
     return commandLine;
+  }
+
+  /** The parser quotes the arguments that it rejects, and a URL among them can have a password. */
+  private static ParameterException withoutPasswords(ParameterException misuse) {
+    String message = String.valueOf(misuse.getMessage());
+    String hidden = message.replaceAll("(?s)(?<=://)(?!\\[).*@", "...@");
+    return hidden.equals(message)
+        ? misuse
+        : new ParameterException(misuse.getCommandLine(), hidden);
   }
 
   private static @Nullable Object command(String name) {

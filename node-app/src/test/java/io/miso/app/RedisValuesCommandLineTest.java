@@ -124,10 +124,11 @@ final class RedisValuesCommandLineTest {
   }
 
   @Test
-  void urlInPlaceOfAFile_isRefusedWithoutItsPassword() {
-    Result result = miso("import", node.url("any"));
+  void misplacedUrl_isRefusedWithoutItsPassword() {
+    String url = node.url("any");
 
-    assertThat(result.status()).isEqualTo(2);
-    assertThat(result.output()).contains("--from").doesNotContain("secret");
+    assertThat(
+            List.of(miso("import", url), miso("import", "--form=" + url), miso("import", url, url)))
+        .allMatch(result -> result.status() == 2 && !result.output().contains("secret"));
   }
 }

@@ -3,8 +3,15 @@ package io.miso.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.app.connection.NodeConnection;
 import io.miso.app.redisimport.RedisNode;
 import io.miso.app.value.ValueLines;
+import io.miso.grpc.common.ServerlessFunctionBaseInformation;
+import io.miso.grpc.common.StatefulObjectBaseInformation;
+import io.miso.grpc.middleware.CounterAddOrSubtractValueRequest;
+import io.miso.grpc.middleware.MapGetKeysRequest;
+import io.miso.grpc.middleware.ORMapServiceGrpc;
+import io.miso.grpc.middleware.PNCounterServiceGrpc;
 import io.miso.sdk.Batch;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.ElementType;
@@ -15,6 +22,7 @@ import io.miso.sdk.ORMap;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.embedded.EmbeddedMiso;
+import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +38,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The SDK uses the values of Redis clients through views. */
+@SuppressWarnings("try") // a watch is only held open
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RedisViewsTest {
@@ -289,6 +299,34 @@ final class RedisViewsTest {
       redis.call("ZADD", "small", 1, "m");
       redis.call("RENAME", "small", "big");
       MisoProcess.await("the sorted set in its place", () -> keys(seen) == 1);
+    }
+  }
+
+  @Test
+  void grpcServices_countOnAString_andRefuseAHashAsAMapOfNames() {
+    StatefulObject db = database(Binding.EMBEDDED);
+    redis.call("SET", "n", 40);
+    redis.call("HSET", "hash", "f", "v");
+    var function =
+        ServerlessFunctionBaseInformation.newBuilder().setServerlessFunctionName(db.function());
+    var crdt = StatefulObjectBaseInformation.newBuilder().setStatefulObjectId(db.id());
+    var add = CounterAddOrSubtractValueRequest.newBuilder()
+        .setFunctionBase(function)
+        .setStatefulObjectBase(crdt.setCrdtName("n"))
+        .setValue(2)
+        .build();
+    var keys = MapGetKeysRequest.newBuilder()
+        .setFunctionBase(function)
+        .setStatefulObjectBase(crdt.setCrdtName("hash"))
+        .build();
+
+    try (NodeConnection grpc =
+        new NodeConnection(new Address(node.node().host(), node.node().port()))) {
+      long sum =
+          grpc.ask(PNCounterServiceGrpc::newBlockingStub, stub -> stub.add(add).getValue());
+      assertThat(sum).isEqualTo(42);
+      assertThatThrownBy(() -> grpc.ask(ORMapServiceGrpc::newBlockingStub, stub -> stub.keys(keys)))
+          .hasMessageContainingAll("FAILED_PRECONDITION", "CountingMap");
     }
   }
 

@@ -4,13 +4,17 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.crdt.CountingRegister;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.SimulatedObjects;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.RecordedReplication;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.operation.BatchOutcome;
@@ -216,6 +220,31 @@ final class SessionsOnDiskCoreTest {
       assertThat(next.perform(COUNTER, 1, add(5), add(-2))).isEqualTo(first);
       assertThat(next.perform(COUNTER, 3, add(4))).isEqualTo(second);
       assertThat(next.value(COUNTER)).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void operationOnAView_thatIsSentAgainAfterACrashAtAnyMoment_isAppliedOnce() throws Exception {
+    CrdtKey string = new CrdtKey(OBJECT, COUNTER.name(), CrdtType.COUNTING_REGISTER);
+    CountingRegister ten = CountingRegister.empty()
+        .assign(new ReplicaId(9, 9, 1), 1, Value.of("10"))
+        .state();
+    Node node = new Node(new MemoryDisk());
+    node.objects.way().join(List.of(new Incoming(string, ten)), () -> {});
+    node.writeBetweenMessages();
+    int before = node.crashes.size();
+    node.perform(COUNTER, 1, add(5));
+    node.perform(COUNTER, 2, add(2));
+
+    assertThat(node.crashes).hasSizeGreaterThan(before);
+    for (MemoryDisk left : node.crashes.subList(before - 1, node.crashes.size())) {
+      Node next = new Node(left);
+      next.writeBetweenMessages();
+      assertThat(next.perform(COUNTER, 1, add(5))).containsExactly(new StepResult.Count(15));
+      assertThat(next.perform(COUNTER, 2, add(2))).containsExactly(new StepResult.Count(17));
+      assertThat(requireNonNull(next.objects.table().get(string)).published().state())
+          .isInstanceOfSatisfying(
+              CountingRegister.class, state -> assertThat(state.value()).isEqualTo(Value.of(17)));
     }
   }
 

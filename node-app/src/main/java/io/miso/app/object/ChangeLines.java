@@ -71,6 +71,13 @@ final class ChangeLines implements Watcher<CrdtChange> {
         shown.put(name, line);
         write(name, found, line);
       }
+    } catch (MisoException.LimitExceeded e) {
+      if (asked == null) {
+        // One value that is too large, such as a Redis list, must not end the watch of the others.
+        System.err.println(Printable.of("miso: cannot show '" + name + "': " + e.getMessage()));
+      } else {
+        end.completeExceptionally(e);
+      }
     } catch (RuntimeException e) {
       end.completeExceptionally(e);
     }
@@ -126,11 +133,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
 
   @Override
   public void untold(MisoException why) {
-    if (command.name() == null) {
-      System.err.println("miso: " + Printable.of(String.valueOf(why.getMessage())));
-    } else {
-      end.completeExceptionally(why);
-    }
+    end.completeExceptionally(why);
   }
 
   @Override

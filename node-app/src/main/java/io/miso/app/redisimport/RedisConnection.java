@@ -75,6 +75,15 @@ final class RedisConnection implements Closeable {
    * @throws UserFailure if the server does not accept commands afterwards
    */
   void logIn(String advice) {
+    try {
+      authenticate(advice);
+    } catch (UncheckedIOException e) {
+      throw new UserFailure(
+          e.getMessage() + ". Check that this is a Redis port, and whether it needs rediss://", e);
+    }
+  }
+
+  private void authenticate(String advice) {
     Reply login = Reply.OK;
     if (!url.user().isEmpty()) {
       login = call(Request.of("AUTH", url.user(), url.password()));
