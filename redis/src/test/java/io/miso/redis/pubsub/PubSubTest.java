@@ -84,6 +84,16 @@ class PubSubTest {
   }
 
   @Test
+  void script_publishesAfterItsReply() {
+    subscriber.call("HELLO 3");
+    subscriber.call("SUBSCRIBE news");
+
+    assertThat(subscriber.call("EVAL", "return redis.call('publish', 'news', 'hello')", "0"))
+        .isEqualTo("1");
+    assertThat(subscriber.next()).isEqualTo("[message, news, hello]");
+  }
+
+  @Test
   void localCommand_raisesOnlyTheSelectedEvents() {
     publisher.call("CONFIG SET notify-keyspace-events KEg");
     subscriber.call("PSUBSCRIBE __key*");

@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,23 +20,17 @@ class TwoNodesTest {
   private static final Map<String, String> SHORT_LEASE =
       Map.of("miso.functions.lease", "2500 ms", "miso.functions.check-interval", "100 ms");
 
-  private static TestNode first;
-  private static TestNode second;
+  private static final TestNode FIRST = TestNode.start(Map.of());
+  private static final TestNode SECOND = FIRST.startPeer(SHORT_LEASE);
 
   private final String function = TestNode.newFunction();
-  private final TestClient here = first.connect(function);
-  private final TestClient there = second.connect(function);
-
-  @BeforeAll
-  static void start() {
-    first = TestNode.start(Map.of());
-    second = first.startPeer(SHORT_LEASE);
-  }
+  private final TestClient here = FIRST.connect(function);
+  private final TestClient there = SECOND.connect(function);
 
   @AfterAll
   static void stop() {
-    second.close();
-    first.close();
+    SECOND.close();
+    FIRST.close();
   }
 
   @BeforeEach
@@ -73,7 +66,7 @@ class TwoNodesTest {
   @Test
   void nodeThatJoins_learnsTheSubscribers_andItsOwnAreForgottenWhenItLeaves() {
     there.call("SUBSCRIBE news");
-    try (TestNode third = first.startPeer(Map.of());
+    try (TestNode third = FIRST.startPeer(Map.of());
         TestClient late = third.connect(function)) {
       await(late, "PUBSUB NUMSUB news", "[news, 1]");
       late.call("SUBSCRIBE news");
@@ -111,7 +104,7 @@ class TwoNodesTest {
   void wait_returnsOnceThePeerHasTheWritesToAllDatabases() {
     // The other node then knows both names, so it does not fetch them.
     Stream.of("GET a", "SELECT 3", "GET b").forEach(there::call);
-    first
+    FIRST
         .node()
         .operations()
         .setReplicationInterval(function, Duration.ofHours(1))
@@ -143,9 +136,9 @@ class TwoNodesTest {
   @Test
   void leaseOfAClosedConnectionEnds_whileAnIdleOneAndThePortsFunctionStay() {
     String left = TestNode.newFunction();
-    try (TestClient observer = first.connect(left);
-        TestClient ofPort = first.connect()) {
-      try (TestClient leaving = second.connect(left)) {
+    try (TestClient observer = FIRST.connect(left);
+        TestClient ofPort = FIRST.connect()) {
+      try (TestClient leaving = SECOND.connect(left)) {
         assertThat(leaving.call("PING")).isEqualTo("PONG");
         assertThat(observer.call("WAIT 1 0")).isEqualTo("1");
       }
