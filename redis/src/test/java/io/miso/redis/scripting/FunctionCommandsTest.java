@@ -102,7 +102,8 @@ final class FunctionCommandsTest {
 
   @Test
   void repeatedRun_appliesOnceAndDrawsTheSameNumbers() {
-    // SCAN reads its page off the event loop, which ends the first run. The library's variable
+    // SCAN reads a large database off the event loop, which ends the first run. The library's
+    // variable
     // outlives the runs.
     String body = """
         table.insert(state, math.random())
@@ -111,6 +112,7 @@ final class FunctionCommandsTest {
         return {writes, #state > 1, state[1] == state[#state]}
         """;
     load(library("a", "f", body));
+    redis.call("EVAL", "for i = 1, 1500 do redis.call('set', i, i) end", "0");
 
     assertThat(redis.call("FCALL f 0")).isEqualTo("[1, 1, 1]");
     assertThat(redis.call("FCALL f 0")).isEqualTo("[2, 1, nil]");
