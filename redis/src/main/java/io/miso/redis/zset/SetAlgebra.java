@@ -34,12 +34,10 @@ final class SetAlgebra {
           each -> each.score() + 0.0)
       .thenComparing(Scored::member, ScoredSet::compareMembers);
 
-  private static final DoubleBinaryOperator SUM = (total, score) -> zeroIfNaN(total + score);
-
   private final Call call;
   private final Operation operation;
   private final List<Operand> operands = new ArrayList<>();
-  private DoubleBinaryOperator aggregate = SUM;
+  private DoubleBinaryOperator aggregate = SetAlgebra::sum;
   private boolean withScores;
   private long limit;
   private long steps;
@@ -113,11 +111,15 @@ final class SetAlgebra {
   /** Unlike {@link Math#min} and {@link Math#max}, the results ignore a score that is NaN. */
   private static DoubleBinaryOperator aggregate(String name) {
     return switch (name) {
-      case "sum" -> SUM;
+      case "sum" -> SetAlgebra::sum;
       case "min" -> (total, score) -> score < total ? score : total;
       case "max" -> (total, score) -> score > total ? score : total;
       default -> throw RedisException.syntax();
     };
+  }
+
+  private static double sum(double total, double score) {
+    return zeroIfNaN(total + score);
   }
 
   private static double zeroIfNaN(double score) {
