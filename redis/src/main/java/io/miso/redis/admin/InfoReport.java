@@ -112,7 +112,8 @@ record InfoReport(
         .add("blocked_clients", statistics().blockedClients.get())
         .add("watching_clients", statistics().watchingClients.get())
         .add("total_watched_keys", statistics().watchedKeys.get())
-        .add("total_blocking_keys", statistics().blockingKeys.get());
+        .add("total_blocking_keys", statistics().blockingKeys.get())
+        .add("total_blocking_keys_on_nokey", statistics().requiredBlockingKeys.get());
   }
 
   private void memory(InfoText text) {

@@ -46,6 +46,9 @@ public final class Statistics {
   public final Count watchedKeys = new Count();
   public final Count blockingKeys = new Count();
 
+  /** The keys whose deletion ends a blocked command. */
+  public final Count requiredBlockingKeys = new Count();
+
   /** The heap usage of all clients' input and output. */
   public final Count bufferedBytes = new Count();
 

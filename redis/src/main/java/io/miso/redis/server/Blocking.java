@@ -13,6 +13,10 @@ final class Blocking {
 
   private final Map<DatabaseKey, Set<Execution>> waiting = new HashMap<>();
   private final Set<DatabaseKey> ready = new LinkedHashSet<>();
+
+  /** The number of blocked {@code XREADGROUP} commands by key. */
+  private final Map<DatabaseKey, Integer> groupReaders = new HashMap<>();
+
   private final Statistics statistics;
 
   Blocking(Statistics statistics) {
@@ -28,6 +32,7 @@ final class Blocking {
     keys.forEach(
         key -> waiting.computeIfAbsent(key, absent -> new LinkedHashSet<>()).add(execution));
     statistics.blockingKeys.add((long) waiting.size() - before);
+    countGroupReader(execution, keys, 1);
   }
 
   void remove(Execution execution, List<DatabaseKey> keys) {
@@ -37,6 +42,15 @@ final class Blocking {
         waiting.remove(key);
         statistics.blockingKeys.add(-1);
       }
+    }
+    countGroupReader(execution, keys, -1);
+  }
+
+  private void countGroupReader(Execution execution, List<DatabaseKey> keys, int change) {
+    if (execution.command().name().equals("xreadgroup")) {
+      int before = groupReaders.size();
+      keys.forEach(key -> groupReaders.merge(key, change, (a, b) -> a + b == 0 ? null : a + b));
+      statistics.requiredBlockingKeys.add((long) groupReaders.size() - before);
     }
   }
 

@@ -111,6 +111,8 @@ final class Trimming {
     int allowed = max == 0 ? excess : (int) Math.min(excess, max);
     long fitting = BLOCK_BYTES / log.entries().get(0).payload().weight();
     int block = (int) Math.max(1, Math.min(BLOCK_ENTRIES, fitting));
-    return allowed == log.size() ? allowed : allowed - allowed % block;
+    // Blocks start at the first entry that was ever added, so the first one can be incomplete.
+    int inLastBlock = (int) ((log.entriesAdded() - log.size() + allowed) % block);
+    return allowed == log.size() ? allowed : Math.max(0, allowed - inLastBlock);
   }
 }

@@ -71,7 +71,8 @@ class StreamCommandsTest {
       }
       Transcript.check(client, """
           XTRIM s MAXLEN ~ 160 => 0
-          XTRIM s MAXLEN ~ 10 LIMIT 199 => 100
+          XTRIM s MAXLEN 220 => 30
+          XTRIM s MAXLEN ~ 10 LIMIT 169 => 70
           XTRIM s MAXLEN 10 LIMIT 5 => ERR syntax error, LIMIT cannot be used without the special ~ option
           XTRIM s MAXLEN ~ 0 => 150
           """);
