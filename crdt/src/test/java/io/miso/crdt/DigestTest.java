@@ -69,7 +69,7 @@ class DigestTest {
             .state()
             .createGroup(B, "g", null, 1)
             .state(),
-        HyperLogLog.empty().add(A, new byte[] {1}).state());
+        HyperLogLog.empty().add(A, List.of(new byte[] {1})).state());
 
     assertThat(states)
         .map(state -> state.type().label() + " " + String.format("%016x", state.digest()))

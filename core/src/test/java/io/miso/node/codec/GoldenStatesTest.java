@@ -120,8 +120,8 @@ class GoldenStatesTest {
     list = list.pushFirst(B, clock, Value.of(1)).state();
     states.put("list", list.insert(A, clock, 0, true, Value.of(2)).state());
     states.put("log", log(clock));
-    HyperLogLog sketch = HyperLogLog.empty().add(A, new byte[] {1}).state();
-    states.put("hyperloglog", sketch.add(B, new byte[] {2}).state());
+    HyperLogLog sketch = HyperLogLog.empty().add(A, List.of(new byte[] {1})).state();
+    states.put("hyperloglog", sketch.add(B, List.of(new byte[] {2})).state());
   }
 
   /** Returns a log with every kind of cell. */

@@ -68,7 +68,7 @@ class MalformedCellsTest {
     foreign(list, key(Value.of(new byte[15])));
     foreign(list, key(Value.of(new byte[16])));
     foreign(list, cell -> cell.setKind(CONTRIBUTION));
-    Crdt<?> sketch = HyperLogLog.empty().add(A, new byte[1]).state();
+    Crdt<?> sketch = HyperLogLog.empty().add(A, List.of(new byte[1])).state();
     foreign(sketch, key(Value.of(HyperLogLog.REGISTERS)));
     foreign(sketch, value(X));
     foreign(sketch, cell -> cell.setKind(ASSIGNMENT));

@@ -46,7 +46,8 @@ public final class RandomCellEdits {
       case SORTED_SET -> edits.of((ScoredSet) crdt);
       case LIST -> edits.of((ElementList) crdt);
       case LOG -> edits.of((AppendLog) crdt);
-      case HYPER_LOG_LOG -> ((HyperLogLog) crdt).add(replica, new byte[] {(byte) random.nextInt()});
+      case HYPER_LOG_LOG ->
+        ((HyperLogLog) crdt).add(replica, List.of(new byte[] {(byte) random.nextInt()}));
       default -> throw new IllegalArgumentException("not cell-based: " + crdt.type());
     };
   }

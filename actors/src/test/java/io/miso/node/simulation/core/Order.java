@@ -108,7 +108,7 @@ final class Order {
     Order.<ScoredSet>edit(
         transaction, SCORES, (set, writer) -> set.increment(writer, clock, member(), 0.5));
     Order.<HyperLogLog>edit(
-        transaction, VISITORS, (sketch, writer) -> sketch.add(writer, visitor()));
+        transaction, VISITORS, (sketch, writer) -> sketch.add(writer, List.of(visitor())));
     addBits(transaction);
     useQueue(transaction, clock);
     useLog(transaction);
@@ -194,7 +194,7 @@ final class Order {
     for (Order order : orders) {
       queued.add(Value.of(order.id));
       unread.add(order.id);
-      sketch = sketch.add(new ReplicaId(1, 1, 1), order.visitor()).state();
+      sketch = sketch.add(new ReplicaId(1, 1, 1), List.of(order.visitor())).state();
     }
     orders.forEach(order -> queued.removeAll(order.popped));
     orders.forEach(order -> unread.removeAll(order.delivered));
