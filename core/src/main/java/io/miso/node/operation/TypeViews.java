@@ -1,7 +1,9 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.CrdtType;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The SDKs have no classes for the {@linkplain CrdtType#isCellBased cell-based} types. They use such a CRDT through a <em>view</em>: an operation or
@@ -13,7 +15,27 @@ public final class TypeViews {
       List.of(CrdtType.LWW_REGISTER, CrdtType.PNCOUNTER);
   private static final List<CrdtType> MAP = List.of(CrdtType.OR_MAP);
 
+  /**
+   * A cell-based type, for tools that know types only by name.
+   *
+   * @param listedName the enum name of the {@link #listed} view
+   * @param hasCounters true if its value, or each value in it, accepts counter updates while it is an integer
+   */
+  public record StoredType(String label, String listedName, boolean hasCounters) {}
+
   private TypeViews() {}
+
+  /** Returns the cell-based type with an enum name or label, or nothing for any other name. */
+  public static Optional<StoredType> named(String name) {
+    return Arrays.stream(CrdtType.values())
+        .filter(type ->
+            type.isCellBased() && (type.name().equals(name) || type.label().equals(name)))
+        .findFirst()
+        .map(type -> new StoredType(
+            type.label(),
+            listed(type).name(),
+            type == CrdtType.COUNTING_REGISTER || type == CrdtType.COUNTING_MAP));
+  }
 
   /** Returns the views of a type, starting with the {@link #listed} one. A type that the SDKs know has none. */
   public static List<CrdtType> of(CrdtType type) {

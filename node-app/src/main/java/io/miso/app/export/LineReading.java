@@ -3,10 +3,10 @@ package io.miso.app.export;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.LineReading.Malformed;
 import io.miso.app.value.ElementWord;
-import io.miso.app.value.RedisTypes;
 import io.miso.app.value.TimeText;
 import io.miso.app.value.ValueLines;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.TypeViews;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
@@ -125,7 +125,7 @@ final class LineReading {
 
   private CrdtKind kind(Map<String, @Nullable Object> members) throws Malformed {
     String name = name(members, "type").strip();
-    if (RedisTypes.named(name).isPresent()) {
+    if (TypeViews.named(name).isPresent()) {
       throw new Malformed(
           line,
           "a " + name + " is a Redis value, which cannot be imported from a file."

@@ -11,7 +11,7 @@ import io.miso.app.value.ElementWord.Kinds;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueForm;
 import io.miso.app.value.ValueLines;
-import io.miso.crdt.CrdtType;
+import io.miso.node.operation.TypeViews.StoredType;
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Trait;
@@ -170,8 +170,9 @@ public abstract class ChangeCommand implements Callable<Integer> {
     }
 
     /** A Redis string and a field of a Redis hash are listed as registers, but can be incremented. */
-    private Optional<CrdtKind> counterView(CrdtType type) {
-      return type == (path.keys.isEmpty() ? CrdtType.COUNTING_REGISTER : CrdtType.COUNTING_MAP)
+    private Optional<CrdtKind> counterView(StoredType type) {
+      boolean isMap = type.listedName().equals(CrdtKind.OR_MAP.name());
+      return type.hasCounters() && path.keys.size() == (isMap ? 1 : 0)
           ? Optional.of(CrdtKind.PNCOUNTER)
           : Optional.empty();
     }

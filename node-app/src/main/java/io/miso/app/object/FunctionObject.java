@@ -10,10 +10,10 @@ import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.app.value.ElementLine;
 import io.miso.app.value.ElementWord;
 import io.miso.app.value.ElementWord.Kinds;
-import io.miso.app.value.RedisTypes;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueLines;
-import io.miso.crdt.CrdtType;
+import io.miso.node.operation.TypeViews;
+import io.miso.node.operation.TypeViews.StoredType;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Crdts;
 import io.miso.sdk.Element;
@@ -169,14 +169,14 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
    */
   static CrdtKind kind(String type, String label) {
     return ValueLines.kind(type)
-        .or(() -> RedisTypes.named(type).map(RedisTypes::view))
+        .or(() -> TypeViews.named(type).flatMap(stored -> ValueLines.kind(stored.listedName())))
         .orElseThrow(
             () -> new UserFailure(label + " has a type that this release does not know: " + type));
   }
 
   /** Returns the type of a value that the Redis port created, or nothing for any other value. */
-  Optional<CrdtType> redisType(String name) {
-    return entry(name).flatMap(entry -> RedisTypes.named(entry.type()));
+  Optional<StoredType> redisType(String name) {
+    return entry(name).flatMap(entry -> TypeViews.named(entry.type()));
   }
 
   private Optional<CrdtEntry> entry(String name) {

@@ -5,10 +5,10 @@ import io.miso.app.terminal.Output;
 import io.miso.app.terminal.Table;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
-import io.miso.app.value.RedisTypes;
 import io.miso.app.value.TypedPlace;
 import io.miso.app.value.ValueLines;
-import io.miso.crdt.CrdtType;
+import io.miso.node.operation.TypeViews;
+import io.miso.node.operation.TypeViews.StoredType;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
 import java.util.List;
@@ -95,11 +95,11 @@ public abstract class ReadCommand implements Callable<Integer> {
       if (value.isEmpty()) {
         members.put("tooLarge", true);
       }
-      return withStoredType(members, RedisTypes.named(entry.type()));
+      return withStoredType(members, TypeViews.named(entry.type()));
     }
 
     private static Map<String, @Nullable Object> withStoredType(
-        Map<String, @Nullable Object> members, Optional<CrdtType> stored) {
+        Map<String, @Nullable Object> members, Optional<StoredType> stored) {
       stored.ifPresent(type -> members.put("storedType", type.label()));
       return members;
     }
@@ -109,7 +109,7 @@ public abstract class ReadCommand implements Callable<Integer> {
       try {
         return Optional.of(place.read());
       } catch (MisoException.LimitExceeded e) {
-        if (RedisTypes.named(entry.type()).isEmpty()) {
+        if (TypeViews.named(entry.type()).isEmpty()) {
           throw e;
         }
         return Optional.empty();
@@ -122,8 +122,8 @@ public abstract class ReadCommand implements Callable<Integer> {
         TypedPlace<?> place = object.at(entry);
         table.row(
             entry.name(),
-            RedisTypes.named(entry.type())
-                .map(CrdtType::label)
+            TypeViews.named(entry.type())
+                .map(StoredType::label)
                 .orElse(place.kind().label()),
             readIfItFits(place, entry).map(ValueLines::inOne).orElse("(too large to show)"));
       }

@@ -1,7 +1,6 @@
 package io.miso.app.redisimport;
 
 import io.miso.app.redisimport.Replies.UnexpectedReplyException;
-import io.miso.crdt.LogId;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,11 +15,12 @@ record StreamState(RedisConnection source, KeyWriter writer, SourceKey key) {
   static @Nullable String idAfter(String id) {
     int dash = id.indexOf('-');
     try {
-      LogId next = new LogId(
-              Long.parseUnsignedLong(id.substring(0, Math.max(0, dash))),
-              Long.parseUnsignedLong(id.substring(dash + 1)))
-          .next();
-      return next == null ? null : next.toString();
+      long ms = Long.parseUnsignedLong(id.substring(0, Math.max(0, dash)));
+      long sequence = Long.parseUnsignedLong(id.substring(dash + 1)) + 1;
+      if (sequence == 0 && ++ms == 0) {
+        return null;
+      }
+      return Long.toUnsignedString(ms) + "-" + Long.toUnsignedString(sequence);
     } catch (NumberFormatException e) {
       throw new UnexpectedReplyException("the server sent an invalid stream id");
     }

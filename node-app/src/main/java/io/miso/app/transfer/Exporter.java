@@ -8,8 +8,8 @@ import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
-import io.miso.app.value.RedisTypes;
 import io.miso.grpc.node.v1.ObjectEntry;
+import io.miso.node.operation.TypeViews;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
@@ -115,7 +115,7 @@ final class Exporter {
     long redisValues = 0;
     for (Iterator<CrdtEntry> all = names.all().iterator(); all.hasNext(); ) {
       CrdtEntry entry = all.next();
-      if (RedisTypes.named(entry.type()).isPresent()) {
+      if (TypeViews.named(entry.type()).isPresent()) {
         redisValues++;
         continue;
       }

@@ -7,7 +7,7 @@ import io.miso.app.export.Expiry;
 import io.miso.app.process.Stopwatch;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.transfer.ObjectSnapshot.Reading.Shown;
-import io.miso.app.value.RedisTypes;
+import io.miso.node.operation.TypeViews;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
@@ -73,7 +73,7 @@ final class ObjectImport {
     this.planned = planned;
     if (choice.isExact()) {
       surplus.addAll(ObjectSnapshot.kinds(stored.all().toList(), unknown -> {
-            if (RedisTypes.named(unknown.type()).isPresent()) {
+            if (TypeViews.named(unknown.type()).isPresent()) {
               throw new UserFailure(place(unknown.name()) + " is a Redis value, which an export"
                   + " file cannot hold, so --exact would delete it. Import without --exact");
             }
@@ -166,7 +166,7 @@ final class ObjectImport {
     Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(
         stored.find(waiting.stream().map(ExportedCrdt::name).collect(Collectors.toSet())),
         unknown ->
-            RedisTypes.named(unknown.type()).ifPresent(type -> redisValues.add(unknown.name())));
+            TypeViews.named(unknown.type()).ifPresent(type -> redisValues.add(unknown.name())));
     Map<String, CrdtKind> reading = new LinkedHashMap<>();
     Map<String, ExportedCrdt> crdts = new HashMap<>();
     for (ExportedCrdt crdt : waiting) {
