@@ -40,6 +40,11 @@ public final class Databases {
     return shard.scope.durability().isStrict();
   }
 
+  /** Returns false if the node keeps its data only in memory. */
+  public boolean hasStorage() {
+    return shard.scope.durability().keeps();
+  }
+
   /** Runs an action on the loop once all committed changes are on disk. Its argument is false if the disk cannot be written. */
   public void whenDurable(Consumer<Boolean> action) {
     shard.scope.durability().whenSafeToAnswer(isSafe -> shard.tell(() -> action.accept(isSafe)));

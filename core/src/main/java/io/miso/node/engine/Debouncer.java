@@ -12,6 +12,7 @@ import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.Replication;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ final class Debouncer {
     private final long sinceMs;
     private int index;
     private boolean joinsPrevious;
+
+    /** The neighbours in the list that starts at {@link ObjectCore#newestUnsent}. */
+    private @Nullable Pending older;
+
+    private @Nullable Pending newer;
 
     /** The deltas before {@link #additions}; null if there are none. */
     private @Nullable DeltaSeries deltas;
@@ -71,6 +77,27 @@ final class Debouncer {
       }
     }
 
+    private void link() {
+      older = replica.object.newestUnsent;
+      if (older != null) {
+        older.newer = this;
+      }
+      replica.object.newestUnsent = this;
+    }
+
+    private void unlink() {
+      if (older != null) {
+        older.newer = newer;
+      }
+      if (newer != null) {
+        newer.older = older;
+      } else {
+        replica.object.newestUnsent = older;
+      }
+      older = null;
+      newer = null;
+    }
+
     private Delta toDelta() {
       joinAdditions();
       return new Delta(requireNonNull(deltas).join(), sinceMs, requireNonNull(versions));
@@ -106,7 +133,7 @@ final class Debouncer {
   /** Queues a replica. The caller must add a change to its {@link Replica#pending}. */
   void add(Replica replica) {
     replica.pending = new Pending(this, replica);
-    replica.object.unsent++;
+    replica.pending.link();
     waiting.add(replica);
   }
 
@@ -146,6 +173,16 @@ final class Debouncer {
     });
   }
 
+  /** Sends an object's pending changes, in a time that does not depend on the number of its other replicas. */
+  static void sendAll(Shard shard, ObjectCore object) {
+    List<Replica> replicas = new ArrayList<>();
+    for (Pending each = object.newestUnsent; each != null; each = each.older) {
+      replicas.add(each.replica);
+    }
+    Collections.reverse(replicas);
+    send(shard, replicas);
+  }
+
   private static void prefetchPending(List<Replica> group) {
     long sum = 0;
     for (Replica each : group) {
@@ -164,7 +201,7 @@ final class Debouncer {
     Pending pending = requireNonNull(replica.pending);
     pending.debouncer.remove(pending.index);
     replica.pending = null;
-    replica.object.unsent--;
+    pending.unlink();
     return pending;
   }
 

@@ -577,6 +577,26 @@ public final class Engine {
     return flushed;
   }
 
+  /**
+   * Hands the pending changes in some functions' databases to replication.
+   *
+   * @param flushed runs once the changes are on disk and handed over; it must only send a message
+   */
+  public void flushDatabases(Collection<String> functions, Runnable flushed) {
+    Shard shard = shards[Databases.LOOP];
+    shard.tell(() -> {
+      for (String function : functions) {
+        for (int index = 0; index < ObjectKey.DATABASES; index++) {
+          ObjectCore database = shard.find(ObjectKey.database(function, index));
+          if (database != null) {
+            Debouncer.sendAll(shard, database);
+          }
+        }
+      }
+      scope.durability().whenSaved(flushed);
+    });
+  }
+
   /** Marks a function's replicas as stale, because it no longer runs here. Their next use fetches them again. */
   public void unrestore(String function) {
     int era = table.nextEra(function);

@@ -47,8 +47,8 @@ final class ObjectCore {
   /** See {@link Usage}. */
   int usage;
 
-  /** The number of replicas with pending changes. */
-  int unsent;
+  /** The start of a linked list of the pending changes of this object's replicas. */
+  Debouncer.@Nullable Pending newestUnsent;
 
   /** The number of CRDTs with content, including evicted ones once their number is known. */
   private int crdts;
@@ -537,7 +537,10 @@ final class ObjectCore {
 
   /** Sends the pending changes of one CRDT, or all if the key is null, and then runs an action. */
   void flush(@Nullable CrdtKey crdt, Runnable done) {
-    if (crdt == null) {
+    if (crdt == null && key().isDatabase()) {
+      Debouncer.sendAll(shard(), this);
+      done.run();
+    } else if (crdt == null) {
       walk(ObjectCore::hasUnsent, slice -> Debouncer.send(shard(), slice), done);
     } else {
       Debouncer.send(shard(), Optional.ofNullable(find(crdt)).stream().toList());
@@ -556,7 +559,7 @@ final class ObjectCore {
   }
 
   boolean hasUnsent() {
-    return unsent > 0;
+    return newestUnsent != null;
   }
 
   /**

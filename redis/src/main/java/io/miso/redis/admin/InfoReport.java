@@ -67,7 +67,9 @@ record InfoReport(
         case MEMORY -> memory(text);
         case PERSISTENCE -> persistence(text);
         case STATS -> stats(text);
-        case REPLICATION -> text.add("role", "master").add("connected_slaves", 0);
+        case REPLICATION ->
+          text.add("role", "master")
+              .add("connected_slaves", context.node().broadcasts().peersOf(client.function()));
         case CPU -> cpu(text);
         case MODULES -> {}
         case COMMANDSTATS -> context.table().all().forEach(command -> commandStats(text, command));

@@ -18,13 +18,20 @@ record Audience(Subscriptions local, List<SubscriberCounts> peers) {
     return count;
   }
 
-  /** Returns how often a message on a channel is delivered, including through patterns. */
-  long receivers(Topic channel) {
-    long[] count = {subscribers(channel)};
+  /** Returns how often a message on a channel is delivered on this node, including through patterns. */
+  long localReceivers(Topic channel) {
+    long[] count = {local.subscribers(channel).size()};
     local.forEachMatch(channel, (pattern, clients) -> count[0] += clients.size());
-    if (Family.of(channel) == Family.CHANNELS) {
-      byte[] name = channel.name().toByteArray();
-      for (SubscriberCounts peer : peers) {
+    return count[0];
+  }
+
+  /** Like {@link #localReceivers}, for the peers. */
+  long remoteReceivers(Topic channel) {
+    long[] count = {0};
+    for (SubscriberCounts peer : peers) {
+      count[0] += peer.get(channel);
+      if (Family.of(channel) == Family.CHANNELS) {
+        byte[] name = channel.name().toByteArray();
         peer.of(channel.function(), Family.PATTERNS.kind)
             .forEach((pattern, clients) ->
                 count[0] += Glob.of(pattern.toByteArray()).matches(name) ? clients : 0);

@@ -21,7 +21,7 @@ public final class PubSubCommands {
       "Receives the messages that are published on this node and on connected nodes, at most once.";
   private static final String LOCAL = "Affects only this connection.";
   private static final String SENDS =
-      "Reaches subscribers on this node and on connected nodes, at most once and in the order of this node's calls. The result counts the subscribers that this node knows of.";
+      "Reaches subscribers on this node and on connected nodes, at most once, in the order of this node's calls, and after its earlier writes unless the peer is far behind. The result counts the subscribers that this node knows of.";
   private static final String COUNTS = "Covers this node and the connected nodes.";
   private static final int MESSAGE_OVERHEAD_BYTES = 200;
   private static final List<String> HELP = List.of(
@@ -198,12 +198,13 @@ public final class PubSubCommands {
       }
       unsent.bytes = bytes;
     }
-    Reply receivers = Reply.of(audience().receivers(message.channel()));
+    Audience audience = audience();
+    long remote = audience.remoteReceivers(message.channel());
     call.afterCommit(() -> {
       subscriptions.deliver(message);
-      context.node().broadcasts().publish(message);
+      context.node().broadcasts().publish(message, remote > 0);
     });
-    return receivers;
+    return Reply.of(audience.localReceivers(message.channel()) + remote);
   }
 
   private void received(List<Message> messages, Runnable handled) {

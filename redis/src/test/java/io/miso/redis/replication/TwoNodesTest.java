@@ -64,6 +64,34 @@ class TwoNodesTest {
   }
 
   @Test
+  void message_arrivesAfterTheEarlierWritesOfAllConnections() {
+    try (TestClient subscriber = SECOND.connect(function);
+        TestClient writer = FIRST.connect(function)) {
+      // The other node then knows the name, so it does not fetch it.
+      Stream.of("SELECT 3", "GET version").forEach(there::call);
+      writer.call("SELECT 3");
+      subscriber.call("PSUBSCRIBE change*");
+      await(here, "PUBSUB NUMPAT", "1");
+      postponeReplication();
+
+      for (int i = 1; i <= 20; i++) {
+        writer.call("INCR version");
+        here.call("PUBLISH changed " + i);
+        assertThat(subscriber.next()).endsWith("changed, " + i + "]");
+        assertThat(there.call("GET version")).isEqualTo(Integer.toString(i));
+      }
+    }
+  }
+
+  @Test
+  void info_countsThePeersThatReplicateTheFunction() {
+    assertThat(here.call("INFO replication")).contains("connected_slaves:1");
+    try (TestClient alone = FIRST.connect(TestNode.newFunction())) {
+      assertThat(alone.call("INFO replication")).contains("connected_slaves:0");
+    }
+  }
+
+  @Test
   void nodeThatJoins_learnsTheSubscribers_andItsOwnAreForgottenWhenItLeaves() {
     there.call("SUBSCRIBE news");
     try (TestNode third = FIRST.startPeer(Map.of());
@@ -104,12 +132,7 @@ class TwoNodesTest {
   void wait_returnsOnceThePeerHasTheWritesToAllDatabases() {
     // The other node then knows both names, so it does not fetch them.
     Stream.of("GET a", "SELECT 3", "GET b").forEach(there::call);
-    FIRST
-        .node()
-        .operations()
-        .setReplicationInterval(function, Duration.ofHours(1))
-        .toCompletableFuture()
-        .join();
+    postponeReplication();
     Stream.of("SET a 1", "SELECT 3", "SET b 2").forEach(here::call);
 
     assertThat(here.call("WAIT 1 0")).isEqualTo("1");
@@ -147,6 +170,15 @@ class TwoNodesTest {
       assertThat(here.call("WAIT 1 5000")).isEqualTo("1");
       assertThat(ofPort.call("WAIT 1 5000")).isEqualTo("1");
     }
+  }
+
+  private void postponeReplication() {
+    FIRST
+        .node()
+        .operations()
+        .setReplicationInterval(function, Duration.ofHours(1))
+        .toCompletableFuture()
+        .join();
   }
 
   private static void await(TestClient client, String command, String expected) {

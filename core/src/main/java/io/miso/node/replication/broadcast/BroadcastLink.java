@@ -9,8 +9,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,12 +31,14 @@ public final class BroadcastLink {
    * @param replicates tests a function; thread-safe
    * @param actor runs tasks on the peer's actor
    * @param stream sends a frame
+   * @param barrier runs an action in a later task of the actor, once the peer has the earlier writes to some functions' databases or is too slow
    */
   public record Target(
       long maxFrameBytes,
       Predicate<String> replicates,
       Executor actor,
-      Consumer<PeerFrame> stream) {}
+      Consumer<PeerFrame> stream,
+      BiConsumer<Set<String>, Runnable> barrier) {}
 
   private record Unconfirmed(long sequence, int bytes, int messages) {}
 
@@ -75,11 +79,15 @@ public final class BroadcastLink {
     return link;
   }
 
-  void offer(Message message) {
-    if (!peer.replicates().test(message.channel().function())) {
+  boolean replicates(String function) {
+    return peer.replicates().test(function);
+  }
+
+  void offer(Message message, boolean followsWrites) {
+    if (!replicates(message.channel().function())) {
       return;
     }
-    if (message.weight() <= maxMessageBytes && queue.add(message)) {
+    if (message.weight() <= maxMessageBytes && queue.add(message, followsWrites)) {
       wake();
     } else {
       node.lost.increment();
@@ -101,7 +109,14 @@ public final class BroadcastLink {
   }
 
   private void flush() {
-    while (!isClosed && unconfirmedBytes < windowBytes && !queue.isEmpty()) {
+    Set<String> functions = queue.beginBarrier();
+    if (!functions.isEmpty()) {
+      peer.barrier().accept(functions, () -> {
+        queue.endBarrier();
+        flush();
+      });
+    }
+    while (!isClosed && unconfirmedBytes < windowBytes && queue.hasFrame()) {
       Broadcast frame = queue
           .take(Math.min(MAX_FRAME_BYTES, peer.maxFrameBytes() / 4))
           .setSequence(++lastSent)

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.ChannelMessage;
 import io.miso.grpc.replication.v1.SubscriberCount;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -15,6 +16,16 @@ final class BroadcastQueue {
   private final long maxBytes;
   private final Deque<Message> messages = new ArrayDeque<>();
   private final Set<Topic> changed = new LinkedHashSet<>();
+
+  /** The functions whose writes the next barrier must cover. */
+  private final Set<String> unflushed = new HashSet<>();
+
+  /** The number of messages at the end of the queue that wait for a barrier. */
+  private int held;
+
+  /** The number of held messages that the current barrier releases; 0 if there is none. */
+  private int awaited;
+
   private long messageBytes;
   private long changedBytes;
   private boolean replacesCounts;
@@ -26,13 +37,36 @@ final class BroadcastQueue {
   }
 
   /** Returns false if the queue is full or closed. */
-  synchronized boolean add(Message message) {
+  synchronized boolean add(Message message, boolean followsWrites) {
     if (isClosed || messageBytes + message.weight() > maxBytes) {
       return false;
     }
     messages.add(message);
     messageBytes += message.weight();
+    if (followsWrites) {
+      unflushed.add(message.channel().function());
+    }
+    if (followsWrites || held > 0) {
+      held++;
+    }
     return true;
+  }
+
+  /** Begins a barrier for all held messages, and returns its functions. Returns none if no barrier is needed or one is in progress. */
+  synchronized Set<String> beginBarrier() {
+    if (awaited > 0 || unflushed.isEmpty()) {
+      return Set.of();
+    }
+    Set<String> functions = Set.copyOf(unflushed);
+    unflushed.clear();
+    awaited = held;
+    return functions;
+  }
+
+  /** Releases the messages of the current barrier, and the later ones unless they need another. */
+  synchronized void endBarrier() {
+    held = unflushed.isEmpty() ? 0 : held - awaited;
+    awaited = 0;
   }
 
   /** Notes that a count has changed. If most noted topics have no subscribers any more, all counts are sent again instead. */
@@ -50,8 +84,8 @@ final class BroadcastQueue {
     changedBytes += changed.add(topic) ? topic.weight() : 0;
   }
 
-  synchronized boolean isEmpty() {
-    return messages.isEmpty() && changed.isEmpty() && !replacesCounts;
+  synchronized boolean hasFrame() {
+    return messages.size() > held || !changed.isEmpty() || replacesCounts;
   }
 
   /** Removes the content of one frame. Counts take at most half of its size; only a single message can exceed it. */
@@ -70,7 +104,7 @@ final class BroadcastQueue {
           .setSubscribers(counts.get(topic)));
     }
     changedBytes -= bytes;
-    while (!messages.isEmpty()
+    while (messages.size() > held
         && (frame.getMessagesCount() == 0 || bytes + messages.element().weight() <= frameBytes)) {
       Message message = messages.remove();
       bytes += message.weight();
@@ -89,6 +123,8 @@ final class BroadcastQueue {
     int unsent = messages.size();
     isClosed = true;
     messages.clear();
+    unflushed.clear();
+    held = 0;
     changed.clear();
     return unsent;
   }

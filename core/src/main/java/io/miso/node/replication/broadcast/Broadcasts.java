@@ -36,10 +36,14 @@ public final class Broadcasts {
     listener = next;
   }
 
-  /** Sends a message to the connected peers that replicate its function. */
-  public void publish(Message message) {
+  /**
+   * Sends a message to the connected peers that replicate its function.
+   *
+   * @param followsWrites true if each peer must first get this node's earlier writes to the function's databases
+   */
+  public void publish(Message message, boolean followsWrites) {
     for (BroadcastLink link : links) {
-      link.offer(message);
+      link.offer(message, followsWrites);
     }
   }
 
@@ -54,6 +58,11 @@ public final class Broadcasts {
   /** Returns a view of the subscriber counts of each connected peer. */
   public List<SubscriberCounts> peers() {
     return Collections.unmodifiableList(remote);
+  }
+
+  /** Returns the number of connected peers that replicate a function and exchange its messages. */
+  public long peersOf(String function) {
+    return links.stream().filter(link -> link.replicates(function)).count();
   }
 
   /** Returns how many messages a peer may have missed, because they were too large, a queue was full, or the stream broke. */

@@ -394,7 +394,21 @@ public final class Peer {
     return !identity.knowsRefusals() || fetches.isAsked(key);
   }
 
-  /** Ends a wait of {@link #sync} without telling. */
+  /**
+   * Sends the covered changes that are queued now, without the usual pause between batches.
+   *
+   * @param over receives true once they are acknowledged, and false if the peer is unreachable or does not take them
+   */
+  void awaitQueued(Predicate<CrdtKey> covers, Consumer<Boolean> over, long nowMs) {
+    if (reachable(nowMs)) {
+      outbox.whenAcknowledged(covers, over);
+      ship(nowMs);
+    } else {
+      over.accept(false);
+    }
+  }
+
+  /** Ends a wait of {@link #sync} or {@link #awaitQueued} without telling. */
   public void stopWaiting(Consumer<Boolean> over) {
     outbox.stopWaiting(over);
     evicted.stop(over);

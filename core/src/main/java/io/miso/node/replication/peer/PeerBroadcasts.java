@@ -5,6 +5,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.replication.broadcast.BroadcastLink;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.runtime.Runner;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +16,17 @@ final class PeerBroadcasts {
   private final PeerCore.Scope scope;
   private final Broadcasts node;
   private final Peer peer;
+  private final Runner<PeerCore.Command> runner;
   private final Executor actor;
   private @Nullable Open open;
 
-  PeerBroadcasts(PeerCore.Scope scope, Broadcasts node, Peer peer, Executor actor) {
+  PeerBroadcasts(
+      PeerCore.Scope scope, Broadcasts node, Peer peer, Runner<PeerCore.Command> runner) {
     this.scope = scope;
     this.node = node;
     this.peer = peer;
-    this.actor = actor;
+    this.runner = runner;
+    this.actor = task -> runner.tell(core -> task.run());
   }
 
   void attached(StreamLink stream) {
@@ -33,7 +37,8 @@ final class PeerBroadcasts {
           peer.identity().maxFrameBytes(),
           function -> scope.directory().view().interestedPeers(function).contains(id),
           actor,
-          peer::send);
+          peer::send,
+          (functions, done) -> new WriteBarrier(scope, peer, runner, functions, done).start());
       open = new Open(
           stream,
           BroadcastLink.open(node, target, scope.settings().replication().pendingBytes()));

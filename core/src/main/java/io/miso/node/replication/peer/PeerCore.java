@@ -230,8 +230,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         scope.liveness().get(),
         new Effects(identity));
     this.shortcut = new FetchShortcut(peer, scope.clock(), () -> !isGone());
-    this.broadcasts = new PeerBroadcasts(
-        scope, table.broadcasts(), peer, task -> runner.tell(core -> task.run()));
+    this.broadcasts = new PeerBroadcasts(scope, table.broadcasts(), peer, runner);
     table.setFetchTarget(identity.id(), peer.fetchTarget());
     runner.tellEvery(
         "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));

@@ -22,6 +22,7 @@ class BroadcastLinkTest {
   private final Deque<Runnable> tasks = new ArrayDeque<>();
   private final Deque<PeerFrame> frames = new ArrayDeque<>();
   private final Deque<PeerFrame> confirmations = new ArrayDeque<>();
+  private final Deque<Runnable> barriers = new ArrayDeque<>();
   private final BroadcastLink outgoing = open(sender, frames);
   private final BroadcastLink incoming = open(receiver, confirmations);
   private final List<Message> received = new ArrayList<>();
@@ -36,7 +37,12 @@ class BroadcastLinkTest {
   private BroadcastLink open(Broadcasts node, Deque<PeerFrame> stream) {
     return BroadcastLink.open(
         node,
-        new BroadcastLink.Target(MAX_FRAME_BYTES, "shop"::equals, tasks::add, stream::add),
+        new BroadcastLink.Target(
+            MAX_FRAME_BYTES,
+            "shop"::equals,
+            tasks::add,
+            stream::add,
+            (functions, done) -> barriers.add(done)),
         PENDING_BYTES);
   }
 
@@ -70,7 +76,7 @@ class BroadcastLinkTest {
     List<Message> published =
         IntStream.range(0, 2_000).mapToObj(i -> message(i, 1_000)).toList();
     for (Message each : published) {
-      sender.publish(each);
+      sender.publish(each, false);
       runTasks();
     }
 
@@ -83,8 +89,8 @@ class BroadcastLinkTest {
 
   @Test
   void messageThatIsTooLarge_isCountedAndDoesNotHoldUpTheNext() {
-    sender.publish(message(1, MAX_FRAME_BYTES));
-    sender.publish(message(2, 1));
+    sender.publish(message(1, MAX_FRAME_BYTES), false);
+    sender.publish(message(2, 1), false);
     exchange();
 
     assertThat(received).containsExactly(message(2, 1));
@@ -93,15 +99,45 @@ class BroadcastLinkTest {
 
   @Test
   void messageOfAFunctionThatThePeerLacks_isNotSent() {
-    sender.publish(new Message(new Topic("other", NEWS.kind(), NEWS.name()), ByteString.EMPTY));
+    sender.publish(
+        new Message(new Topic("other", NEWS.kind(), NEWS.name()), ByteString.EMPTY), false);
     runTasks();
 
     assertThat(frames).isEmpty();
   }
 
   @Test
+  void messagesThatFollowWrites_waitInOrder_andShareTheNextBarrier() {
+    List<Message> published = IntStream.range(0, 6).mapToObj(i -> message(i, 1)).toList();
+    for (int i = 0; i < published.size(); i++) {
+      sender.publish(published.get(i), i % 2 == 1);
+      exchange();
+    }
+    assertThat(received).isEqualTo(published.subList(0, 1));
+
+    barriers.remove().run();
+    exchange();
+    assertThat(received).isEqualTo(published.subList(0, 2));
+
+    barriers.remove().run();
+    exchange();
+    assertThat(received).isEqualTo(published);
+    assertThat(barriers).isEmpty();
+  }
+
+  @Test
+  void subscriberCounts_doNotWaitForABarrier() {
+    sender.publish(message(1, 1), true);
+    sender.setSubscribers(NEWS, 1);
+    exchange();
+
+    assertThat(received).isEmpty();
+    assertThat(receiver.peers().get(0).get(NEWS)).isEqualTo(1);
+  }
+
+  @Test
   void duplicatedFrame_isDeliveredOnce() {
-    sender.publish(message(1, 1));
+    sender.publish(message(1, 1), false);
     runTasks();
     frames.add(frames.element());
     exchange();
@@ -130,9 +166,9 @@ class BroadcastLinkTest {
 
   @Test
   void closedLink_forgetsThePeerAndCountsItsUndeliveredMessages() {
-    sender.publish(message(1, 1));
+    sender.publish(message(1, 1), false);
     runTasks();
-    sender.publish(message(2, 1));
+    sender.publish(message(2, 1), false);
     outgoing.close();
     runTasks();
 
