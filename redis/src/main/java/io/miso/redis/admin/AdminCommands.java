@@ -18,6 +18,7 @@ public final class AdminCommands {
     new CommandCommands(context.table()).register();
     slowLog.register(server);
     ToolCommands.register(server);
+    NodeCommands.register(context, server);
     HelpCommands.addMissing(context.table());
   }
 }

@@ -41,6 +41,8 @@ final class Parameters {
     parameters.defineEncodings();
     parameters.defineTuning();
     parameters.defineUnsupported();
+    // Valkey's default equals the time limit of a script, which would leave no time to kill it.
+    context.config().define("busy-reply-threshold", "2000", integer(0, Long.MAX_VALUE));
     context.onStart(() -> parameters.defineSettings(context));
   }
 
@@ -85,7 +87,6 @@ final class Parameters {
     config.define("tcp-keepalive", "300", count);
     config.define("repl-backlog-size", "10485760", size());
     config.define("sanitize-dump-payload", "no", oneOf("no", "yes", "clients"));
-    config.define("busy-reply-threshold", "5000", integer(0, Long.MAX_VALUE));
   }
 
   private void defineUnsupported() {

@@ -4,6 +4,7 @@ import io.miso.node.MisoNode;
 import io.miso.node.engine.DatabaseListener;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.socket.SocketLoop;
+import io.miso.redis.command.Client;
 import io.miso.redis.command.CommandTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,8 @@ public final class ServerContext {
   private final List<DatabaseListener> databaseListeners = new ArrayList<>();
   private @Nullable KeyspaceListener keyspaceListener;
   private @Nullable CommandListener commandListener;
+  private Consumer<Client> poller = except -> {};
+  private @Nullable BusyScript busyScript;
   private volatile @Nullable Running running;
 
   public CommandTable table() {
@@ -117,6 +121,26 @@ public final class ServerContext {
 
   public @Nullable CommandListener commandListener() {
     return commandListener;
+  }
+
+  /** Sets the action that serves all clients but one. Only the server calls this. */
+  public void setPoller(Consumer<Client> action) {
+    poller = action;
+  }
+
+  /** Handles the requests of other clients in the middle of a script. None of them uses the engine before the script has ended. */
+  public void serveOthers(BusyScript script) {
+    busyScript = script;
+    try {
+      poller.accept(script.call().client());
+    } finally {
+      busyScript = null;
+    }
+  }
+
+  /** Returns the script that the current request interrupts, or null. */
+  public @Nullable BusyScript busyScript() {
+    return busyScript;
   }
 
   /** Attaches the node and runs the start actions. Only the server calls this. */

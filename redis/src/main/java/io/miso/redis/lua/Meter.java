@@ -2,7 +2,9 @@ package io.miso.redis.lua;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Enforces the limits on time and memory. Allocations are added up. If the sum exceeds the limit, a {@link Census} replaces it by the memory that is
@@ -12,10 +14,12 @@ public final class Meter {
 
   private static final int STEPS_PER_CLOCK_READ = 256;
   private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final LongConsumer NO_OBSERVER = elapsedMs -> {};
 
   private final LongSupplier nanoTime;
   private final long maxBytes;
   private final Consumer<Census> roots;
+  private LongConsumer observer = NO_OBSERVER;
   private long startNanos;
   private long maxMillis = Long.MAX_VALUE;
   private long stepsUntilClockRead;
@@ -44,6 +48,16 @@ public final class Meter {
     keptByHost = 0;
   }
 
+  /** Runs a body, and passes the elapsed milliseconds to an observer at each check of the time. The observer can end the run with an exception. */
+  public <T> T observed(LongConsumer next, Supplier<T> body) {
+    observer = next;
+    try {
+      return body.get();
+    } finally {
+      observer = NO_OBSERVER;
+    }
+  }
+
   /** Returns the time of a monotonic clock in seconds. */
   public double seconds() {
     return nanoTime.getAsLong() / 1e9;
@@ -64,10 +78,12 @@ public final class Meter {
 
   public void checkTime() {
     stepsUntilClockRead = STEPS_PER_CLOCK_READ;
-    if ((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI >= maxMillis) {
+    long elapsedMs = (nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI;
+    if (elapsedMs >= maxMillis) {
       throw new LimitExceededException(
           LimitExceededException.Limit.TIME, "it ran for more than " + maxMillis + " ms");
     }
+    observer.accept(elapsedMs);
   }
 
   /** Accounts for memory. Call this before the allocation. */

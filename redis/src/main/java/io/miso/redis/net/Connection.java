@@ -110,7 +110,7 @@ public final class Connection implements SocketLoop.Handler {
     }
     int before = output.size();
     boolean fits = writer.write(reply, protocol);
-    if (owner.isStrict()) {
+    if (heldBytes > 0 || owner.holdsReplies()) {
       heldBytes += output.size() - before;
     }
     if (!isServing) {
@@ -142,6 +142,13 @@ public final class Connection implements SocketLoop.Handler {
     serve(wantsInput());
     isInputOver = true;
     resume();
+  }
+
+  /** Takes a turn outside the loop's own polling, unless a command is waiting: ending that one would use the engine. */
+  void poll() {
+    if (handler.isReady()) {
+      serve(wantsInput());
+    }
   }
 
   @Override

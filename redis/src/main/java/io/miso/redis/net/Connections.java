@@ -14,6 +14,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -49,9 +50,14 @@ public final class Connections implements SocketLoop.Handler {
   private final boolean isStrict;
   private final Set<Connection> open = new LinkedHashSet<>();
   private final ByteBuffer readBuffer = ByteBuffer.allocate(READ_BYTES);
+
+  /** During {@link #poll}, {@link #readBuffer} can still hold the pipeline of the interrupted client. */
+  private final ByteBuffer pollBuffer = ByteBuffer.allocate(READ_BYTES);
+
   private final ByteBuffer noInput = ByteBuffer.allocate(0);
   private final RejectionLog evictions = new RejectionLog(LOG, "disconnected a Redis client");
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
+  private boolean isPolling;
 
   /** Starts to accept connections on a bound socket. */
   public Connections(
@@ -88,6 +94,21 @@ public final class Connections implements SocketLoop.Handler {
       if (key.isValid()) {
         key.interestOps(0);
       }
+    }
+  }
+
+  /** Accepts connections and gives each a turn, while the command of one connection occupies the event loop. */
+  public void poll(Connection interrupted) {
+    isPolling = true;
+    try {
+      if (key.isValid()) {
+        ready(key);
+      }
+      List<Connection> others = new ArrayList<>(open);
+      others.remove(interrupted);
+      others.forEach(Connection::poll);
+    } finally {
+      isPolling = false;
     }
   }
 
@@ -186,15 +207,16 @@ public final class Connections implements SocketLoop.Handler {
 
   /** Returns the buffer that all connections read into. */
   ByteBuffer readBuffer() {
-    return readBuffer;
+    return isPolling ? pollBuffer : readBuffer;
   }
 
   ByteBuffer noInput() {
     return noInput;
   }
 
-  boolean isStrict() {
-    return isStrict;
+  /** Returns true if a new reply must wait for the disk. Replies during {@link #poll} contain no data. */
+  boolean holdsReplies() {
+    return isStrict && !isPolling;
   }
 
   void whenDurable(Consumer<Boolean> action) {

@@ -5,14 +5,18 @@ import io.miso.redis.command.Command;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
+import io.miso.redis.context.BusyScript;
+import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Glob;
 import io.miso.redis.lua.Lua;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplyMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** {@code FCALL} and {@code FUNCTION}. */
 final class FunctionCommands {
@@ -24,8 +28,8 @@ final class FunctionCommands {
 
   private FunctionCommands() {}
 
-  static void register(CommandTable.Group group, Tenants tenants) {
-    Command.Handler call = tenants.handler(FunctionCommands::call);
+  static void register(ServerContext context, CommandTable.Group group, Tenants tenants) {
+    Command.Handler call = tenants.handler((request, tenant) -> call(context, request, tenant));
     group.add(
         "fcall",
         -3,
@@ -86,15 +90,15 @@ final class FunctionCommands {
         group,
         "stats",
         2,
-        tenants.handler(FunctionCommands::statistics),
-        "Returns the numbers of libraries and functions.");
+        tenants.handler((request, tenant) -> statistics(request, tenant, context.busyScript())),
+        "Returns the numbers of libraries and functions, and the script that has exceeded busy-reply-threshold.");
     addRead(
         group,
         "dump",
         2,
         tenants.handler(FunctionCommands::dump),
         "Returns all libraries in the format of FUNCTION RESTORE.");
-    ScriptCommands.addKill(group, "function");
+    ScriptCommands.addKill(context, group, true);
   }
 
   private static void addRead(
@@ -109,7 +113,7 @@ final class FunctionCommands {
         Flag.NOSCRIPT);
   }
 
-  private static Reply call(Call call, Tenant tenant) {
+  private static Reply call(ServerContext context, Call call, Tenant tenant) {
     Library.Export function = tenant.libraries.find(call, call.option(1));
     if (function == null) {
       throw new RedisException("ERR Function not found");
@@ -117,7 +121,8 @@ final class FunctionCommands {
     int keyCount = ScriptRun.keyCount(
         call, call.integer(2, Long.MIN_VALUE, Long.MAX_VALUE, "ERR Bad number of keys provided"));
     return tenant.libraries.invoke(
-        new ScriptRun(call, keyCount, ScriptFlag.isReadOnly(function.flags(), call)), function);
+        new ScriptRun(context, call, keyCount, ScriptFlag.isReadOnly(function.flags(), call)),
+        function);
   }
 
   private static Reply load(Call call, Tenant tenant) {
@@ -222,8 +227,22 @@ final class FunctionCommands {
         .reply();
   }
 
-  private static Reply statistics(Call call, Tenant tenant) {
-    Collection<Library> libraries = tenant.libraries.all(call);
+  private static Reply describeRunning(BusyScript script) {
+    return new ReplyMap()
+        .put("name", Reply.bulk(script.call().arg(1)))
+        .put(
+            "command",
+            new Reply.Array(Arrays.stream(script.call().args()).map(Reply::bulk).toList()))
+        .put("duration_ms", script.elapsedMs())
+        .reply();
+  }
+
+  private static Reply statistics(Call call, Tenant tenant, @Nullable BusyScript script) {
+    if (script != null && !script.isFunction()) {
+      throw new RedisException(script.busyError());
+    }
+    Collection<Library> libraries =
+        script == null ? tenant.libraries.all(call) : tenant.libraries.loaded();
     Reply counts = new ReplyMap()
         .put("libraries_count", libraries.size())
         .put(
@@ -231,7 +250,7 @@ final class FunctionCommands {
             libraries.stream().mapToLong(library -> library.functions().size()).sum())
         .reply();
     return new ReplyMap()
-        .put("running_script", Reply.NULL)
+        .put("running_script", script == null ? Reply.NULL : describeRunning(script))
         .put("engines", new ReplyMap().put("LUA", counts).reply())
         .reply();
   }

@@ -60,6 +60,11 @@ final class FunctionLibraries {
   /** Returns the libraries in the order of their names. */
   Collection<Library> all(Call call) {
     refresh(call);
+    return loaded();
+  }
+
+  /** Returns the libraries as of their last use, without reading the database. */
+  Collection<Library> loaded() {
     return Collections.unmodifiableCollection(loaded.values());
   }
 

@@ -106,7 +106,7 @@ final class Sandbox {
     run = started;
     vm.meter().start(ScriptLimits.RUN_TIME);
     try {
-      return body.get();
+      return vm.meter().observed(started.watchdog::check, body);
     } finally {
       run = null;
       random = null;

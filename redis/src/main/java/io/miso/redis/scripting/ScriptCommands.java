@@ -5,6 +5,7 @@ import io.miso.redis.command.Command;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
+import io.miso.redis.context.BusyScript;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.lua.Lua;
 import io.miso.redis.lua.Meter;
@@ -12,6 +13,7 @@ import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** {@code EVAL}, its variants, and {@code SCRIPT}. */
 public final class ScriptCommands {
@@ -30,8 +32,8 @@ public final class ScriptCommands {
     Tenants tenants = new Tenants(ScriptLimits.standard());
     context.info().add("memory", "number_of_cached_scripts", tenants::cachedScripts);
     CommandTable.Group group = context.table().group("scripting");
-    Command.Handler eval = tenants.handler((call, tenant) -> run(call, tenant, false));
-    Command.Handler evalSha = tenants.handler((call, tenant) -> run(call, tenant, true));
+    Command.Handler eval = tenants.handler((call, tenant) -> run(context, call, tenant, false));
+    Command.Handler evalSha = tenants.handler((call, tenant) -> run(context, call, tenant, true));
     group.add(
         "eval", -3, KEYS, eval, "Runs a Lua script.", MERGE, Flag.NOSCRIPT, Flag.MAY_REPLICATE);
     group.add(
@@ -71,8 +73,8 @@ public final class ScriptCommands {
         -2,
         tenants.handler(ScriptCommands::flush),
         "Empties the script cache of the client's function.");
-    addKill(group, "script");
-    FunctionCommands.register(group, tenants);
+    addKill(context, group, false);
+    FunctionCommands.register(context, group, tenants);
   }
 
   private static void addLocal(
@@ -80,15 +82,27 @@ public final class ScriptCommands {
     group.add(name, arity, KeySpec.NONE, handler, summary, LOCAL_CACHE, Flag.NOSCRIPT);
   }
 
-  static void addKill(CommandTable.Group group, String parent) {
+  static void addKill(ServerContext context, CommandTable.Group group, boolean ofFunction) {
     group.add(
-        parent + "|kill",
+        ofFunction ? "function|kill" : "script|kill",
         2,
         KeySpec.NONE,
-        call -> new Reply.Failure("NOTBUSY No scripts in execution right now."),
-        "Fails, because no command runs during a script. The node itself stops a script at the time limit.",
-        "Uses no data.",
+        call -> kill(context.busyScript(), ofFunction),
+        "Stops the " + (ofFunction ? "FCALL" : "EVAL")
+            + " that has exceeded busy-reply-threshold, and discards its changes.",
+        "Concerns only this node.",
         Flag.NOSCRIPT);
+  }
+
+  private static Reply kill(@Nullable BusyScript script, boolean ofFunction) {
+    if (script == null) {
+      throw new RedisException("NOTBUSY No scripts in execution right now.");
+    }
+    if (script.isFunction() != ofFunction) {
+      throw new RedisException(script.busyError());
+    }
+    script.kill();
+    return Reply.OK;
   }
 
   /** Returns true if nothing, {@code SYNC} or {@code ASYNC} follows the subcommand. */
@@ -97,12 +111,12 @@ public final class ScriptCommands {
         || (call.size() == 3 && Set.of("sync", "async").contains(call.option(2)));
   }
 
-  private static Reply run(Call call, Tenant tenant, boolean isDigest) {
+  private static Reply run(ServerContext context, Call call, Tenant tenant, boolean isDigest) {
     int keyCount = ScriptRun.keyCount(call, call.integer(2));
     Script script = isDigest ? cached(call, 1, tenant) : load(call.arg(1), tenant, false);
     return tenant
         .sandbox()
-        .evaluate(new ScriptRun(call, keyCount, script.isReadOnly(call)), script);
+        .evaluate(new ScriptRun(context, call, keyCount, script.isReadOnly(call)), script);
   }
 
   private static Script cached(Call call, int index, Tenant tenant) {

@@ -3,6 +3,7 @@ package io.miso.redis.scripting;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.Flag;
+import io.miso.redis.context.ServerContext;
 import io.miso.redis.lua.LuaTable;
 import io.miso.redis.lua.Meter;
 import io.miso.redis.lua.Vm;
@@ -18,14 +19,16 @@ final class ScriptRun {
   private static final int WRITE_BYTES = 128;
 
   final Call call;
+  final Watchdog watchdog;
   private final int keyCount;
   private final Call.Invoker invoker;
 
   /** The protocol of the commands that the script calls. */
   int protocol = 2;
 
-  ScriptRun(Call call, int keyCount, boolean isReadOnly) {
+  ScriptRun(ServerContext context, Call call, int keyCount, boolean isReadOnly) {
     this.call = call;
+    this.watchdog = new Watchdog(context, call);
     this.keyCount = keyCount;
     invoker = call.invoker(isReadOnly);
   }

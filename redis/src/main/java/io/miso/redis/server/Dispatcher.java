@@ -3,6 +3,7 @@ package io.miso.redis.server;
 import io.miso.node.security.RejectionLog;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.Flag;
+import io.miso.redis.context.BusyScript;
 import io.miso.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -16,8 +17,25 @@ final class Dispatcher {
 
   private static final Reply QUEUED = new Reply.Status("QUEUED");
   private static final Set<String> NEVER_QUEUED = Set.of("exec", "discard", "quit", "reset");
-  private static final Set<String> AFFECT_OTHER_CLIENTS =
-      Set.of("publish", "spublish", "client|kill", "client|unblock", "script|flush");
+  private static final Set<String> AFFECT_OTHER_CLIENTS = Set.of(
+      "publish",
+      "spublish",
+      "client|kill",
+      "client|unblock",
+      "script|flush",
+      "script|kill",
+      "function|kill");
+  private static final Set<String> DURING_SCRIPTS = Set.of(
+      "auth",
+      "hello",
+      "multi",
+      "discard",
+      "unwatch",
+      "quit",
+      "reset",
+      "script|kill",
+      "function|kill",
+      "function|stats");
   private static final Set<String> IN_SUBSCRIBED_MODE = Set.of(
       "subscribe",
       "ssubscribe",
@@ -56,8 +74,7 @@ final class Dispatcher {
     if (error != null) {
       reject(session, entry, error);
     } else if (session.queue == null || NEVER_QUEUED.contains(command.name())) {
-      new Execution(server, session, entry, args).run();
-      server.blocking.serveReadyKeys();
+      execute(session, new Execution(server, session, entry, args));
     } else if (session.queue.add(entry, args, server.context.settings().clientBufferBytes())) {
       session.reply(QUEUED);
     } else {
@@ -65,7 +82,39 @@ final class Dispatcher {
     }
   }
 
-  private static @Nullable String check(Session session, Command command, byte[][] args) {
+  private void execute(Session session, Execution execution) {
+    BusyScript script = server.context.busyScript();
+    Command command = execution.command();
+    if (script == null) {
+      execution.run();
+      server.blocking.serveReadyKeys();
+    } else if (command.has(Flag.NO_AUTH)
+        || (sharesFunction(session, script) && DURING_SCRIPTS.contains(command.name()))) {
+      execution.run();
+    } else {
+      execution.postpone();
+    }
+  }
+
+  private static boolean sharesFunction(Session session, BusyScript script) {
+    return session.function().equals(script.call().client().function());
+  }
+
+  /**
+   * Returns the error if a long script rules out a command, or null. Clients of other functions wait instead, because they cannot kill the script.
+   * So does {@code WATCH}, because a pipelined transaction would otherwise run unguarded.
+   */
+  private @Nullable String checkBusy(Session session, Command command) {
+    BusyScript script = server.context.busyScript();
+    return script == null
+            || !sharesFunction(session, script)
+            || DURING_SCRIPTS.contains(command.name())
+            || command.name().equals("watch")
+        ? null
+        : script.busyError();
+  }
+
+  private @Nullable String check(Session session, Command command, byte[][] args) {
     if (!command.accepts(args.length)) {
       return CommandIndex.arityError(command.name());
     }
@@ -79,7 +128,8 @@ final class Dispatcher {
       return "ERR Can't execute '" + command.name()
           + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";
     }
-    return checkPermission(session, command);
+    String denial = checkPermission(session, command);
+    return denial == null ? checkBusy(session, command) : denial;
   }
 
   /** Returns the error if a client's token does not allow a command, or null. */

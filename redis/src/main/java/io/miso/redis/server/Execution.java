@@ -106,8 +106,22 @@ final class Execution {
     conclude(run, reply);
   }
 
+  /** Runs the command in a later task of the event loop. */
+  void postpone() {
+    suspend();
+    server.context.execute(() -> {
+      if (!isOver) {
+        run();
+        server.blocking.serveReadyKeys();
+      }
+    });
+  }
+
   private Reply commit(Run run) {
-    run.transaction.begin();
+    // The time of an interrupted script must not advance.
+    if (server.context.busyScript() == null) {
+      run.transaction.begin();
+    }
     Invocation call =
         new Invocation(run, command(), args, session.protocol(), session.selected, false);
     Reply reply = call.execute();

@@ -69,6 +69,7 @@ public final class Server {
     node.pin(node.settings().redis().function());
     context.start(node, loop, socket.socket().getLocalPort());
     this.connections = new Connections(context, loop, socket, tls, this::open);
+    context.setPoller(except -> connections.poll(((Session) except).connection));
     databases.listen(this::changedElsewhere);
     tick();
   }

@@ -1,0 +1,84 @@
+package io.miso.redis.scripting;
+
+import io.miso.redis.command.Call;
+import io.miso.redis.command.DiscardedException;
+import io.miso.redis.context.BusyScript;
+import io.miso.redis.context.ServerContext;
+
+/** Lets other clients be heard during one run of a script, once that has exceeded {@code busy-reply-threshold}. */
+final class Watchdog implements BusyScript {
+
+  private static final long MIN_PAUSE_MS = 2;
+
+  /** A poll visits every connection. The script gets this multiple of its duration before the next one. */
+  private static final long PAUSE_FACTOR = 10;
+
+  private final ServerContext context;
+  private final Call call;
+  private long elapsedMs;
+  private long nextPollMs = 1;
+  private boolean hasPolled;
+  private boolean isKilled;
+
+  Watchdog(ServerContext context, Call call) {
+    this.context = context;
+    this.call = call;
+  }
+
+  /** Serves the other clients if that is due. Throws {@link DiscardedException} if one of them kills the script. */
+  void check(long runMs) {
+    if (hasPolled) {
+      hasPolled = false;
+      nextPollMs = runMs + Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (runMs - elapsedMs));
+    } else if (runMs >= nextPollMs) {
+      long thresholdMs =
+          Long.parseLong(context.config().get(call.client().function(), "busy-reply-threshold"));
+      if (thresholdMs == 0) {
+        nextPollMs = Long.MAX_VALUE;
+      } else if (runMs < thresholdMs) {
+        nextPollMs = thresholdMs;
+      } else {
+        poll(runMs);
+      }
+    }
+  }
+
+  private void poll(long runMs) {
+    elapsedMs = runMs;
+    hasPolled = true;
+    context.serveOthers(this);
+    if (isKilled) {
+      throw DiscardedException.of(
+          call, "Script killed by user with " + killCommand() + ". Its changes were discarded.");
+    }
+  }
+
+  private String killCommand() {
+    return isFunction() ? "FUNCTION KILL" : "SCRIPT KILL";
+  }
+
+  @Override
+  public Call call() {
+    return call;
+  }
+
+  @Override
+  public String busyError() {
+    return "BUSY MISO is busy running a script. You can only call " + killCommand() + ".";
+  }
+
+  @Override
+  public boolean isFunction() {
+    return call.command().name().startsWith("fcall");
+  }
+
+  @Override
+  public long elapsedMs() {
+    return elapsedMs;
+  }
+
+  @Override
+  public void kill() {
+    isKilled = true;
+  }
+}

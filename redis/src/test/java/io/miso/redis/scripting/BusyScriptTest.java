@@ -1,0 +1,97 @@
+package io.miso.redis.scripting;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.redis.TestClient;
+import io.miso.redis.TestNode;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Other clients during a long script. The node is in storage mode {@code sync}, in which replies normally wait for a task of the event loop. */
+final class BusyScriptTest {
+  private static final String ENDLESS =
+      "redis.call('set', 'k', 'v') while true do pcall(function() while true do end end) end";
+
+  private static TestNode node;
+
+  private final String function = TestNode.newFunction();
+  private final TestClient runner = node.connect(function);
+  private final TestClient other = node.connect(function);
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    node = TestNode.start(TestNode.storage(directory, "sync"));
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @AfterEach
+  void disconnect() {
+    runner.close();
+    other.close();
+  }
+
+  /** Starts a script, and returns once it is busy. */
+  private void occupy(Runnable send) {
+    runner.call("GET k");
+    runner.call("CONFIG SET lua-time-limit 10");
+    send.run();
+    other.callUntil("PING", reply -> reply.startsWith("BUSY"));
+  }
+
+  @Test
+  void killedScript_hasNoEffect_andItsPipelineContinues() {
+    occupy(() -> runner.sendRaw("EVAL \"" + ENDLESS + "\" 0\r\nECHO next\r\n"));
+
+    try (TestClient late = node.connect(function)) {
+      assertThat(late.call("ECHO " + "x".repeat(500))).startsWith("BUSY");
+      assertThat(late.call("FUNCTION KILL")).startsWith("BUSY").endsWith("SCRIPT KILL.");
+      assertThat(late.call("SCRIPT KILL")).isEqualTo("OK");
+    }
+    assertThat(runner.next()).startsWith("ERR Script killed by user");
+    assertThat(runner.next()).isEqualTo("next");
+    assertThat(other.call("GET k")).isEqualTo("nil");
+    assertThat(other.call("SCRIPT KILL")).startsWith("NOTBUSY");
+  }
+
+  @Test
+  void busyFunction_isListed_andAbortsOtherTransactions() {
+    runner.call(
+        "FUNCTION",
+        "LOAD",
+        "#!lua name=l\nredis.register_function('f', function() " + ENDLESS + " end)");
+    occupy(() -> runner.send("FCALL f 0"));
+
+    assertThat(other.call("FUNCTION STATS")).contains("name, f, command, [FCALL, f, 0]");
+    assertThat(other.call("MULTI")).isEqualTo("OK");
+    assertThat(other.call("EXEC")).startsWith("EXECABORT").contains("BUSY");
+    assertThat(other.call("FUNCTION KILL")).isEqualTo("OK");
+    assertThat(runner.next()).contains("FUNCTION KILL");
+  }
+
+  @Test
+  void watchAndClientsOfOtherFunctions_waitForTheEndOfTheScript() {
+    occupy(() -> runner.send("EVAL", ENDLESS, "0"));
+
+    try (TestClient stranger = node.connect(TestNode.newFunction());
+        TestClient watcher = node.connect(function)) {
+      Stream.of("SCRIPT KILL", "SET k w").forEach(stranger::send);
+      watcher.send("WATCH k");
+      assertThat(other.call("PING")).startsWith("BUSY");
+      assertThat(other.call("PING")).startsWith("BUSY");
+      assertThat(other.call("SCRIPT KILL")).isEqualTo("OK");
+
+      assertThat(stranger.next()).startsWith("NOTBUSY");
+      assertThat(stranger.next()).isEqualTo("OK");
+      assertThat(watcher.next()).isEqualTo("OK");
+    }
+  }
+}
