@@ -32,6 +32,8 @@ public final class DatabaseTransaction {
   /** A list of all names may always include this many evicted ones. */
   private static final long MIN_LISTED = 100_000;
 
+  private static final int TIMED_RUNS = 4;
+
   private static final Update DELETE = new Update.Delete();
 
   private record EvictedNames(ObjectKey object) {}
@@ -45,6 +47,12 @@ public final class DatabaseTransaction {
   private boolean writes;
   private boolean isBlind;
 
+  private int runs;
+  private long repeatableMs;
+
+  /** The growth of the states in this run. */
+  private long addedBytes;
+
   DatabaseTransaction(Databases databases, Shard shard) {
     this.databases = databases;
     this.shard = shard;
@@ -53,6 +61,10 @@ public final class DatabaseTransaction {
   /** Starts a run. Its time does not advance. */
   public void begin() {
     shard.clock.tick();
+    addedBytes = 0;
+    if (++runs <= TIMED_RUNS) {
+      repeatableMs = nowMs();
+    }
   }
 
   /**
@@ -69,6 +81,11 @@ public final class DatabaseTransaction {
   /** Returns the time of this run as Unix time in milliseconds. */
   public long nowMs() {
     return shard.clock.millis();
+  }
+
+  /** Like {@link #nowMs}, but stops advancing after a few runs. A script that derives a name from the time would otherwise wait for a new name in every run. */
+  public long repeatableNowMs() {
+    return repeatableMs;
   }
 
   /** Returns a new timestamp of the node's hybrid logical clock. */
@@ -119,16 +136,16 @@ public final class DatabaseTransaction {
   public <S extends Crdt<?>> Crdt<?> edit(ObjectKey key, String name, CrdtType type, Edit<S> edit) {
     UncommittedChanges changes = admitted(key, name);
     Changes replica = forWrite(changes, name, type);
-    boolean wasLive = replica.visible().isLive();
-    return afterWrite(changes, name, replica, wasLive, replica.edit(edit));
+    Crdt<?> before = replica.visible();
+    return afterWrite(changes, name, replica, before, replica.edit(edit));
   }
 
   /** Like {@link #edit}, for an update that the type accepts. */
   public Crdt<?> update(ObjectKey key, String name, CrdtType type, Update update) {
     UncommittedChanges changes = admitted(key, name);
     Changes replica = forWrite(changes, name, type);
-    boolean wasLive = replica.visible().isLive();
-    return afterWrite(changes, name, replica, wasLive, replica.make(update));
+    Crdt<?> before = replica.visible();
+    return afterWrite(changes, name, replica, before, replica.make(update));
   }
 
   private static Changes forWrite(UncommittedChanges changes, String name, CrdtType type) {
@@ -139,18 +156,32 @@ public final class DatabaseTransaction {
     return replica;
   }
 
-  private static Crdt<?> afterWrite(
+  private Crdt<?> afterWrite(
       UncommittedChanges changes,
       String name,
       Changes replica,
-      boolean wasLive,
+      Crdt<?> before,
       @Nullable Refused refused) {
     require(refused);
+    countGrowth(replica.visible().weight() - before.weight());
+    boolean wasLive = before.isLive();
     changes.count(wasLive, replica);
     if (wasLive && !replica.visible().isLive()) {
       delete(changes, name);
     }
     return replica.visible();
+  }
+
+  /** A short command can write a large value, and the commit of a transaction cannot be split. */
+  private void countGrowth(long bytes) {
+    addedBytes = Math.max(0, addedBytes + bytes);
+    if (!shard.scope.heap().hasRoomToCommit(addedBytes) && addedBytes > 2 * maxValueBytes()) {
+      throw new TransactionRefusedException(
+          new Refused(
+              Reason.LIMIT,
+              "",
+              "the command or transaction writes more than this node's free heap can commit at once; nothing was applied. Split it, or give the node more memory"));
+    }
   }
 
   /** Deletes the content and the deadline of all types under a name. Returns true if there was content. */

@@ -54,15 +54,21 @@ final class Throttle {
     if (heap.isFull() && heap.isEmptying() && (replica == null || !replica.hasContent())) {
       return WAIT_FOR_HEAP_MS;
     }
-    // A replica that is unsaved already needs no more memory for another change.
-    return isStorageBehind() && (replica == null || replica.isSaved()) ? WAIT_FOR_COMMIT_MS : 0;
+    // A replica that is unsaved already needs no more memory for another small change.
+    boolean mayNeedMemory = replica == null || replica.isSaved() || hasTooManyUnsavedBytes();
+    return isStorageBehind() && mayNeedMemory ? WAIT_FOR_COMMIT_MS : 0;
   }
 
   boolean isStorageBehind() {
     Durability durability = shard.scope.durability();
     return (durability.unsaved() > Math.min(MAX_UNSAVED, heap.spareReplicas())
+            || hasTooManyUnsavedBytes()
             || shard.evictor.isBehind())
         && durability.refusal().isEmpty();
+  }
+
+  private boolean hasTooManyUnsavedBytes() {
+    return !heap.hasRoomToCommit(shard.scope.durability().unsavedBytes());
   }
 
   void add(ObjectCore object, String name) {

@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
 import java.util.ArrayList;
@@ -15,6 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransactionWaits {
 
+  // A transaction that uses other names in every run, such as random ones, ends beyond both of
+  // these.
+  private static final int MAX_RETRIES = 100;
+  private static final long MAX_WAIT_MS = 10_000;
+
+  private static final Refused ENDLESS = new Refused(
+      Reason.BUSY,
+      "",
+      "the transaction keeps needing more keys from disk or from peers; nothing was applied. Pass a script's keys in KEYS");
+
   private record Name(ObjectCore object, String name) {}
 
   private final Shard shard;
@@ -26,11 +37,14 @@ final class TransactionWaits {
   private final List<Runnable> unpins = new ArrayList<>();
   private @Nullable Runnable retry;
   private @Nullable Refused refused;
+  private final long beganMs;
+  private int retries;
   private int pending;
   private boolean isClosed;
 
   TransactionWaits(Shard shard) {
     this.shard = shard;
+    this.beganMs = shard.clock.steadyMillis();
   }
 
   /** Returns true if the name can be used now. Otherwise starts to wait for it. */
@@ -111,6 +125,9 @@ final class TransactionWaits {
   }
 
   void retryWhenReady(Runnable action) {
+    if (++retries > MAX_RETRIES && shard.clock.steadyMillis() - beganMs > MAX_WAIT_MS) {
+      refused = ENDLESS;
+    }
     retry = action;
     retryIfReady();
   }

@@ -53,6 +53,8 @@ final class LifeStorage implements Durability {
   private Queued queued = new Queued();
   private volatile int queuedChanges;
   private volatile int takenChanges;
+  private final AtomicLong queuedBytes = new AtomicLong();
+  private volatile long takenBytes;
   private volatile boolean ended;
 
   private Queued taken = new Queued();
@@ -100,6 +102,18 @@ final class LifeStorage implements Durability {
   @Override
   public int unsaved() {
     return journal.isOverdue() ? BACKPRESSURE : queuedChanges + takenChanges;
+  }
+
+  @Override
+  public void addUnsavedBytes(long bytes) {
+    queuedBytes.addAndGet(bytes);
+    // The replica's commit may just have begun. The next one must then reset the count.
+    storage.commitSoon();
+  }
+
+  @Override
+  public long unsavedBytes() {
+    return queuedBytes.get() + takenBytes;
   }
 
   @Override
@@ -201,6 +215,8 @@ final class LifeStorage implements Durability {
       queued = new Queued();
       takenChanges = taken.changed.size();
       queuedChanges = 0;
+      takenBytes = queuedBytes.get();
+      queuedBytes.addAndGet(-takenBytes);
     }
     changes = new ArrayList<>(taken.changed.size());
     for (int i = 0; i < taken.changed.size(); i++) {
@@ -311,5 +327,6 @@ final class LifeStorage implements Durability {
     taken = new Queued();
     changes = List.of();
     takenChanges = 0;
+    takenBytes = 0;
   }
 }

@@ -92,7 +92,7 @@ final class ToolCommands {
   }
 
   private static Reply time(Call call) {
-    long nowMs = call.db().nowMs();
+    long nowMs = call.db().repeatableNowMs();
     return Reply.array(
         Reply.text(Long.toString(nowMs / 1000)), Reply.text(Long.toString(nowMs % 1000 * 1000)));
   }

@@ -63,6 +63,11 @@ public final class Database {
     return transaction.nowMs();
   }
 
+  /** See {@link DatabaseTransaction#repeatableNowMs}. */
+  public long repeatableNowMs() {
+    return transaction.repeatableNowMs();
+  }
+
   /** Returns a new timestamp for the {@code clock} parameter of a mutator. */
   public long stamp() {
     return transaction.nextStamp();

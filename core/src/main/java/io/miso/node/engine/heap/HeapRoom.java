@@ -17,6 +17,11 @@ public final class HeapRoom {
 
   private static final long MIN_LOADED_BYTES = 2 << 20;
 
+  /** Changes may take this fraction of the free heap, because their commit makes several copies. */
+  private static final int SHARE_OF_COMMIT = 10;
+
+  private static final long MIN_COMMIT_BYTES = 1 << 20;
+
   /** The heap that loads have taken since it became full, less what evictions and drops have freed. */
   private final AtomicLong loadedBytes = new AtomicLong();
 
@@ -82,6 +87,15 @@ public final class HeapRoom {
   /** Returns how many small replicas that cannot be evicted, such as unsaved ones, fit into the heap. */
   public long spareReplicas() {
     return spareReplicas;
+  }
+
+  /** Returns true if the free heap can hold changes of this size while they are encoded for one commit. */
+  public boolean hasRoomToCommit(long bytes) {
+    if (bytes <= MIN_COMMIT_BYTES) {
+      return true;
+    }
+    HeapUse use = seen.use();
+    return use.most() == 0 || bytes <= (use.most() - use.live()) / SHARE_OF_COMMIT;
   }
 
   public void allow(long replicas) {

@@ -155,7 +155,8 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
    * @param delta the change; null if the content is unchanged, or if the new state is not a join of the old one
    */
   public void publish(Published latest, @Nullable Crdt<?> delta) {
-    long before = published.version();
+    Published previous = published;
+    long before = previous.version();
     published = latest;
     if (unsaved == null) {
       notifyDigests();
@@ -170,12 +171,22 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
       notifyWatches();
       return;
     }
+    if (delta != null && delta.weight() > Unsaved.MAX_SMALL_WEIGHT) {
+      durability().addUnsavedBytes(addedBytes(previous, latest, delta.weight()));
+    }
     if (unsaved.add(delta, before, latest)) {
       durability().changed(this);
     }
     if (!durability().isStrict()) {
       notifyWatches();
     }
+  }
+
+  /** A delta that replaces most of a queued state takes that state's place in the commit. */
+  private long addedBytes(Published before, Published after, long deltaWeight) {
+    return isQueued() && 2 * deltaWeight >= after.weight()
+        ? Math.max(0, after.weight() - before.weight())
+        : deltaWeight;
   }
 
   /** Returns what storage has to write. Storage calls {@link #saved} once that is on disk. */

@@ -52,6 +52,14 @@ public interface Durability extends HybridClock.HighWater {
     return 0;
   }
 
+  /** Reports a large change, which makes the next commit larger by about this many bytes. */
+  default void addUnsavedBytes(long bytes) {}
+
+  /** Returns the size of the large changes that wait for a commit. */
+  default long unsavedBytes() {
+    return 0;
+  }
+
   /** Reports that a replica was dropped, and will not change again. */
   void dropped(CrdtHandle handle);
 

@@ -384,6 +384,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   /** Reads from a peer no faster than storage writes and evicts its states. */
   private void readOn(Runnable next, long sinceMs) {
     if ((scope.durability().unsaved() > scope.heap().spareReplicas()
+            || !scope.heap().hasRoomToCommit(scope.durability().unsavedBytes())
             || scope.objects().isEvictionBehind())
         && now() - sinceMs < MAX_READ_PAUSE_MS) {
       runner.tellAfter(next, READ_POLL, core -> core.readOn(next, sinceMs));

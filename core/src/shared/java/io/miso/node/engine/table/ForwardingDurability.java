@@ -43,6 +43,16 @@ public class ForwardingDurability implements Durability {
   }
 
   @Override
+  public void addUnsavedBytes(long bytes) {
+    sound.addUnsavedBytes(bytes);
+  }
+
+  @Override
+  public long unsavedBytes() {
+    return sound.unsavedBytes();
+  }
+
+  @Override
   public void dropped(CrdtHandle handle) {
     sound.dropped(handle);
   }

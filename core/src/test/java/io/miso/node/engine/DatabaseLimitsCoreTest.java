@@ -1,0 +1,109 @@
+package io.miso.node.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.ElementList;
+import io.miso.crdt.Value;
+import io.miso.node.engine.heap.HeapUse;
+import io.miso.node.operation.ObjectKey;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+final class DatabaseLimitsCoreTest {
+  private static final ObjectKey DATABASE = ObjectKey.database("f", 0);
+  private static final String COMMITTED = "committed";
+  private static final Value HALF_MIB = Value.of("x".repeat(512 * 1024));
+
+  private final TestEngine node = TestEngine.withDisk("limits.value-bytes = 1 MiB");
+
+  DatabaseLimitsCoreTest() throws IOException {
+    node.time.heap.see(new HeapUse(0, 0, 20 << 20, 0), false);
+  }
+
+  @Test
+  void largeWritesToOneUnsavedValue_waitForTheCommit() throws IOException {
+    for (int i = 0; i < 4; i++) {
+      assertThat(run(each -> push(each, 1))).isCompletedWithValue(COMMITTED);
+    }
+
+    CompletableFuture<String> next = run(each -> push(each, 1));
+    assertThat(next).isNotDone();
+
+    node.commit();
+    node.time.passes(20);
+    assertThat(next).isCompletedWithValue(COMMITTED);
+  }
+
+  @Test
+  void transactionThatIsTooLargeForOneCommit_isRefusedWhole() {
+    assertThat(run(each -> push(each, 5)).getNow("")).contains("free heap");
+
+    assertThat(run(each -> assertThat(each.read(DATABASE, "list")).isNull()))
+        .isCompletedWithValue(COMMITTED);
+  }
+
+  @Test
+  void transactionThatNamesAKeyByTheTime_ends() {
+    node.replication.isAlone = false;
+
+    CompletableFuture<String> result =
+        run(each -> each.read(DATABASE, "at " + each.repeatableNowMs()));
+    answerFetches(result);
+
+    assertThat(result).isCompletedWithValue(COMMITTED);
+  }
+
+  @Test
+  void transactionThatNeedsANewKeyInEveryRun_isRefused() {
+    node.replication.isAlone = false;
+
+    CompletableFuture<String> result = run(each -> each.read(DATABASE, "at " + each.nowMs()));
+    answerFetches(result);
+
+    assertThat(result.getNow("")).contains("keeps needing more keys");
+  }
+
+  private void answerFetches(CompletableFuture<String> result) {
+    for (int i = 0; i < 200 && !result.isDone(); i++) {
+      node.time.passes(100);
+      node.replication.asked.get(i).proceed().run();
+    }
+  }
+
+  private static void push(DatabaseTransaction transaction, int count) {
+    for (int i = 0; i < count; i++) {
+      transaction.<ElementList>edit(
+          DATABASE, "list", CrdtType.LIST, (list, writer) -> list.pushLast(writer, 1, HALF_MIB));
+    }
+  }
+
+  /** Returns {@link #COMMITTED}, or the message of the refusal. */
+  private CompletableFuture<String> run(Consumer<DatabaseTransaction> body) {
+    CompletableFuture<String> result = new CompletableFuture<>();
+    assertThat(node.objects.runner().tryEnter()).isTrue();
+    attempt(node.engine.databases().transaction(), body, result);
+    node.objects.runner().exit();
+    return result;
+  }
+
+  private static void attempt(
+      DatabaseTransaction transaction,
+      Consumer<DatabaseTransaction> body,
+      CompletableFuture<String> result) {
+    transaction.begin();
+    transaction.expect(true, false);
+    try {
+      body.accept(transaction);
+      transaction.commit();
+      result.complete(COMMITTED);
+    } catch (NotReadyException e) {
+      transaction.retryWhenReady(() -> attempt(transaction, body, result));
+    } catch (TransactionRefusedException e) {
+      transaction.close();
+      result.complete(e.refused().message());
+    }
+  }
+}
