@@ -33,7 +33,7 @@ final class ToolCommands {
         "role",
         1,
         call -> ROLE,
-        "Returns the role master without replicas, because every node accepts writes.",
+        "Returns the role master and lists no replicas, because every node accepts writes.",
         Flag.NOSCRIPT,
         Flag.FAST);
     server.add(
