@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the limits on time and memory. Allocations are added up. If the sum exceeds the limit, a {@link Census} replaces it by the memory that is
@@ -14,12 +15,11 @@ public final class Meter {
 
   private static final int STEPS_PER_CLOCK_READ = 256;
   private static final long NANOS_PER_MILLI = 1_000_000;
-  private static final LongConsumer NO_OBSERVER = elapsedMs -> {};
 
   private final LongSupplier nanoTime;
   private final long maxBytes;
   private final Consumer<Census> roots;
-  private LongConsumer observer = NO_OBSERVER;
+  private @Nullable LongConsumer observer;
   private long startNanos;
   private long maxMillis = Long.MAX_VALUE;
   private long stepsUntilClockRead;
@@ -54,7 +54,7 @@ public final class Meter {
     try {
       return body.get();
     } finally {
-      observer = NO_OBSERVER;
+      observer = null;
     }
   }
 
@@ -83,7 +83,9 @@ public final class Meter {
       throw new LimitExceededException(
           LimitExceededException.Limit.TIME, "it ran for more than " + maxMillis + " ms");
     }
-    observer.accept(elapsedMs);
+    if (observer != null) {
+      observer.accept(elapsedMs);
+    }
   }
 
   /** Accounts for memory. Call this before the allocation. */

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,8 +21,8 @@ final class BusyScriptTest {
   private static TestNode node;
 
   private final String function = TestNode.newFunction();
-  private final TestClient runner = node.connect(function);
-  private final TestClient other = node.connect(function);
+  private TestClient runner;
+  private TestClient other;
 
   @BeforeAll
   static void start(@TempDir Path directory) {
@@ -31,6 +32,12 @@ final class BusyScriptTest {
   @AfterAll
   static void stop() {
     node.close();
+  }
+
+  @BeforeEach
+  void connect() {
+    runner = node.connect(function);
+    other = node.connect(function);
   }
 
   @AfterEach
