@@ -32,7 +32,7 @@ public final class DatabaseTransaction {
   /** A list of all names may always include this many evicted ones. */
   private static final long MIN_LISTED = 100_000;
 
-  private static final int TIMED_RUNS = 4;
+  private static final int FEW_RUNS = 4;
 
   private static final Update DELETE = new Update.Delete();
 
@@ -62,7 +62,8 @@ public final class DatabaseTransaction {
   public void begin() {
     shard.clock.tick();
     addedBytes = 0;
-    if (++runs <= TIMED_RUNS) {
+    runs++;
+    if (!keepsRestarting()) {
       repeatableMs = nowMs();
     }
   }
@@ -88,6 +89,11 @@ public final class DatabaseTransaction {
     return repeatableMs;
   }
 
+  /** Returns true if the transaction has had to start over several times. */
+  public boolean keepsRestarting() {
+    return runs > FEW_RUNS;
+  }
+
   /** Returns a new timestamp of the node's hybrid logical clock. */
   public long nextStamp() {
     return shard.scope.rules().nextStamp();
@@ -105,14 +111,19 @@ public final class DatabaseTransaction {
 
   /** Makes sure that names can be used. Unlike separate reads, this waits for all of them at the same time. */
   public void prepare(ObjectKey key, Collection<String> names) {
+    if (!request(key, names)) {
+      throw new NotReadyException();
+    }
+  }
+
+  /** Like {@link #prepare}, but returns false if the run has to wait. */
+  public boolean request(ObjectKey key, Collection<String> names) {
     ObjectCore object = open(key).object;
     boolean ready = true;
     for (String name : names) {
       ready &= admit(object, name, object.replicas.any(name));
     }
-    if (!ready) {
-      throw new NotReadyException();
-    }
+    return ready;
   }
 
   /** Returns the visible state under a name, whatever its type, or null if the name has no content. */

@@ -1,12 +1,17 @@
 package io.miso.node.engine;
 
+import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.RestoreMode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,14 @@ final class TransactionWaits {
       "",
       "the transaction keeps needing more keys from disk or from peers; nothing was applied. Pass a script's keys in KEYS");
 
+  /** The size of a name is known only after its load, so only this many are loaded at a time. */
+  private static final int MAX_LOADS = 8;
+
+  private static final Refused TOO_LARGE = new Refused(
+      Reason.LIMIT,
+      "",
+      "the command or transaction needs more keys from disk than this node's heap can hold at once; nothing was applied. Split it, or give the node more memory");
+
   private record Name(ObjectCore object, String name) {}
 
   private final Shard shard;
@@ -33,11 +46,18 @@ final class TransactionWaits {
   /** The value is true if the name was admitted for a blind write only. */
   private final Map<Name, Boolean> admitted = new HashMap<>();
 
+  /** The names that the latest run waits for. A run may ask for one of them many times. */
+  private final Set<Name> awaited = new HashSet<>();
+
   private final Map<Object, Object> results = new HashMap<>();
   private final List<Runnable> unpins = new ArrayList<>();
   private @Nullable Runnable retry;
   private @Nullable Refused refused;
   private final long beganMs;
+  private final Deque<Runnable> queuedLoads = new ArrayDeque<>(0);
+  private boolean isStartingLoads;
+  private int loads;
+  private long loadedBytes;
   private int retries;
   private int pending;
   private boolean isClosed;
@@ -53,19 +73,44 @@ final class TransactionWaits {
     if (onlyBlind != null && (isBlind || !onlyBlind)) {
       return true;
     }
+    if (!awaited.isEmpty() && awaited.contains(new Name(object, name))) {
+      return false;
+    }
     Admission admission = new Admission(name, writes, isBlind);
     pending++;
-    if (object.backlog().admit(name, admission, writes)) {
+    if (Backlog.isOffHeap(object, name)) {
+      pin(object, name);
+      queuedLoads.add(() -> admission.load(object));
+      startLoads();
+    } else if (object.backlog().admit(name, admission, writes)) {
       pending--;
       return true;
     }
+    awaited.add(new Name(object, name));
     return false;
+  }
+
+  private void startLoads() {
+    if (!isStartingLoads) {
+      isStartingLoads = true;
+      while (loads < MAX_LOADS && !queuedLoads.isEmpty()) {
+        queuedLoads.remove().run();
+      }
+      isStartingLoads = false;
+    }
+  }
+
+  private void countLoaded(ObjectCore object, String name) {
+    for (CrdtHandle each : object.replicas.ofName(name)) {
+      loadedBytes += each.published().weight();
+    }
   }
 
   private final class Admission implements Request {
     private final String name;
     private final boolean writes;
     private final boolean isBlind;
+    private boolean isLoad;
 
     private Admission(String name, boolean writes, boolean isBlind) {
       this.name = name;
@@ -73,19 +118,42 @@ final class TransactionWaits {
       this.isBlind = isBlind;
     }
 
+    private void load(ObjectCore object) {
+      if (refused == null && !shard.scope.heap().hasRoomToPin(loadedBytes)) {
+        refused = TOO_LARGE;
+      }
+      if (refused == null) {
+        isLoad = true;
+        loads++;
+        run(object);
+      } else {
+        endWait();
+      }
+    }
+
+    private void end() {
+      loads -= isLoad ? 1 : 0;
+      startLoads();
+      endWait();
+    }
+
     @Override
     public void run(ObjectCore object) {
       if (!isClosed && object.backlog().admit(name, this, writes)) {
         admitted.merge(new Name(object, name), isBlind, Boolean::logicalAnd);
-        pin(object, name);
-        endWait();
+        if (isLoad) {
+          countLoaded(object, name);
+        } else {
+          pin(object, name);
+        }
+        end();
       }
     }
 
     @Override
     public void refuse(Refused reason) {
       refused = reason;
-      endWait();
+      end();
     }
 
     @Override
@@ -142,6 +210,7 @@ final class TransactionWaits {
     Runnable action = retry;
     if (pending == 0 && action != null) {
       retry = null;
+      awaited.clear();
       shard.tell(() -> {
         if (!isClosed) {
           action.run();
@@ -152,6 +221,7 @@ final class TransactionWaits {
 
   void close() {
     isClosed = true;
+    queuedLoads.clear();
     unpins.forEach(Runnable::run);
     unpins.clear();
   }

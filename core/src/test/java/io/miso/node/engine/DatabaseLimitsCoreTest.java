@@ -6,10 +6,15 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.ElementList;
 import io.miso.crdt.Value;
 import io.miso.node.engine.heap.HeapUse;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class DatabaseLimitsCoreTest {
@@ -43,6 +48,35 @@ final class DatabaseLimitsCoreTest {
 
     assertThat(run(each -> assertThat(each.read(DATABASE, "list")).isNull()))
         .isCompletedWithValue(COMMITTED);
+  }
+
+  @Test
+  void transactionThatLoadsTooMuch_isRefused_andASmallerOneSucceeds() throws IOException {
+    List<String> names = IntStream.range(0, 60).mapToObj(i -> "key " + i).toList();
+    Value value = Value.of("x".repeat(100_000));
+    for (String name : names) {
+      CrdtKey key = new CrdtKey(DATABASE, name, CrdtType.LWW_REGISTER);
+      node.apply(key, new Update.RegisterAssign(value));
+      node.commit();
+    }
+    for (String name : names) {
+      node.evict(new CrdtKey(DATABASE, name, CrdtType.LWW_REGISTER));
+    }
+
+    assertThat(run(each -> each.prepare(DATABASE, names)).getNow("")).contains("keys from disk");
+    assertThat(run(each -> each.prepare(DATABASE, names.subList(40, 60))))
+        .isCompletedWithValue(COMMITTED);
+  }
+
+  @Test
+  void nameThatIsRequestedManyTimes_waitsOnce() {
+    node.replication.isAlone = false;
+
+    CompletableFuture<String> result =
+        run(each -> each.prepare(DATABASE, Collections.nCopies(100_000, "key")));
+    answerFetches(result);
+
+    assertThat(result).isCompletedWithValue(COMMITTED);
   }
 
   @Test

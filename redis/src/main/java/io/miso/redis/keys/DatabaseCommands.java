@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** The commands for whole databases. */
 final class DatabaseCommands {
 
-  /** A flush of up to this many keys is one transaction. A larger one runs in steps, between other clients' commands. */
+  /** A flush of up to this many keys is one transaction. A larger one, or one of evicted keys, runs in steps, between other clients' commands. */
   static final int MAX_ATOMIC_FLUSH = 5_000;
 
   /** The maximum number of keys that a flush within {@code MULTI} or a script deletes. */
@@ -92,7 +92,9 @@ final class DatabaseCommands {
     }
     List<Database> filled = databases.stream().filter(db -> db.size() > 0).toList();
     long size = filled.stream().mapToLong(Database::size).sum();
-    if (size > MAX_ATOMIC_FLUSH && !call.isNested()) {
+    if (!call.isNested()
+        && (size > MAX_ATOMIC_FLUSH
+            || filled.stream().anyMatch(db -> db.figures().evicted() > 0))) {
       List<ObjectKey> objects = filled.stream().map(Database::object).toList();
       return call.defer(() -> deleteInSteps(objects));
     }

@@ -95,8 +95,16 @@ public final class Database {
 
   /** Loads or fetches several keys at the same time. Use this before a loop over keys that are not arguments of the command. */
   public void prepare(List<Key> keys) {
-    transaction.prepare(
-        object, keys.stream().filter(this::isValid).map(Key::name).toList());
+    transaction.prepare(object, validNames(keys));
+  }
+
+  /** Like {@link #prepare}, for a run that has to wait anyway. */
+  public void request(List<Key> keys) {
+    var unused = transaction.request(object, validNames(keys));
+  }
+
+  private List<String> validNames(List<Key> keys) {
+    return keys.stream().filter(this::isValid).map(Key::name).toList();
   }
 
   /** Returns the value of a key, whatever its type, or null if the key does not exist. */

@@ -9,6 +9,7 @@ import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
+import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
@@ -80,6 +81,21 @@ final class Invocation implements Call {
       List<Key> keys = new ArrayList<>(positions.size());
       positions.forEach(position -> keys.add(key(position)));
       db().prepare(keys);
+    }
+  }
+
+  /** Starts to load or fetch the keys of a command for the next run, because this one has to wait anyway. It follows {@code SELECT}. */
+  void request(Command later, byte[][] laterArgs) {
+    if (later.name().equals("select")) {
+      long index = Numbers.parseLong(laterArgs[1]).orElse(-1);
+      selected = index >= 0 && index < ObjectKey.DATABASES ? (int) index : selected;
+    } else if (!later.has(Flag.PUBSUB)) {
+      // Options such as NX make a blind write wait for a fetch, and only its handler knows them.
+      run.transaction.expect(
+          later.has(Flag.WRITE), later.has(Flag.BLIND) && !run.transaction.keepsRestarting());
+      db().request(later.keys().positions(laterArgs).stream()
+          .map(position -> Key.of(laterArgs[position]))
+          .toList());
     }
   }
 

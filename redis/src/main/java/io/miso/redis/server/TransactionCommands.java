@@ -1,5 +1,6 @@
 package io.miso.redis.server;
 
+import io.miso.node.engine.NotReadyException;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.DiscardedException;
@@ -93,7 +94,15 @@ final class TransactionCommands {
     if (watches.isDirty(exec.session())) {
       return Reply.NULL_ARRAY;
     }
-    return executeAll(exec, queue);
+    int selected = exec.selected();
+    try {
+      return executeAll(exec, queue);
+    } catch (NotReadyException e) {
+      // Waiting for one key after the other would take a run per key.
+      exec.select(selected);
+      queue.commands().forEach(queued -> exec.request(queued.entry().command(), queued.args()));
+      throw e;
+    }
   }
 
   private static Reply executeAll(Invocation exec, CommandQueue queue) {

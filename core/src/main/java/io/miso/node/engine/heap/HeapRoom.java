@@ -21,6 +21,7 @@ public final class HeapRoom {
   private static final int SHARE_OF_COMMIT = 10;
 
   private static final long MIN_COMMIT_BYTES = 1 << 20;
+  private static final int SHARE_OF_PINS = 8;
 
   /** The heap that loads have taken since it became full, less what evictions and drops have freed. */
   private final AtomicLong loadedBytes = new AtomicLong();
@@ -96,6 +97,12 @@ public final class HeapRoom {
     }
     HeapUse use = seen.use();
     return use.most() == 0 || bytes <= (use.most() - use.live()) / SHARE_OF_COMMIT;
+  }
+
+  /** Returns true if one transaction may keep loaded replicas of this weight from being evicted. */
+  public boolean hasRoomToPin(long bytes) {
+    long most = seen.use().most();
+    return most == 0 || bytes <= most / SHARE_OF_PINS;
   }
 
   public void allow(long replicas) {
