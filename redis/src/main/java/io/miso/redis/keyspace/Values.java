@@ -22,6 +22,9 @@ public final class Values {
   private static final JsonFactory JSON = new JsonFactory();
   private static final char REPLACEMENT = '\uFFFD';
 
+  /** A copy of this size takes about as much memory as a {@link Reply.LazyBulk}. */
+  private static final int MAX_EAGER_BYTES = 32;
+
   private Values() {}
 
   public static Value of(byte[] bytes) {
@@ -87,7 +90,13 @@ public final class Values {
 
   /** Returns a bulk string, or {@link Reply#NULL}. */
   public static Reply reply(@Nullable Value value) {
-    return value == null ? Reply.NULL : new Reply.Bulk(bytes(value));
+    if (value == null) {
+      return Reply.NULL;
+    }
+    long size = value.weight();
+    return size <= MAX_EAGER_BYTES
+        ? new Reply.Bulk(bytes(value))
+        : new Reply.LazyBulk(size, () -> bytes(value));
   }
 
   private static byte[] json(Value value) {

@@ -3,6 +3,7 @@ package io.miso.redis.resp;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,13 @@ public sealed interface Reply {
       return '"' + new String(bytes, StandardCharsets.ISO_8859_1) + '"';
     }
   }
+
+  /**
+   * A bulk string whose bytes are copied only when they are written, so that a reply does not double the memory of its values.
+   *
+   * @param size the approximate number of bytes
+   */
+  record LazyBulk(long size, Supplier<byte[]> bytes) implements Reply {}
 
   /** A missing value. RESP2 distinguishes a missing string from a missing array. */
   record Null(boolean isArray) implements Reply {}

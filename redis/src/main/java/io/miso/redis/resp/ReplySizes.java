@@ -12,6 +12,8 @@ public final class ReplySizes {
   public static long of(Reply reply) {
     if (reply instanceof Reply.Bulk bulk) {
       return OVERHEAD + (long) bulk.bytes().length;
+    } else if (reply instanceof Reply.LazyBulk lazy) {
+      return OVERHEAD + lazy.size();
     } else if (reply instanceof Reply.Status status) {
       return OVERHEAD + (long) status.text().length();
     } else if (reply instanceof Reply.Failure failure) {

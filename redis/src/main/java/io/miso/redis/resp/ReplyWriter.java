@@ -39,6 +39,8 @@ public final class ReplyWriter {
       bulk('$', bulk.bytes());
     } else if (reply instanceof Reply.Int integer) {
       number(':', integer.value());
+    } else if (reply instanceof Reply.LazyBulk lazy) {
+      bulk('$', lazy.bytes().get());
     } else if (reply instanceof Reply.Status status) {
       line('+', status.text());
     } else if (reply instanceof Reply.Failure failure) {

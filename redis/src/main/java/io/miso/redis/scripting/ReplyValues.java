@@ -29,6 +29,8 @@ final class ReplyValues {
     if (reply instanceof Reply.Bulk bulk) {
       meter.allocateString(bulk.bytes().length);
       return Lua.string(bulk.bytes());
+    } else if (reply instanceof Reply.LazyBulk lazy) {
+      return value(new Reply.Bulk(lazy.bytes().get()));
     } else if (reply instanceof Reply.Int integer) {
       return (double) integer.value();
     } else if (reply instanceof Reply.Status status) {

@@ -4,6 +4,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.CommandTable;
+import io.miso.redis.command.DiscardedException;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.context.ServerContext;
@@ -190,7 +191,14 @@ final class ConnectionCommands {
   }
 
   private static Login authenticate(Call call, String user, int passwordIndex) {
-    return Invocation.of(call).server().logins.authenticate(user, call.text(passwordIndex));
+    Login login = Invocation.of(call).server().logins.authenticate(user, call.text(passwordIndex));
+    if (call.isNested() && !login.function().equals(call.client().function())) {
+      // A login takes effect at the commit, so the following commands would use the old function.
+      throw new DiscardedException(
+          new Reply.Failure(
+              "EXECABORT Transaction discarded because of: the user cannot change inside a transaction"));
+    }
+    return login;
   }
 
   private static String utf8(Call call, int index) {

@@ -125,6 +125,10 @@ final class Execution {
     Invocation call =
         new Invocation(run, command(), args, session.protocol(), session.selected, false);
     Reply reply = call.execute();
+    if (run.hasChanges() && !session.hasRoomFor(reply)) {
+      // A pop would otherwise lose its elements.
+      throw new DiscardedException(Session.TOO_LARGE);
+    }
     session.selected = call.selected();
     session.postponePushes();
     run.commit();

@@ -127,6 +127,10 @@ final class Run implements Database.Observer {
     tally.failed += reply instanceof Reply.Failure ? 1 : 0;
   }
 
+  boolean hasChanges() {
+    return changes > 0;
+  }
+
   /** Commits the transaction, and applies the effects. */
   void commit() {
     transaction.commit();

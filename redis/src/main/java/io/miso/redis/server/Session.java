@@ -4,6 +4,7 @@ import io.miso.redis.command.Client;
 import io.miso.redis.net.Connection;
 import io.miso.redis.net.RequestHandler;
 import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplySizes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ final class Session implements Client, RequestHandler {
     SKIP
   }
 
-  private static final Reply TOO_LARGE = new Reply.Failure(
+  static final Reply.Failure TOO_LARGE = new Reply.Failure(
       "ERR the reply does not fit into the client's output buffer (setting miso.redis.client-buffer)");
 
   final Connection connection;
@@ -112,6 +113,14 @@ final class Session implements Client, RequestHandler {
   /** Makes messages wait for the next {@link #reply}. */
   void postponePushes() {
     postponesPushes = true;
+  }
+
+  /** Returns false if a reply may not fit into the output buffer. */
+  boolean hasRoomFor(Reply reply) {
+    return reply instanceof Reply.Int
+        || reply instanceof Reply.Status
+        || ReplySizes.of(reply)
+            <= server.context.settings().clientBufferBytes() - connection.outputBytes();
   }
 
   /** Sends the reply that ends a command. */

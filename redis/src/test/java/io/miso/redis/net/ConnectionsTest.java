@@ -105,6 +105,16 @@ final class ConnectionsTest {
   }
 
   @Test
+  void popWhoseReplyDoesNotFit_keepsItsElements() {
+    for (int i = 0; i < 3; i++) {
+      redis.call("RPUSH", "queue", LARGE);
+    }
+
+    assertThat(redis.call("LPOP queue 3")).startsWith("ERR the reply does not fit");
+    assertThat(redis.call("LLEN queue")).isEqualTo("3");
+  }
+
+  @Test
   void transactionLargerThanTheBuffer_isAborted() {
     redis.call("MULTI");
     redis.call("SET", "a", LARGE);

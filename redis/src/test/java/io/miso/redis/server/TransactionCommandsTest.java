@@ -35,6 +35,13 @@ final class TransactionCommandsTest {
   }
 
   @Test
+  void authForAnotherFunctionInsideExec_discardsTheTransaction() {
+    assertThat(exec("AUTH " + TestNode.newFunction() + " any", "SET k v")).startsWith("EXECABORT");
+
+    assertThat(other.call("GET k")).isEqualTo("nil");
+  }
+
+  @Test
   void errorWhileQueueing_abortsTheTransaction() {
     redis.call("MULTI");
     redis.call("SET k v");
