@@ -20,6 +20,8 @@ final class Dispatcher {
   private static final Set<String> AFFECT_OTHER_CLIENTS = Set.of(
       "publish",
       "spublish",
+      "config|set",
+      "slowlog|reset",
       "client|kill",
       "client|unblock",
       "script|flush",

@@ -118,6 +118,7 @@ final class LoginsTest {
     assertThat(redis.call("GET k")).isEqualTo("nil");
     assertThat(redis.call("SET k v")).startsWith("NOPERM");
     assertThat(redis.call("CLIENT KILL TYPE normal")).startsWith("NOPERM");
+    assertThat(redis.call("CONFIG SET proto-max-bulk-len 1048576")).startsWith("NOPERM");
   }
 
   @Test
