@@ -15,6 +15,7 @@ import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
+import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.rdb.RdbValue;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
@@ -32,6 +33,9 @@ import java.util.stream.Stream;
 final class Dumps {
 
   private static final int MAX_FREQUENCY = 255;
+
+  /** The items, the writer's growing buffer and the sealed payload. */
+  private static final int DUMP_COPIES = 4;
 
   private Dumps() {}
 
@@ -73,7 +77,10 @@ final class Dumps {
                 .flatMap(each -> Stream.of(each.member(), Value.of(Numbers.format(each.score()))));
       case STREAM -> throw new RedisException("ERR DUMP does not support streams, use XRANGE");
     };
-    return Reply.bulk(new RdbValue(type, values.map(Values::bytes).toList()).encode());
+    List<Value> items = values.toList();
+    WorkingMemory memory = new WorkingMemory();
+    items.forEach(item -> memory.reserve(DUMP_COPIES, item.weight()));
+    return Reply.bulk(new RdbValue(type, items.stream().map(Values::bytes).toList()).encode());
   }
 
   private static Reply restore(Call call) {

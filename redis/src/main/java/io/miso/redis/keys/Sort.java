@@ -12,6 +12,7 @@ import io.miso.redis.command.KeySpec;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.Values;
+import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -50,6 +51,7 @@ final class Sort {
   private final Call call;
   private final Database db;
   private final List<SortPattern> gets = new ArrayList<>();
+  private final WorkingMemory memory = new WorkingMemory();
   private @Nullable SortPattern by;
   private @Nullable Key destination;
   private boolean keepsOrder;
@@ -124,10 +126,10 @@ final class Sort {
       limit = call.integer(index + 2);
       return 3;
     } else if (option.equals("by") && remaining >= 1) {
-      by = new SortPattern(call.text(index + 1));
+      by = new SortPattern(call.text(index + 1), memory);
       keepsOrder |= !by.hasStar();
     } else if (option.equals("get") && remaining >= 1) {
-      gets.add(new SortPattern(call.text(index + 1)));
+      gets.add(new SortPattern(call.text(index + 1), memory));
     } else if (option.equals("store") && remaining >= 1 && call.command().has(Flag.WRITE)) {
       destination = call.key(index + 1);
     } else {
@@ -156,13 +158,12 @@ final class Sort {
 
   private List<byte[]> slice(List<Value> source, int from, int until) {
     return IntStream.range(from, until)
-        .mapToObj(
-            index -> Values.bytes(source.get(isDescending ? source.size() - 1 - index : index)))
+        .mapToObj(index -> copy(source.get(isDescending ? source.size() - 1 - index : index)))
         .toList();
   }
 
   private List<byte[]> sorted(List<Value> source) {
-    List<byte[]> elements = source.stream().map(Values::bytes).toList();
+    List<byte[]> elements = source.stream().map(this::copy).toList();
     if (by != null) {
       db.prepare(by.keys(db, elements).toList());
     }
@@ -175,6 +176,11 @@ final class Sort {
         .sorted(isDescending ? order.reversed() : order)
         .map(item -> item.element)
         .toList();
+  }
+
+  private byte[] copy(Value element) {
+    memory.reserve(1, element.weight());
+    return Values.bytes(element);
   }
 
   private Item item(byte[] element) {

@@ -7,6 +7,7 @@ import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.keyspace.RedisType;
 import io.miso.redis.keyspace.Values;
+import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.strings.Strings;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SortPattern {
 
   private final String text;
+  private final WorkingMemory memory;
   private final int star;
   private final int keyEnd;
   private final byte @Nullable [] field;
@@ -28,7 +30,8 @@ final class SortPattern {
   private final Map<Key, Optional<byte[]>> values = new HashMap<>();
 
   /** The text has one character per byte. */
-  SortPattern(String text) {
+  SortPattern(String text, WorkingMemory memory) {
+    this.memory = memory;
     this.text = text;
     this.star = text.indexOf('*');
     int arrow = text.indexOf("->", star + 1);
@@ -55,8 +58,13 @@ final class SortPattern {
     return key == null
         ? null
         : values
-            .computeIfAbsent(key, same -> Optional.ofNullable(read(db, key)).map(Values::bytes))
+            .computeIfAbsent(key, same -> Optional.ofNullable(read(db, key)).map(this::copy))
             .orElse(null);
+  }
+
+  private byte[] copy(Value value) {
+    memory.reserve(1, value.weight());
+    return Values.bytes(value);
   }
 
   private @Nullable Value read(Database db, Key key) {
@@ -73,6 +81,7 @@ final class SortPattern {
     if (!hasStar() || (long) keyEnd - 1 + element.length > db.maxKeyBytes()) {
       return null;
     }
+    memory.reserve(1, (long) keyEnd + element.length);
     String name = text.substring(0, star)
         + new String(element, StandardCharsets.ISO_8859_1)
         + text.substring(star + 1, keyEnd);
