@@ -110,6 +110,13 @@ final class Cells extends Store<Cells> {
     return known;
   }
 
+  /** Returns the {@link Trie#root} of the key index, without building the index. */
+  @Nullable
+  Object indexRoot() {
+    CellIndex known = index;
+    return known == null ? null : known.slots().root();
+  }
+
   /** Returns the cells of a key, which may all be resets, or null if it has none. */
   @Nullable
   Slot slot(Value key) {

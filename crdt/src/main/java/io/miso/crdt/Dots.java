@@ -111,6 +111,13 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return index < 0 ? null : trie(index).get(dot.sequence());
   }
 
+  /** See {@link Trie#root}. */
+  @Nullable
+  Object rootOf(ReplicaId replica) {
+    int index = indexOf(replica);
+    return index < 0 ? null : tries[index].root();
+  }
+
   /** With the entry, in place of the one of its dot. */
   Dots<E> plus(E entry) {
     boolean alone = only == null ? isEmpty() : only.dot().equals(entry.dot());

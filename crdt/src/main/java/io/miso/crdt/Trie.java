@@ -54,6 +54,12 @@ public final class Trie<E extends Trie.Entry> implements Iterable<E> {
     return entries.isEmpty() ? empty() : new Trie<>(TrieNode.ofAscending(entries));
   }
 
+  /** Returns nothing, an entry or a {@link TrieNode}, for prefetching. */
+  @Nullable
+  Object root() {
+    return root;
+  }
+
   /** Returns true if the trie has no entries. */
   public boolean isEmpty() {
     return root == null;

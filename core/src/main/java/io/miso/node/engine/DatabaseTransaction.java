@@ -96,7 +96,7 @@ public final class DatabaseTransaction {
 
   /** Returns a new timestamp of the node's hybrid logical clock. */
   public long nextStamp() {
-    return shard.scope.rules().nextStamp();
+    return shard.scope.rules().nextStamp(nowMs());
   }
 
   /** Returns true if this node knows of a peer that has an object's function, connected or not. */
@@ -292,7 +292,7 @@ public final class DatabaseTransaction {
       changed |= objects.get(i).hasChanges();
     }
     if (changed) {
-      databases.commit(() -> objects.forEach(UncommittedChanges::publish));
+      databases.commit(objects);
     }
     close();
     return changed;
@@ -347,7 +347,10 @@ public final class DatabaseTransaction {
 
   private UncommittedChanges admitted(ObjectKey key, String name) {
     UncommittedChanges changes = open(key);
-    CrdtHandle known = changes.object.replicas.any(name);
+    CrdtHandle known = changes.any(name);
+    if (known != null && changes.has(known) && known.isFetched()) {
+      return changes;
+    }
     if (!admit(changes.object, name, known)) {
       throw new NotReadyException();
     }
@@ -360,7 +363,7 @@ public final class DatabaseTransaction {
   }
 
   private boolean admit(ObjectCore object, String name, @Nullable CrdtHandle known) {
-    return (known != null && object.isReady((Replica) known, writes))
+    return (known != null && object.isReady((Replica) known, writes, isBlind))
         || waits().admit(object, name, writes, isBlind);
   }
 

@@ -1,5 +1,8 @@
 package io.miso.node.engine;
 
+import io.miso.crdt.Value;
+import java.util.Objects;
+import java.util.List;
 import io.miso.node.engine.DatabaseListener.Cause;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.ObjectKey;
@@ -19,6 +22,7 @@ public final class Databases {
 
   private final Shard shard;
   private @Nullable DatabaseListener listener;
+  private @Nullable ObjectCore prefetched;
   private boolean isCommitting;
 
   Databases(Shard shard) {
@@ -28,6 +32,28 @@ public final class Databases {
   /** Creates a transaction for one command, script or block of commands. */
   public DatabaseTransaction transaction() {
     return new DatabaseTransaction(this, shard);
+  }
+
+  /**
+   * Starts a batch of {@link #prefetch} calls, which {@link #endPrefetch} must end in the same task. Returns false, and starts nothing, if
+   * prefetching would not help.
+   */
+  public boolean beginPrefetch(ObjectKey database, int operations) {
+    boolean fits = operations >= Prefetcher.MIN_BATCH && operations <= Prefetcher.MAX_BATCH;
+    prefetched = fits ? shard.find(database) : null;
+    return prefetched != null;
+  }
+
+  /** Announces an operation on a name, and on one of its fields or members if that is not null. */
+  public void prefetch(String name, @Nullable Value member) {
+    ObjectCore object = Objects.requireNonNull(prefetched);
+    shard.prefetcher.add(object, object.replicas.hash(name), member);
+  }
+
+  /** Loads the data of the announced operations into the CPU's cache. */
+  public void endPrefetch() {
+    prefetched = null;
+    shard.prefetcher.prefetch();
   }
 
   /** Replaces the listener; null removes it. */
@@ -51,10 +77,15 @@ public final class Databases {
   }
 
   /** Publishes a transaction's changes, so that one commit to disk has all of them. */
-  void commit(Runnable publish) {
+  void commit(List<UncommittedChanges> objects) {
     isCommitting = true;
     try {
-      shard.scope.durability().atOnce(publish);
+      // A single replica needs no lock, which the thread that commits may hold for a while.
+      if (objects.size() == 1 && objects.get(0).isOneReplica()) {
+        objects.get(0).publish();
+      } else {
+        shard.scope.durability().atOnce(() -> objects.forEach(UncommittedChanges::publish));
+      }
     } catch (RuntimeException | Error e) {
       // The state may be inconsistent, so the shard fails as it would in one of its own messages.
       shard.tell(() -> {

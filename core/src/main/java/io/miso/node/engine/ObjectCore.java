@@ -1,5 +1,6 @@
 package io.miso.node.engine;
 
+import io.miso.node.operation.RestoreMode;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
@@ -119,7 +120,7 @@ final class ObjectCore {
     CrdtKey crdt = request.key();
     Replica replica = (Replica) replicas.get(crdt.name(), crdt.type(), request.hash());
     boolean writes = request.operation().mayBeThrottled();
-    if (replica == null || !isReady(replica, writes)) {
+    if (replica == null || !isReady(replica, writes, false)) {
       if (!backlog().admit(crdt.name(), request, writes)) {
         release();
         return;
@@ -132,12 +133,17 @@ final class ObjectCore {
   }
 
   /** The quick check for the common case; {@link Backlog#admit} decides all others. */
-  boolean isReady(Replica replica, boolean writes) {
+  boolean isReady(Replica replica, boolean writes, boolean isBlind) {
     Published latest = replica.published();
-    return replica.isFetched()
+    return (replica.isFetched() || (isBlind && acceptsBlindWrites()))
         && !isPinned(replica.key().name())
         && !Backlog.isSlowToUnpack(latest)
         && !(writes && shard().throttle.mayHold());
+  }
+
+  private boolean acceptsBlindWrites() {
+    return !scope().durability().isIncomplete()
+        && scope().replication().restoresAtOnce(function.name, RestoreMode.READS);
   }
 
   /** Applies an operation whose replica is in memory and fetched. */

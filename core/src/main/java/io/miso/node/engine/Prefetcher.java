@@ -1,5 +1,7 @@
 package io.miso.node.engine;
 
+import io.miso.crdt.Value;
+import io.miso.crdt.CellPrefetcher;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.replica.Additions;
@@ -29,12 +31,20 @@ final class Prefetcher {
 
   private final ObjectReplicas[] objects = new ObjectReplicas[MAX_BATCH];
   private final int[] hashes = new int[MAX_BATCH];
+  private final @Nullable Value[] members = new Value[MAX_BATCH];
+  private final CellPrefetcher cells = new CellPrefetcher(MAX_BATCH);
   private int size;
 
   /** Adds a name, by its {@link ObjectReplicas#hash}, to the next batch of at most {@link #MAX_BATCH}. */
   void add(ObjectCore object, int hash) {
-    if (size == 0 || hashes[size - 1] != hash) {
+    add(object, hash, null);
+  }
+
+  /** Like the method above, for an operation on one field or member. */
+  void add(ObjectCore object, int hash, @Nullable Value member) {
+    if (size == 0 || hashes[size - 1] != hash || member != null) {
       objects[size] = object.replicas;
+      members[size] = member;
       hashes[size++] = hash;
     }
   }
@@ -43,9 +53,13 @@ final class Prefetcher {
   void prefetch() {
     if (size >= MIN_BATCH) {
       Replica[] replicas = new Replica[size];
-      load(replicas, find(replicas));
+      Value[] theirMembers = new Value[size];
+      int count = find(replicas, theirMembers);
+      load(replicas, count);
+      loadCells(replicas, theirMembers, count);
     }
     Arrays.fill(objects, 0, size, null);
+    Arrays.fill(members, 0, size, null);
     size = 0;
   }
 
@@ -69,7 +83,7 @@ final class Prefetcher {
       // The next write of a run does not read the state, and building it would undo the saving.
       if (!latest.isPacked() && !continuesRun(latest)) {
         Crdt<?> state = latest.state();
-        sum += (state.writeTimes().isEmpty() ? 0 : 1)
+        sum += (state.writeTimes().isEmpty() ? 0 : 1) + (state.context().isEmpty() ? 0 : 1)
             + state.deadlines().lifetimes().size();
       }
     }
@@ -80,12 +94,22 @@ final class Prefetcher {
     sink = sum;
   }
 
+  private void loadCells(Replica[] replicas, @Nullable Value[] theirMembers, int count) {
+    for (int i = 0; i < count; i++) {
+      Published latest = replicas[i].published();
+      if (replicas[i].key().type().isCellBased() && !latest.isPacked()) {
+        cells.add(latest.state(), theirMembers[i]);
+      }
+    }
+    cells.prefetch();
+  }
+
   private static boolean continuesRun(Published latest) {
     return latest instanceof Additions || latest.isIncomplete();
   }
 
   /** Finds most of the replicas by their hashes, and returns how many. */
-  private int find(Replica[] found) {
+  private int find(Replica[] found, @Nullable Value[] theirMembers) {
     int open = size;
     int count = 0;
     @Nullable Object[] probes = new Object[open];
@@ -100,9 +124,11 @@ final class Prefetcher {
       int left = 0;
       for (int i = 0; i < open; i++) {
         if (probes[i] instanceof Replica replica && replica.hashCode() == hashes[i]) {
+          theirMembers[count] = members[i];
           found[count++] = replica;
         } else if (probes[i] != null) {
           objects[left] = objects[i];
+          members[left] = members[i];
           hashes[left++] = hashes[i];
         }
       }

@@ -64,6 +64,8 @@ final class UncommittedChanges {
   private @Nullable IdentityHashMap<CrdtHandle, Part> index;
   private boolean newNamesAreFetched = true;
   private int created;
+  private String lastName = "";
+  private @Nullable CrdtHandle lastFound;
 
   UncommittedChanges(ObjectCore object) {
     this.object = object;
@@ -74,10 +76,26 @@ final class UncommittedChanges {
     newNamesAreFetched = fetched;
   }
 
+  /** Returns a replica of any type under a name. A command uses its key several times, and no replica leaves memory during a run. */
+  @Nullable
+  @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // an equal name only costs a lookup
+  CrdtHandle any(String name) {
+    if (name != lastName || lastFound == null) {
+      lastName = name;
+      lastFound = object.replicas.any(name);
+    }
+    return lastFound;
+  }
+
   /** Returns the visible state under a name, whatever its type, or null if the name has no content. */
   @Nullable
   Crdt<?> lookup(String name) {
-    List<CrdtHandle> replicas = object.replicas.ofName(name);
+    CrdtHandle any = any(name);
+    if (any == null || any.namesakes().isEmpty()) {
+      Crdt<?> visible = any == null ? null : visible(any);
+      return visible != null && visible.isLive() ? visible : null;
+    }
+    List<CrdtHandle> replicas = any.namesakes();
     for (int i = 0; i < replicas.size(); i++) {
       Crdt<?> visible = visible(replicas.get(i));
       if (visible.isLive()) {
@@ -130,7 +148,7 @@ final class UncommittedChanges {
   }
 
   Part part(String name, CrdtType type) {
-    CrdtHandle any = object.replicas.any(name);
+    CrdtHandle any = any(name);
     Replica replica = any != null && any.key().type() == type
         ? (Replica) any
         : object.obtain(
@@ -160,6 +178,10 @@ final class UncommittedChanges {
   /** Returns the change in the number of the object's CRDTs. */
   int created() {
     return created;
+  }
+
+  boolean isOneReplica() {
+    return parts.size() == 1;
   }
 
   boolean hasChanges() {

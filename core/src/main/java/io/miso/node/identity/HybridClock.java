@@ -54,8 +54,12 @@ public final class HybridClock {
 
   /** A stamp above all that were given out or followed: that of the time now, unless those are ahead. */
   public long next() {
-    long now = stampOf(clock.millis());
-    long stamp = last.updateAndGet(before -> Math.max(now, before + 1));
+    return next(clock.millis());
+  }
+
+  /** Like {@link #next()}, for a caller that has just read the node's clock. */
+  public long next(long nowMs) {
+    long stamp = last.accumulateAndGet(stampOf(nowMs), (before, now) -> Math.max(now, before + 1));
     if (stamp > reserved) {
       reserve(stamp);
     }

@@ -35,7 +35,7 @@ public final class Connection implements SocketLoop.Handler {
   private final ByteQueue output = new ByteQueue();
   private final ReplyWriter writer;
   private final RequestHandler handler;
-  private final RequestParser parser;
+  private final ReadAhead requests;
 
   /** The bytes at the end of the output that must wait for a commit to disk. */
   private int heldBytes;
@@ -61,7 +61,7 @@ public final class Connection implements SocketLoop.Handler {
     this.writer = new ReplyWriter(output, owner.maxClientBytes());
     this.key = owner.loop().register(channel, SelectionKey.OP_READ, this);
     this.handler = owner.newHandler(this);
-    this.parser = new RequestParser(handler, owner.maxClientBytes());
+    this.requests = new ReadAhead(new RequestParser(handler, owner.maxClientBytes()), handler);
   }
 
   public String remoteAddress() {
@@ -206,14 +206,14 @@ public final class Connection implements SocketLoop.Handler {
       // Verifying a token takes as long as many commands.
       int turn = handler.isAuthenticated() ? REQUESTS_PER_TURN : 1;
       for (int left = turn; left > 0 && acceptsRequests(); left--) {
-        byte[][] request = parser.next(bytes);
+        byte[][] request = requests.next(bytes);
         if (request == null) {
           hasBacklog = false;
           return;
         }
         handler.handle(request);
       }
-      hasBacklog = bytes.hasRemaining();
+      hasBacklog = bytes.hasRemaining() || requests.hasNext();
     } catch (ProtocolException e) {
       owner.statistics().countError(String.valueOf(e.getMessage()));
       send(e.reply(), 2);
@@ -295,7 +295,7 @@ public final class Connection implements SocketLoop.Handler {
   private void account() {
     long bytes = isClosed
         ? 0
-        : parser.bufferedBytes()
+        : requests.bufferedBytes()
             + handler.bufferedBytes()
             + transport.bufferedBytes()
             + input.capacity()

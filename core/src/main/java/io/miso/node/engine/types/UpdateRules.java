@@ -122,8 +122,8 @@ public final class UpdateRules {
   }
 
   /** Returns a new timestamp of the node's hybrid logical clock. */
-  public long nextStamp() {
-    return scope.clock().next();
+  public long nextStamp(long nowMs) {
+    return scope.clock().next(nowMs);
   }
 
   /** Returns true if the heap allows a state to grow. */
