@@ -111,6 +111,10 @@ public final class CausalContext {
    * Returns the context with exactly the dots of these ranges, which can overlap and be unordered.
    */
   public static CausalContext ofRanges(Collection<DotRange> ranges) {
+    ReplicaId only = onlyReplicaOf(ranges);
+    if (only != null) {
+      return of(new ReplicaId[] {only}, new long[][] {Runs.ofUnordered(ranges)}, 1);
+    }
     List<DotRange> ordered = new ArrayList<>(ranges);
     ordered.sort((one, other) -> {
       int order = one.replica().compareTo(other.replica());
@@ -127,6 +131,18 @@ public final class CausalContext {
       runs.add(Runs.ofOrdered(ordered.subList(from, to)));
     }
     return of(replicas.toArray(new ReplicaId[0]), runs.toArray(new long[0][]), runs.size());
+  }
+
+  /** Returns null unless there are ranges, and all are of one replica. */
+  private static @Nullable ReplicaId onlyReplicaOf(Collection<DotRange> ranges) {
+    ReplicaId only = null;
+    for (DotRange range : ranges) {
+      if (only != null && only.compareTo(range.replica()) != 0) {
+        return null;
+      }
+      only = range.replica();
+    }
+    return only;
   }
 
   /** Returns all runs, sorted by replica and sequence number. No two overlap or are adjacent. */

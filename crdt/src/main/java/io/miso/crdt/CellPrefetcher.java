@@ -48,7 +48,8 @@ public final class CellPrefetcher {
     }
     descend();
     for (int i = 0; i < size; i++) {
-      sink += reached[i] instanceof Slot slot ? slot.name().weight() + slot.cells().size() : 0;
+      sink +=
+          reached[i] instanceof Slot slot ? slot.name().weight() + slot.cells().size() : 0;
     }
     for (int i = 0; i < size; i++) {
       reached[i] = reached[i] instanceof Slot slot

@@ -38,10 +38,20 @@ final class Cells extends Store<Cells> {
     this.index = index;
   }
 
+  static Cells of(Live<Cell> only) {
+    Cell.Kind kind = only.write().kind();
+    return new Cells(
+        Dots.of(only),
+        only.write().weight() + DOT_WEIGHT,
+        kind == Cell.Kind.ASSIGNMENT ? 1 : 0,
+        kind == Cell.Kind.RESET ? 1 : 0,
+        null);
+  }
+
   /** Sorts the list. */
   static Cells of(List<Live<Cell>> cells) {
-    if (cells.isEmpty()) {
-      return EMPTY;
+    if (cells.size() < 2) {
+      return cells.isEmpty() ? EMPTY : of(cells.get(0));
     }
     cells.sort(BY_DOT);
     return new Cells(

@@ -22,6 +22,33 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
     return EMPTY;
   }
 
+  /** Rebuilds a state from the result of {@link #onlyCellOf}, its context and its write time. */
+  public static CountingRegister ofOnlyCell(
+      DotRange context, Cell.Kind kind, long stamp, Value value, long timeMs) {
+    Dot last = new Dot(context.replica(), context.last());
+    return new CountingRegister(
+        Cells.of(Live.of(last, new Cell(kind, KEY, stamp, value, null))),
+        CausalContext.of(context),
+        Deadlines.NONE,
+        WriteTimes.of(context.replica(), timeMs));
+  }
+
+  /** Returns the replica's last write if that is the whole state, apart from its earlier dots and its write time. Otherwise returns null. */
+  public @Nullable Cell onlyCellOf(ReplicaId replica) {
+    Live<Cell> only = store().dots().only();
+    DotRange run = context().onlyRange();
+    return only != null
+            && run != null
+            && isLive()
+            && run.first() == 1
+            && run.last() == only.dot().sequence()
+            && run.replica().equals(replica)
+            && replica.equals(writeTimes().onlyReplica())
+            && deadlines().isEmpty()
+        ? only.write()
+        : null;
+  }
+
   /** Returns the value, or null if there is none. */
   public @Nullable Value value() {
     return store().get(KEY);

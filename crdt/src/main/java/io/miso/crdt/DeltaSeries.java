@@ -15,7 +15,7 @@ public final class DeltaSeries {
 
   // The series is joined once the deferred deltas exceed both these and the joined part. That
   // bounds the memory of overwritten values.
-  private static final int MIN_DEFERRED = 2_048;
+  private static final int MIN_DEFERRED = 16_384;
   private static final long MIN_DEFERRED_WEIGHT = 1 << 20;
 
   private final Crdt<?> first;

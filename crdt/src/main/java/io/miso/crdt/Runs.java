@@ -1,6 +1,7 @@
 package io.miso.crdt;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -19,6 +20,25 @@ final class Runs {
     int size = 0;
     for (DotRange range : ranges) {
       size = append(runs, size, range.first(), range.last());
+    }
+    return Arrays.copyOf(runs, size);
+  }
+
+  /** Builds the union of ranges. Pairing the sorted starts with the sorted ends keeps the union, and is faster than sorting objects. */
+  static long[] ofUnordered(Collection<DotRange> ranges) {
+    long[] firsts = new long[ranges.size()];
+    long[] lasts = new long[ranges.size()];
+    int count = 0;
+    for (DotRange range : ranges) {
+      firsts[count] = range.first();
+      lasts[count++] = range.last();
+    }
+    Arrays.sort(firsts);
+    Arrays.sort(lasts);
+    long[] runs = new long[2 * count];
+    int size = 0;
+    for (int i = 0; i < count; i++) {
+      size = append(runs, size, firsts[i], lasts[i]);
     }
     return Arrays.copyOf(runs, size);
   }

@@ -128,6 +128,11 @@ public final class RedisPort {
     return server.context();
   }
 
+  /** Returns the number of pub/sub messages that a connected peer may have missed. */
+  public long lostMessages() {
+    return context().node().broadcasts().lostMessages();
+  }
+
   /** Passes the node's requests to the event loop. A loop that has stopped has closed its sockets. */
   private record Attachment(Server server, SocketLoop loop, InetSocketAddress socketAddress)
       implements AttachedServer {

@@ -1,11 +1,11 @@
 package io.miso.node.engine;
 
 import io.miso.crdt.Value;
-import java.util.Objects;
-import java.util.List;
 import io.miso.node.engine.DatabaseListener.Cause;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.ObjectKey;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.miso.node.engine;
 
-import io.miso.node.operation.RestoreMode;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
@@ -18,6 +17,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.Update;
 import io.miso.node.settings.Limit;
 import java.time.Duration;

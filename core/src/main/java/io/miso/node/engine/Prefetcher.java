@@ -1,9 +1,9 @@
 package io.miso.node.engine;
 
-import io.miso.crdt.Value;
 import io.miso.crdt.CellPrefetcher;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
 import io.miso.node.engine.replica.Additions;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ObjectReplicas;
@@ -83,13 +83,14 @@ final class Prefetcher {
       // The next write of a run does not read the state, and building it would undo the saving.
       if (!latest.isPacked() && !continuesRun(latest)) {
         Crdt<?> state = latest.state();
-        sum += (state.writeTimes().isEmpty() ? 0 : 1) + (state.context().isEmpty() ? 0 : 1)
+        sum += (state.writeTimes().isEmpty() ? 0 : 1)
+            + (state.context().isEmpty() ? 0 : 1)
             + state.deadlines().lifetimes().size();
       }
     }
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();
-      sum += continuesRun(latest) ? 0 : latest.weight();
+      sum += continuesRun(latest) ? latest.prefetchValue() : latest.weight();
     }
     sink = sum;
   }
@@ -97,7 +98,7 @@ final class Prefetcher {
   private void loadCells(Replica[] replicas, @Nullable Value[] theirMembers, int count) {
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();
-      if (replicas[i].key().type().isCellBased() && !latest.isPacked()) {
+      if (replicas[i].key().type().isCellBased() && !latest.isPacked() && !latest.isIncomplete()) {
         cells.add(latest.state(), theirMembers[i]);
       }
     }

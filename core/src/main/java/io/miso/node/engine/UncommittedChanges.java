@@ -118,7 +118,7 @@ final class UncommittedChanges {
 
   Crdt<?> visible(CrdtHandle replica) {
     Part part = find(replica);
-    return part == null ? replica.published().at(nowMs()) : part.changes.visible();
+    return part == null ? replica.published().peek(nowMs()) : part.changes.visible();
   }
 
   private long nowMs() {

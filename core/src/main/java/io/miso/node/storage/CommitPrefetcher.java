@@ -66,7 +66,7 @@ final class CommitPrefetcher {
       sum += writer == null ? 0 : writer.birth();
     }
     for (int i = index; i < end; i++) {
-      sum += changes.get(i).published().weight();
+      sum += changes.get(i).published().weight() + changes.get(i).published().prefetchValue();
     }
     sink = sum;
   }

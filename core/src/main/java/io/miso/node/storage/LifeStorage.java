@@ -320,6 +320,8 @@ final class LifeStorage implements Durability {
     } else {
       boolean hasParts = change.published().weight() > CheckpointBatch.PART_WEIGHT;
       state.journaledDelta(position, hasParts ? change.delta() : null);
+      // Joining that many deltas would cost more than writing the state.
+      state.dropDeltasAbove(change.published().weight() / 2);
     }
   }
 

@@ -46,8 +46,7 @@ final class Metrics {
 
   /** Adds the metrics of the Redis port. Call this before {@link #areOf}. */
   void include(RedisPort port) {
-    others.add(
-        new RedisMetrics(port.context().statistics(), port.context().node().broadcasts()));
+    others.add(new RedisMetrics(port.context().statistics(), port::lostMessages));
   }
 
   /** The node has started. */

@@ -4,12 +4,12 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.redis.context.Statistics;
 import io.miso.redis.context.Statistics.Count;
+import java.util.function.LongSupplier;
 
 /** Exports the counters of the Redis port. */
-record RedisMetrics(Statistics statistics, Broadcasts broadcasts) implements MeterBinder {
+record RedisMetrics(Statistics statistics, LongSupplier lostMessages) implements MeterBinder {
 
   @Override
   public void bindTo(MeterRegistry registry) {
@@ -37,7 +37,8 @@ record RedisMetrics(Statistics statistics, Broadcasts broadcasts) implements Met
             statistics.commands)
         .register(registry);
     counter("errors", "Error replies to Redis clients", statistics.errors).register(registry);
-    FunctionCounter.builder("miso.redis.lost.messages", broadcasts, Broadcasts::lostMessages)
+    FunctionCounter.builder("miso.redis.lost.messages", this, metrics ->
+            (double) metrics.lostMessages().getAsLong())
         .description("Pub/sub messages that a connected peer may have missed")
         .register(registry);
     refusals("connections", statistics.rejectedConnections).register(registry);

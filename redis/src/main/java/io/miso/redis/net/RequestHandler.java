@@ -1,7 +1,7 @@
 package io.miso.redis.net;
 
-import java.util.List;
 import io.miso.redis.resp.RequestParser;
+import java.util.List;
 
 /** Executes the requests of one {@link Connection}, in order. */
 public interface RequestHandler extends RequestParser.Limits {

@@ -239,7 +239,10 @@ final class Session implements Client, RequestHandler {
   @Override
   public void prefetch(List<byte[][]> requests) {
     PipelinePrefetch.run(
-        requests, server.dispatcher.index(), server.databases(), login.databases().get(selected));
+        requests,
+        server.dispatcher.index(),
+        server.databases(),
+        login.databases().get(selected));
   }
 
   @Override

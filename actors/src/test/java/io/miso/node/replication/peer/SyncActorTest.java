@@ -180,8 +180,8 @@ final class SyncActorTest {
   }
 
   private ActorRef<Runnable> start(Covered covered, int enough) {
-    return KIT.spawn(CoreActor.create(
-        runner -> new SyncCore(node.scope, table, covered, enough, TIMEOUT, reply, runner)));
+    return KIT.spawn(CoreActor.create(runner ->
+        new SyncCore(node.scope, table, List.of(covered), enough, TIMEOUT, reply, runner)));
   }
 
   private TestProbe<PeerCore.Command> peer(long number) {

@@ -73,7 +73,9 @@ public final class Changes {
     this.scope = scope;
     this.context = context;
     Published now = before.asOf(context.nowMs());
-    this.change = TimedChange.of(now.state(), now.shown(), context);
+    Crdt<?> visible = now.peek(context.nowMs());
+    Crdt<?> state = now.expires() ? now.state() : visible;
+    this.change = TimedChange.of(state, visible, context);
     this.replica = before.replica();
   }
 

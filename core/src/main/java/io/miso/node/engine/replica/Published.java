@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One version of a replica's state, with its metadata. Immutable to its readers, and thread-safe.
  * An idle state can be {@link #pack packed} into its encoding, which the next reader decodes.
  */
-public sealed class Published permits Additions, Assignments, PeerAdditions {
+public sealed class Published permits Additions, Assignments, PeerAdditions, FlatRegister {
   private static final VarHandle STATE = handle("state", Object.class);
   private static final VarHandle INCOMPLETE = handle("incomplete", boolean.class);
 
@@ -107,6 +107,20 @@ public sealed class Published permits Additions, Assignments, PeerAdditions {
     this.quietAtMs = quietAtMs;
   }
 
+  /** Creates a live version without deadlines after local changes. {@link #complete} builds its state from the base. */
+  Published(
+      Published before, Crdt<?> base, long version, @Nullable ReplicaId replica, long quietAtMs) {
+    this.state = base;
+    this.incomplete = true;
+    this.expiring = null;
+    this.live = true;
+    this.restored = before.restored;
+    this.version = version;
+    this.joinedVersion = before.joinedVersion;
+    this.replica = replica;
+    this.quietAtMs = quietAtMs;
+  }
+
   private static VarHandle handle(String field, Class<?> type) {
     try {
       return MethodHandles.lookup().findVarHandle(Published.class, field, type);
@@ -117,6 +131,10 @@ public sealed class Published permits Additions, Assignments, PeerAdditions {
 
   /** Returns the result of local changes, whose visible part is already known. */
   Published after(Changes changes, long nextVersion, long nextQuietAtMs) {
+    Published flat = FlatRegister.after(this, changes, nextVersion, nextQuietAtMs);
+    if (flat != null) {
+      return flat;
+    }
     Crdt<?> changed = changes.state();
     Expiring visible = null;
     if (changed.expires()) {
@@ -183,9 +201,7 @@ public sealed class Published permits Additions, Assignments, PeerAdditions {
 
   /** Returns the state that is stored and replicated, including expired data. */
   public Crdt<?> state() {
-    if (!used) {
-      used = true;
-    }
+    markUsed();
     Object now = completed();
     return now instanceof byte[] packed ? unpack(packed) : (Crdt<?>) now;
   }
@@ -231,6 +247,22 @@ public sealed class Published permits Additions, Assignments, PeerAdditions {
   /** Returns the state that functions see at a time. */
   public Crdt<?> at(long timeMs) {
     return asOf(timeMs).shown();
+  }
+
+  /** Like {@link #at}, for a reader that needs the state only briefly and does not compare it by identity. */
+  public Crdt<?> peek(long timeMs) {
+    return at(timeMs);
+  }
+
+  /** Loads the value that the next reader needs into the CPU's cache, if the state has not been built. The result has no meaning. */
+  public long prefetchValue() {
+    return 0;
+  }
+
+  final void markUsed() {
+    if (!used) {
+      used = true;
+    }
   }
 
   /** Returns true if the state or one of its fields has or had a deadline. */

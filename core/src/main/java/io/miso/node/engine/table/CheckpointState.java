@@ -76,6 +76,14 @@ public abstract class CheckpointState {
     deltas = change == null || replaced ? null : DeltaSeries.plus(deltas, change);
   }
 
+  /** Forgets the deltas if they weigh more than a limit, so that the next checkpoint has the whole state. */
+  public final void dropDeltasAbove(long weight) {
+    if (deltas != null && deltas.weight() > weight) {
+      replaced = true;
+      deltas = null;
+    }
+  }
+
   /** Notes that a new checkpoint is about to be written. */
   public final void beginCheckpoint() {
     indexedVersion = 0;

@@ -87,7 +87,7 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
   }
 
   @Override
-  public Outcome.@Nullable Refused refuseCreation(Update update) {
+  public Outcome.@Nullable Refused refuseCreation(@Nullable Update update) {
     return null;
   }
 

@@ -1,0 +1,97 @@
+package io.miso.node.engine.replica;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.crdt.Cell;
+import io.miso.crdt.CountingRegister;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.DotRange;
+import io.miso.crdt.ReplicaId;
+import io.miso.crdt.Value;
+import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link CountingRegister} that only this replica has written, as the fields of one object. A reader that needs the state only briefly builds it
+ * again. A write therefore leaves one object beside its value for the garbage collector to copy, instead of nine.
+ */
+final class FlatRegister extends Published {
+
+  /** A larger value gains nothing, and has to be released when the state is packed. */
+  private static final long MAX_WEIGHT = 512;
+
+  private final long sequence;
+  private final long stamp;
+  private final long writtenAtMs;
+  private final boolean isAssignment;
+  private final short weight;
+
+  /** Null once the state was packed, because the encoding has its own copy. */
+  private @Nullable Value value;
+
+  private FlatRegister(Published before, Changes changes, Cell cell, long version, long quietAtMs) {
+    super(before, CountingRegister.empty(), version, changes.replica(), quietAtMs);
+    ReplicaId writer = requireNonNull(changes.replica());
+    this.sequence = changes.state().context().max(writer);
+    this.stamp = cell.stamp();
+    this.writtenAtMs = changes.state().writeTimes().get(writer);
+    this.isAssignment = cell.kind() == Cell.Kind.ASSIGNMENT;
+    this.weight = (short) changes.state().weight();
+    this.value = cell.value();
+  }
+
+  /** Returns the result of local changes, or null if it does not have this form. */
+  static @Nullable FlatRegister after(
+      Published before, Changes changes, long version, long quietAtMs) {
+    ReplicaId writer = changes.replica();
+    Cell cell = writer != null && changes.state() instanceof CountingRegister register
+        ? register.onlyCellOf(writer)
+        : null;
+    return cell == null || changes.state().weight() > MAX_WEIGHT
+        ? null
+        : new FlatRegister(before, changes, cell, version, quietAtMs);
+  }
+
+  @Override
+  Crdt<?> complete(Crdt<?> base) {
+    if (base.isLive()) {
+      return base;
+    }
+    Value known = value;
+    if (known == null) {
+      // The state was built and packed after the caller read the base.
+      VarHandle.acquireFence();
+      return transientState();
+    }
+    return CountingRegister.ofOnlyCell(
+        new DotRange(requireNonNull(replica()), 1, sequence),
+        isAssignment ? Cell.Kind.ASSIGNMENT : Cell.Kind.CONTRIBUTION,
+        stamp,
+        known,
+        writtenAtMs);
+  }
+
+  @Override
+  public Crdt<?> peek(long timeMs) {
+    markUsed();
+    return isIncomplete() ? transientState() : state();
+  }
+
+  @Override
+  public long prefetchValue() {
+    Value known = value;
+    return known == null ? 0 : known.weight();
+  }
+
+  @Override
+  public long weight() {
+    return isIncomplete() ? weight : super.weight();
+  }
+
+  @Override
+  public void pack() {
+    super.pack();
+    VarHandle.releaseFence();
+    value = null;
+  }
+}
