@@ -24,6 +24,13 @@ public sealed interface CellBased permits CellCrdt {
   /** Visits the keys that may differ from those of an earlier state, in time proportional to their number. */
   void forEachChangedKey(CellBased before, Consumer<Value> action);
 
+  /**
+   * Returns a delta that leads from an earlier state to this one. It costs about as much as the changes, if the states share their structure.
+   *
+   * @param earlier a state that this one contains
+   */
+  Crdt<?> changesSince(Crdt<?> earlier);
+
   /** Returns true if a live dot is a reset. */
   boolean hasResets();
 

@@ -62,6 +62,19 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   }
 
   @Override
+  public final S changesSince(Crdt<?> earlier) {
+    CellCrdt<S> before = cast(earlier);
+    List<DotRange> covered = new ArrayList<>(context().minus(before.context()).ranges());
+    before.store().dots().forEachNew(store().dots(), cell -> {
+      Dot dot = cell.dot();
+      covered.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
+    });
+    List<Live<Cell>> added = new ArrayList<>();
+    store().dots().forEachNew(before.store().dots(), added::add);
+    return withContent(Cells.of(added), CausalContext.ofRanges(covered));
+  }
+
+  @Override
   public final boolean hasResets() {
     return store().hasResets();
   }

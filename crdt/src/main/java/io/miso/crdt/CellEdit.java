@@ -34,8 +34,13 @@ final class CellEdit<S extends CellCrdt<S>> {
     if (slot != null) {
       remove(slot);
     }
-    add(assignment(slot, key, clock, value));
+    add(assignment(slot, stored(slot, key), clock, value));
     return this;
+  }
+
+  /** Returns the stored instance of a key, which the garbage collector need not copy again. */
+  private static Value stored(@Nullable Slot slot, Value key) {
+    return slot == null ? key : slot.cells().get(0).write().key();
   }
 
   static Cell assignment(@Nullable Slot replaced, Value key, long clock, Value value) {
@@ -59,7 +64,7 @@ final class CellEdit<S extends CellCrdt<S>> {
     }
     long run = own == null ? nextDot().sequence() : own.write().stamp();
     Value next = total.apply(own == null ? null : own.write().value());
-    add(new Cell(Cell.Kind.CONTRIBUTION, key, run, next, null));
+    add(new Cell(Cell.Kind.CONTRIBUTION, stored(slot, key), run, next, null));
     return this;
   }
 

@@ -19,6 +19,8 @@ public final class CellPrefetcher {
   /** The object that each operation has reached. */
   private final @Nullable Object[] reached;
 
+  private final @Nullable Value[] values;
+  private final String[] texts;
   private int size;
 
   /** Creates a prefetcher for batches of up to this many operations. */
@@ -26,6 +28,8 @@ public final class CellPrefetcher {
     this.stores = new Cells[capacity];
     this.keys = new long[capacity];
     this.reached = new Object[capacity];
+    this.values = new Value[capacity];
+    this.texts = new String[capacity];
   }
 
   /**
@@ -48,9 +52,9 @@ public final class CellPrefetcher {
     }
     descend();
     for (int i = 0; i < size; i++) {
-      sink +=
-          reached[i] instanceof Slot slot ? slot.name().weight() + slot.cells().size() : 0;
+      values[i] = reached[i] instanceof Slot slot && !slot.cells().isEmpty() ? slot.name() : null;
     }
+    loadValues();
     for (int i = 0; i < size; i++) {
       reached[i] = reached[i] instanceof Slot slot
           ? slot.cells().get(0)
@@ -71,16 +75,28 @@ public final class CellPrefetcher {
     for (int i = 0; i < size; i++) {
       if (reached[i] instanceof Live<?> live && live.write() instanceof Cell cell) {
         keys[i] = live.dot().sequence();
-        sink += cell.stamp();
+        values[i] = cell.value();
       }
     }
+    loadValues();
     for (int i = 0; i < size; i++) {
       Cells store = stores[i];
       if (reached[i] instanceof Live<?> live && store != null) {
-        sink += live.write().weight();
         reached[i] = store.dots().rootOf(live.dot().replica());
       }
     }
+  }
+
+  /** Loads the {@link #values}, and clears them. */
+  private void loadValues() {
+    for (int i = 0; i < size; i++) {
+      texts[i] = values[i] instanceof Value.Text text ? text.value() : "";
+    }
+    for (int i = 0; i < size; i++) {
+      sink += texts[i].length();
+    }
+    Arrays.fill(values, 0, size, null);
+    Arrays.fill(texts, 0, size, "");
   }
 
   /** Follows each key from its trie node down to an entry. */

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,6 +221,16 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
           atMost,
           (first, last, count, sum) -> part.accept(
               new DotRange(replica, Math.max(1, first), last < 0 ? Long.MAX_VALUE : last), sum));
+    }
+  }
+
+  /** Calls the action, in order, for each entry that is not the same instance in {@code before}. Skips shared subtrees. */
+  void forEachNew(Dots<E> before, Consumer<E> action) {
+    Dots<E> ours = inTries();
+    Dots<E> theirs = before.inTries();
+    for (int i = 0; i < ours.replicas.length; i++) {
+      int index = theirs.indexOf(ours.replicas[i]);
+      ours.trie(i).forEachNew(index < 0 ? Trie.empty() : theirs.trie(index), action);
     }
   }
 

@@ -195,13 +195,30 @@ final class TrieNode {
       while (before instanceof TrieNode wider && wider.shift() > node.shift()) {
         before = wider.covers(node.prefix()) ? wider.child(node.prefix()) : null;
       }
-      if (before != node) {
+      if (before instanceof TrieNode twin && twin.place == node.place) {
+        node.forEachNewBeside(twin, action);
+      } else {
         for (Object slot : node.slots) {
           forEachNew(slot, before, action);
         }
       }
     } else if (get(before, first(part)) != part) {
       action.accept((Trie.Entry) part);
+    }
+  }
+
+  /** Compares this node with another version of it. Shared parts are skipped without being read. */
+  @SuppressWarnings("ReferenceEquality") // a shared part is the same instance
+  private void forEachNewBeside(TrieNode twin, Consumer<Trie.Entry> action) {
+    int index = 0;
+    for (int rest = twin == this ? 0 : bitmap; rest != 0; rest &= rest - 1) {
+      int bit = Integer.lowestOneBit(rest);
+      Object part = slots[index++];
+      Object before =
+          (twin.bitmap & bit) == 0 ? null : twin.slots[Integer.bitCount(twin.bitmap & (bit - 1))];
+      if (part != before) {
+        forEachNew(part, before, action);
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.miso.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,35 @@ class DeltaSeriesTest {
       assertThat(series.join()).isEqualTo(expected);
       assertThat(series.join().weight()).isEqualTo(expected.weight());
     });
+  }
+
+  @Test
+  void changesSinceAnEarlierState_leadToTheLaterOne_andAreSmall() {
+    Cases.forAll(getClass(), "changesSinceAnEarlierState_leadToTheLaterOne_andAreSmall", random -> {
+      CountingMap earlier = changed(CountingMap.empty(), random.nextInt(300), random);
+      int steps = random.nextInt(20);
+      CountingMap later = changed(earlier, steps, random);
+      CountingMap decoded = earlier.rebuilt(earlier.liveDots(), earlier.context());
+
+      assertThat(Crdt.join(earlier, later.changesSince(earlier))).isEqualTo(later);
+      assertThat(Crdt.join(earlier, later.changesSince(decoded))).isEqualTo(later);
+      assertThat(later.changesSince(earlier).liveDots()).hasSizeLessThanOrEqualTo(3 * steps);
+    });
+  }
+
+  private static CountingMap changed(CountingMap start, int steps, Random random) {
+    CountingMap map = start;
+    for (int step = 0; step < steps; step++) {
+      ReplicaId replica = History.replica(random.nextInt(3));
+      Value key = Value.of(random.nextInt(100));
+      Mutation<CountingMap> mutation = switch (random.nextInt(3)) {
+        case 0 -> map.put(replica, 0, key, key);
+        case 1 -> map.increment(replica, key, key);
+        default -> map.remove(replica, key);
+      };
+      map = mutation.state();
+    }
+    return map;
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.miso.node.engine.table;
 
+import static java.util.Objects.requireNonNull;
+
+import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
 import io.miso.node.engine.debounce.Versions;
@@ -25,18 +28,22 @@ public final class Unsaved extends CheckpointState {
   private static final long MAX_JOINED_ON_LOOP = 32 * 1024;
 
   /**
+   * @param deltas null for a {@link CellBased} type, whose delta is derived from the states at less cost
    * @param latest the state that the deltas lead to
    * @param earlier the large deltas that {@code deltas} does not include; the versions do
    */
   private record Collected(
-      DeltaSeries deltas,
+      @Nullable DeltaSeries deltas,
       Versions versions,
       Published latest,
       @Nullable Collected earlier) {
-    Crdt<?> joined() {
+    Crdt<?> joined(Published durable) {
+      if (deltas == null) {
+        return ((CellBased) latest.state()).changesSince(durable.transientState());
+      }
       Crdt<?> all = deltas.join();
       for (Collected each = earlier; each != null; each = each.earlier) {
-        all = Crdt.join(each.deltas.join(), all);
+        all = Crdt.join(requireNonNull(each.deltas).join(), all);
       }
       return all;
     }
@@ -89,10 +96,9 @@ public final class Unsaved extends CheckpointState {
       }
     } else if (collects) {
       Versions versions = new Versions(from, latest.version());
+      DeltaSeries deltas = delta instanceof CellBased ? null : DeltaSeries.plus(null, delta);
       COLLECTED.accumulateAndGet(
-          this,
-          new Collected(DeltaSeries.plus(null, delta), versions, latest, null),
-          Unsaved::join);
+          this, new Collected(deltas, versions, latest, null), Unsaved::join);
     }
     return queued == 0 && QUEUED.compareAndSet(this, 0, 1);
   }
@@ -120,7 +126,7 @@ public final class Unsaved extends CheckpointState {
       Published reached =
           changes.latest().version() == latest.version() ? latest : changes.latest();
       if (changes.versions().from() <= savedVersion && reached.version() > savedVersion) {
-        Crdt<?> delta = changes.joined();
+        Crdt<?> delta = changes.joined(replica.durable());
         if (2 * delta.weight() < latest.weight()) {
           return new Change(reached, delta, true);
         }
@@ -134,6 +140,9 @@ public final class Unsaved extends CheckpointState {
       return next;
     }
     Versions versions = before.versions().and(next.versions());
+    if (before.deltas() == null || next.deltas() == null) {
+      return new Collected(null, versions, next.latest(), null);
+    }
     return Math.min(before.deltas().weight(), next.deltas().weight()) > MAX_JOINED_ON_LOOP
         ? new Collected(next.deltas(), versions, next.latest(), before)
         : new Collected(
