@@ -130,7 +130,7 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
   UserFailure nothing(String label) {
     return new UserFailure(
         ("function '%s' has no value named %s on %s. It may be deleted, expired, an empty set or a false flag."
-                + " Otherwise check both names; '%s status' lists the functions")
+                + " Otherwise check both names; '%s status' lists the functions. For another object, such as Redis database 0, add '-o db0'")
             .formatted(object.function(), label, address, Launcher.command()));
   }
 

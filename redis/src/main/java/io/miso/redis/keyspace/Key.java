@@ -7,7 +7,7 @@ import java.util.List;
  * A Redis key, as the name of its CRDT. A UTF-8 key is its own name. The empty key, a key that is not UTF-8, and a key that starts with
  * {@link #ESCAPE} are named by that character and then one character per byte.
  */
-public record Key(String name) {
+public record Key(String name) implements Comparable<Key> {
 
   /** A Unicode noncharacter, which ordinary text does not contain. */
   public static final String ESCAPE = "\uFDD0";
@@ -37,6 +37,12 @@ public record Key(String name) {
       return List.of(ESCAPE + bytes);
     }
     return order < 0 ? List.of(text, ESCAPE + bytes) : List.of(ESCAPE + bytes, text);
+  }
+
+  /** Compares the names. Hash tables need an order to stay fast if a client chooses keys with equal hash codes. */
+  @Override
+  public int compareTo(Key other) {
+    return name.compareTo(other.name);
   }
 
   public byte[] bytes() {

@@ -2,6 +2,18 @@ package io.miso.redis.server;
 
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.keyspace.Key;
+import java.util.Comparator;
 
 /** A key in one function's database. */
-record DatabaseKey(ObjectKey database, Key key) {}
+record DatabaseKey(ObjectKey database, Key key) implements Comparable<DatabaseKey> {
+
+  private static final Comparator<DatabaseKey> ORDER = Comparator.comparing(DatabaseKey::key)
+      .thenComparing(each -> each.database.function())
+      .thenComparing(each -> each.database.objectId());
+
+  /** See {@link Key#compareTo}. */
+  @Override
+  public int compareTo(DatabaseKey other) {
+    return ORDER.compare(this, other);
+  }
+}

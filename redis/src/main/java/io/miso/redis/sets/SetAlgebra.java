@@ -12,9 +12,9 @@ import io.miso.redis.keyspace.Values;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The commands for the intersection, union and difference of sets. */
@@ -116,12 +116,15 @@ final class SetAlgebra {
   }
 
   private static Stream<Value> union(Database db, List<Key> keys) {
-    return sets(db, keys).stream().flatMap(SetAlgebra::members).distinct();
+    // A client can choose members with equal hash codes, so this is no hash set.
+    Set<Value> all = new TreeSet<>();
+    sets(db, keys).stream().flatMap(SetAlgebra::members).forEach(all::add);
+    return all.stream();
   }
 
-  /** Visits the smaller side for each set, so the cost is linear in the total size. */
+  /** Visits the smaller side for each set, so the cost is about linear in the total size. */
   private static Stream<Value> difference(Database db, List<Key> keys) {
-    Set<Value> rest = new LinkedHashSet<>();
+    Set<Value> rest = new TreeSet<>();
     members(SetValue.of(db, keys.get(0))).forEach(rest::add);
     for (SetValue other : sets(db, keys.subList(1, keys.size()))) {
       if (other.size() < rest.size()) {
