@@ -57,6 +57,8 @@ public final class RedisPortBenchmark {
             Daemon.directory(),
             Map.of("MISO_REDIS_PORT", Integer.toString(port)))) {
       report.progress("started " + daemon.name());
+      // redis-benchmark would wait for ever if the port were closed.
+      checkCounters(port);
       for (String command : COMMANDS) {
         for (Load load : LOADS) {
           compare(command, load, port, redis.port());
