@@ -237,7 +237,12 @@ public final class DatabaseTransaction {
           .forEach(names::add);
     }
     for (Iterator<CrdtHandle> all = object.replicas.onePerName(); all.hasNext(); ) {
-      String name = all.next().key().name();
+      CrdtHandle replica = all.next();
+      String name = replica.key().name();
+      // Otherwise the size would still count an expired key after a flush has skipped it.
+      if (!changes.has(replica)) {
+        expireIfDue((Replica) replica);
+      }
       if (changes.hasContent(name)) {
         names.add(name);
       }

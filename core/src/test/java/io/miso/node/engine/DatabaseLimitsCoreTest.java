@@ -69,6 +69,21 @@ final class DatabaseLimitsCoreTest {
   }
 
   @Test
+  void size_afterAListOfNames_leavesOutKeysThatHaveJustExpired() {
+    Update assign = new Update.RegisterAssign(Value.of(1));
+    node.apply(
+        new CrdtKey(DATABASE, "key", CrdtType.LWW_REGISTER),
+        new Update.Lasting(assign, new Update.Expire(10, true)));
+    node.time.passes(20);
+
+    assertThat(run(each -> {
+          assertThat(each.names(DATABASE)).isEmpty();
+          assertThat(each.size(DATABASE)).isZero();
+        }))
+        .isCompletedWithValue(COMMITTED);
+  }
+
+  @Test
   void nameThatIsRequestedManyTimes_waitsOnce() {
     node.replication.isAlone = false;
 
