@@ -14,7 +14,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
     implements Collisions.Entry<Slot> {
 
   /**
-   * What a run adds to a key.
+   * The amount that a run adds to a key.
    *
    * @param cancelled the part of the total that a reset has seen; null if there is no reset
    */

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link DatabaseTransaction} waits for, and what it has obtained for its next run. A name that it has waited for stays in memory until the
+ * The pending loads and fetches of a {@link DatabaseTransaction}, and their results for its next run. A name that it has waited for stays in memory until the
  * transaction ends, so every run gets further than the one before.
  */
 final class TransactionWaits {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code WAIT}: counts the peers that have acknowledged a client's writes. */
 public final class WaitCommand {
-  /** What a client's earlier calls found. */
+  /** The results of a client's earlier calls. */
   private static final class History {
     /** One bit for each database that the client has ever written. A peer that connects later may lack any of those writes. */
     private int databases;

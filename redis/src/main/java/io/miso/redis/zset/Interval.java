@@ -18,7 +18,7 @@ interface Interval {
   /** Returns the ranks of the members in O(log n) time. */
   IndexRange in(ScoredSet set);
 
-  /** What the bounds of an interval refer to. */
+  /** The kinds of an interval's bounds. */
   enum By {
     RANK,
     SCORE,
