@@ -12,19 +12,24 @@ from urllib.request import urlopen
 
 from pytest_miso import Function
 
-APPLICATION = """
+WORKERS = 3
+REQUESTS = 20 * WORKERS
+# A worker serves one request at a time, so the barrier makes every worker take part.
+# Without it, the first worker can answer all requests before the others have started.
+APPLICATION = f"""
+import multiprocessing
 import os
 import miso
 
 counter = miso.connect().stateful_object().pn_counter("requests")
 counter.add(100)
+all_workers = multiprocessing.get_context("fork").Barrier({WORKERS})
 
 def application(environ, start_response):
+    all_workers.wait(timeout=15)
     start_response("200 OK", [("Content-Type", "text/plain")])
-    return [f"{os.getpid()} {counter.add()}".encode()]
+    return [f"{{os.getpid()}} {{counter.add()}}".encode()]
 """
-WORKERS = 3
-REQUESTS = 60
 
 
 def ask(address: str) -> list[str]:
@@ -53,5 +58,5 @@ def test_preload(miso_function: Function, tmp_path: Path) -> None:  # noqa: ARG0
         finally:
             server.terminate()
     assert sorted(int(count) for _, count in answers) == list(range(101, 101 + REQUESTS))
-    assert len({process for process, _ in answers}) > 1
+    assert len({process for process, _ in answers}) == WORKERS
     assert str(server.pid) not in {process for process, _ in answers}
