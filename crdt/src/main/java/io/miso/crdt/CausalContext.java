@@ -305,7 +305,7 @@ public final class CausalContext {
     return sum;
   }
 
-  /** What one replica adds to the digest; 0 where there is no dot of it. */
+  /** Returns the contribution of one replica to the digest, or 0 if it has no dots. */
   long digestOf(ReplicaId replica) {
     int index = indexOf(replica);
     return index < 0 ? 0 : digest(index);

@@ -57,7 +57,7 @@ public record EscrowRow(long granted, long spent, NavigableMap<ReplicaId, Long> 
     return given.getOrDefault(replica, 0L);
   }
 
-  /** What is left of its own rights; below 0 where it spent or gave what it was given. */
+  /** Returns its own remaining rights; negative if it spent or passed on received rights. */
   BigInteger left() {
     BigInteger left = BigInteger.valueOf(granted).subtract(BigInteger.valueOf(spent));
     for (long amount : given.values()) {

@@ -9,61 +9,68 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One function's way to a node. Thread-safe; nothing blocks. Stages complete exceptionally with a {@link io.miso.sdk.MisoException};
- * those of reads never with {@code Unconfirmed}. After {@link #close} every method throws {@link IllegalStateException}.
+ * Connects one function to a node. Implementations are thread-safe and never block. Stages complete
+ * exceptionally with a {@link io.miso.sdk.MisoException}; a read never fails with
+ * {@code Unconfirmed}. After {@link #close}, every method throws {@link IllegalStateException}.
  */
 public interface Binding {
 
   String function();
 
-  /** How long a blocking call may take. */
+  /** Returns the maximum duration of a blocking call. */
   Duration callTimeout();
 
   /** Announces that the calling thread will wait for its next call with a timed {@code get}, so that a binding can skip a thread hand-off. */
   default void expectBlockingCall() {}
 
-  /** Does one operation. What one caller does on one CRDT, one after the other, is applied in that order. */
+  /** Performs one operation. One caller's operations on one CRDT are applied in call order. */
   CompletionStage<OpResult> perform(CrdtRef crdt, Op op);
 
-  /** As above, with what the caller makes of the result: a binding may save a stage by it. */
+  /**
+   * Performs one operation and converts its result. A binding may override this to save a stage.
+   */
   default <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
     return perform(crdt, op).thenApply(answer);
   }
 
   /**
-   * As {@link #perform}, of a change, which leaves for other nodes at once.
+   * Performs a write like {@link #perform}, and replicates it to other nodes immediately.
    *
-   * @param nodes so many others are enough; 0 means all that run the function
-   * @param timeout from 1 ms to 10 minutes after it is applied
+   * @param nodes the number of other nodes that must acknowledge the write; 0 means all nodes that
+   *     run the function
+   * @param timeout from 1 ms to 10 minutes, counted from when the write is applied
    */
   Delivered deliver(CrdtRef crdt, Op op, int nodes, Duration timeout);
 
   /**
-   * A change that others are to have.
+   * The result and the delivery report of a write.
    *
-   * @param holders who has it, once as many have it as were asked for, or nobody is waited for any more; fails where the change does, and
-   *     where nobody can tell
+   * @param holders completes with the nodes that have the write, once enough have acknowledged it
+   *     or the wait has ended; fails if the write fails or no report is available
    */
   record Delivered(CompletionStage<OpResult> answer, CompletionStage<SyncResult> holders) {
 
-    /** Before the reason why nobody can tell. */
+    /** The prefix of the error message if no delivery report is available. */
     public static final String NOBODY_WAITS =
         "the change was applied, but no delivery report is available: ";
   }
 
   /**
-   * Performs operations on CRDTs of one object, in order: all, or none where one is refused.
+   * Performs operations on CRDTs of one object, in order and atomically. If one is refused, none is
+   * applied.
    *
-   * @param parts one at least
-   * @return an answer for each, {@link OpResult.Refused} where it was applied and the value cannot be told; fails with what one was refused for
+   * @param parts at least one operation
+   * @return one result per operation, which is {@link OpResult.Refused} if the operation was
+   *     applied but its value cannot be returned; the stage fails with the error of a refused
+   *     operation
    */
   CompletionStage<List<OpResult>> batch(String objectId, List<Part> parts);
 
   /** One operation of a batch. */
   record Part(CrdtRef crdt, Op op) {
 
-    /** What is said of the batch where this was refused. */
+    /** Returns the error message for a batch in which this operation was refused. */
     public String refusal(String message) {
       return crdt.kind().label() + " '" + crdt.name() + "': " + message
           + "; the batch was not applied";
@@ -73,12 +80,12 @@ public interface Binding {
   /**
    * Watches CRDTs.
    *
-   * @param ready called from any thread where there is something to take again after {@link Feed#next} found nothing, and for the first time;
-   *     it does not block
+   * @param ready called from any thread when the first event is available, and whenever one becomes
+   *     available after {@link Feed#next} returned null; must not block
    */
   Feed watch(Scope scope, Runnable ready);
 
-  /** What a watch is about. */
+  /** The CRDTs that a watch covers. */
   sealed interface Scope {
 
     String objectId();
@@ -91,14 +98,14 @@ public interface Binding {
       }
     }
 
-    /** The CRDTs of an object whose names begin so; all of them where the prefix is empty. */
+    /** The CRDTs of an object whose names start with the prefix. An empty prefix matches all. */
     record Prefix(String objectId, String prefix) implements Scope {}
   }
 
-  /** Deletes what is under a name, of whatever type; true where there was anything. */
+  /** Deletes the CRDT with this name, of any type. Returns true if it existed. */
   CompletionStage<Boolean> delete(String objectId, String name);
 
-  /** Deletes every CRDT of an object; answers how many there were. */
+  /** Deletes every CRDT of an object, and returns their number. */
   CompletionStage<Integer> deleteObject(String objectId);
 
   CompletionStage<List<CrdtEntry>> list(String objectId);
@@ -110,10 +117,10 @@ public interface Binding {
    */
   CompletionStage<SyncResult> sync(String objectId, Duration timeout);
 
-  /** Registers this instance of the function; true where it was new. */
+  /** Registers this instance of the function. Returns true if it was not yet registered. */
   CompletionStage<Boolean> register();
 
-  /** Unregisters this instance of the function; true where it was known. */
+  /** Unregisters this instance of the function. Returns true if it was registered. */
   CompletionStage<Boolean> unregister();
 
   void close();

@@ -4,15 +4,16 @@ import io.miso.sdk.Names;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CRDT of the function that a binding works for. Making one throws {@link io.miso.sdk.MisoException.InvalidRequest} where a part is
- * empty or no well-formed text.
+ * Identifies a CRDT of a binding's function. The constructor throws
+ * {@link io.miso.sdk.MisoException.InvalidRequest} if the id or name is empty or is not well-formed
+ * Unicode.
  */
 public record CrdtRef(String objectId, String name, CrdtKind kind) {
 
-  /** The field of an object's id, as the session protocol names it. */
+  /** The session protocol's field name for an object id. */
   public static final String OBJECT_ID = "object_id";
 
-  /** The field of a CRDT's name. */
+  /** The session protocol's field name for a CRDT name. */
   public static final String NAME = "name";
 
   public CrdtRef {
@@ -20,7 +21,10 @@ public record CrdtRef(String objectId, String name, CrdtKind kind) {
     Names.require(NAME, name);
   }
 
-  /** Written out, as {@link #equals} is: what a record makes of itself when it is first asked takes a good part of a function's start. */
+  /**
+   * Implemented explicitly, like {@link #equals}, because bootstrapping a record's generated
+   * methods takes a significant part of a function's startup time.
+   */
   @Override
   public int hashCode() {
     return 31 * (31 * objectId.hashCode() + name.hashCode()) + kind.hashCode();

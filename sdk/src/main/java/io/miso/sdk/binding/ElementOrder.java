@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The order in which nodes have elements: null, booleans, numbers, texts by UTF-16 code units, bytes, arrays, objects by their sorted members. */
+/**
+ * Sorts elements as nodes do: null, booleans, numbers, strings by UTF-16 code units, bytes, arrays,
+ * and objects by their sorted members.
+ */
 public enum ElementOrder implements Comparator<Element> {
   INSTANCE;
 
@@ -61,7 +64,7 @@ public enum ElementOrder implements Comparator<Element> {
     return item instanceof List ? 5 : 6;
   }
 
-  /** Exact where a long meets a double. */
+  /** Compares without rounding, even a long with a double. */
   private static int compareNumbers(Number one, Number other) {
     boolean isExact = Double.isFinite(one.doubleValue()) && Double.isFinite(other.doubleValue());
     return isExact
@@ -75,7 +78,7 @@ public enum ElementOrder implements Comparator<Element> {
         : new BigDecimal(number.doubleValue());
   }
 
-  /** Keys and values in turns: equal keys stand in equal places. */
+  /** Returns alternating keys and values, sorted by key so that equal keys line up. */
   private static List<@Nullable Object> flat(Map<?, ?> members) {
     List<@Nullable Object> flat = new ArrayList<>();
     new TreeMap<>(members).forEach((name, member) -> {

@@ -6,54 +6,59 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watch has to tell, as its one reader takes it: of each CRDT the latest value. So what waits for a slow reader is bounded. The same value
- * may come again.
+ * The events of a watch, for a single reader. A feed keeps only the latest value of each CRDT, so
+ * the backlog of a slow reader is bounded. The same value may be delivered more than once.
  */
 public interface Feed {
 
-  /** The next; null where there is none: then the reader is told once there is. */
+  /** Returns the next event, or null. After null, the reader is notified of the next event. */
   @Nullable
   Event next();
 
-  /** Nothing more is wanted. Called by any thread; does nothing once the watch or the binding is over. */
+  /**
+   * Cancels the watch. Any thread may call this. It has no effect if the watch has ended or the
+   * binding is closed.
+   */
   void close();
 
-  /** Something to tell. */
+  /** An event of a watch. */
   sealed interface Event {}
 
   /**
-   * What a CRDT holds.
+   * The current value of a CRDT.
    *
-   * @param value as a read of all of it answers, or {@link OpResult.Refused}; null where it carries no content any more
+   * @param value the result of reading the whole CRDT, or {@link OpResult.Refused}; null if the
+   *     CRDT no longer has content
    */
   record Changed(CrdtRef crdt, @Nullable OpResult value) implements Event {}
 
   /**
-   * What changed in a large set. Some of it may have been told before.
+   * The changes to a large set, which may repeat earlier changes.
    *
-   * @param isBeginning whether there is nothing else in it, whatever was told before; so it is the first time, and after a value
-   * @param changes elements, and whether each is in the set now
+   * @param isBeginning whether the changes are the entire content and replace all earlier events;
+   *     true for the first such event, and for the first after a {@link Changed}
+   * @param changes for each changed element, whether it is now in the set
    */
   record Differs(CrdtRef crdt, boolean isBeginning, Map<Element, Boolean> changes)
       implements Event {}
 
   /**
-   * What changed in a map with many fields. Some of it may have been told before.
+   * The changes to a large map, which may repeat earlier changes.
    *
-   * @param isBeginning as of {@link Differs}
-   * @param changes fields, and all that each holds now; null where that is nothing
+   * @param isBeginning see {@link Differs}
+   * @param changes the whole current value of each changed field, or null if the field has none
    */
   record FieldsDiffer(CrdtRef crdt, boolean isBeginning, Map<Op.Field, @Nullable OpResult> changes)
       implements Event {}
 
-  /** There is a CRDT of which nothing can be told. */
+  /** Reports a CRDT whose value cannot be delivered. */
   record Untold(MisoException why) implements Event {}
 
-  /** All that there was at the beginning has been taken; once. */
+  /** Sent once, after the initial values of all watched CRDTs. */
   enum Complete implements Event {
     COMPLETE
   }
 
-  /** The watch is over; nothing is taken after it. */
+  /** The last event of a watch that has ended. */
   record Ended(MisoException why) implements Event {}
 }

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation on one CRDT: the {@code Operation} of the session protocol. What does not fit the type of the CRDT is refused by the
- * node.
+ * One operation on one CRDT, corresponding to {@code Operation} in the session protocol. The node
+ * refuses an operation that does not match the CRDT's type.
  */
 @SuppressWarnings("SameNameButDifferent") // Op and What each have a Kind
 public sealed interface Op {
@@ -55,9 +55,9 @@ public sealed interface Op {
   }
 
   /**
-   * Asks for what is there.
+   * Reads a CRDT or a map field.
    *
-   * @param path into the fields of maps, outermost first; empty reads the CRDT itself
+   * @param path the map fields to descend into, outermost first; empty to read the CRDT itself
    */
   record Read(List<Field> path, What what) implements Op {
     @Override
@@ -70,7 +70,10 @@ public sealed interface Op {
     }
   }
 
-  /** Asks how much of a BoundedCounter this node may subtract without others; answered with a count. */
+  /**
+   * Reads how much this node may subtract from a BoundedCounter without asking its peers. The
+   * result is a count.
+   */
   record ReadRights() implements Op {
     @Override
     public Kind kind() {
@@ -79,9 +82,9 @@ public sealed interface Op {
   }
 
   /**
-   * Adds to a counter of any kind; answered with its value.
+   * Adds to a counter of any kind. The result is the counter's value.
    *
-   * @param amount not 0; below 0 subtracts
+   * @param amount not 0; a negative amount subtracts
    */
   record Add(long amount) implements Op {
     @Override
@@ -106,7 +109,10 @@ public sealed interface Op {
     }
   }
 
-  /** Assigns a register of any kind; a MaxRegister and a MinRegister take the value where it changes them. */
+  /**
+   * Assigns a register of any kind. A MaxRegister accepts only a greater value, and a MinRegister
+   * only a smaller one.
+   */
   record Assign(Element value) implements Op {
     @Override
     public Kind kind() {
@@ -123,9 +129,9 @@ public sealed interface Op {
   }
 
   /**
-   * Changes the value in a field of a map; answered as the operation is by that value.
+   * Updates the value of a map field. The result is that of the nested operation.
    *
-   * @param op neither a read nor a transfer
+   * @param op any operation except a read or a transfer
    */
   record UpdateField(Field field, Op op) implements Op {
     @Override
@@ -134,7 +140,7 @@ public sealed interface Op {
     }
   }
 
-  /** Removes what is under a key of a map, of whatever type. */
+  /** Removes the values of all types under a map key. */
   record RemoveKey(Element key) implements Op {
     @Override
     public Kind kind() {
@@ -155,7 +161,10 @@ public sealed interface Op {
     }
   }
 
-  /** Takes away all that the node has seen of the CRDT; answered with the flag whether there was anything. */
+  /**
+   * Removes all content of the CRDT that the node has seen. The result is a flag: whether the CRDT
+   * had content.
+   */
   record Delete() implements Op {
     @Override
     public Kind kind() {
@@ -164,10 +173,11 @@ public sealed interface Op {
   }
 
   /**
-   * Sets when the CRDT is over; answered with the flag whether there was anything. It stays where both are 0.
+   * Sets the CRDT's expiry time, or removes it if both components are 0. The result is a flag:
+   * whether the CRDT had content.
    *
-   * @param afterMs from when the node applies this
-   * @param atMs since the epoch
+   * @param afterMs the TTL, counted from when the node applies this operation
+   * @param atMs the expiry time, in milliseconds since the epoch
    */
   record Expire(long afterMs, long atMs) implements Op {
     @Override
@@ -177,9 +187,9 @@ public sealed interface Op {
   }
 
   /**
-   * A change, and when the CRDT is over from then on; answered as the change is.
+   * Applies a write and sets the expiry time. The result is that of the write.
    *
-   * @param op neither a read, a transfer nor a deletion
+   * @param op any operation except a read, a transfer or a deletion
    */
   record Lasting(Op op, Expire end) implements Op {
     @Override
@@ -188,10 +198,10 @@ public sealed interface Op {
     }
   }
 
-  /** Where a map keeps a value. */
+  /** Identifies a value in a map by key and type. */
   record Field(Element key, CrdtKind kind) {}
 
-  /** What a read asks for. */
+  /** The kind of query that a read makes. */
   sealed interface What {
     /** One constant per record, for exhaustive switches. */
     enum Kind {
@@ -205,8 +215,8 @@ public sealed interface Op {
     Kind kind();
 
     /**
-     * Everything: the count of a counter, the flag of a flag, the values of a set or register, the entries of a map. Entries are
-     * those with content, in the order of keys.
+     * Reads the whole value: a counter's count, a flag's state, the values of a set or register, or
+     * the entries of a map. Only entries with content are returned, in key order.
      */
     record Whole() implements What {
       @Override
@@ -215,7 +225,7 @@ public sealed interface Op {
       }
     }
 
-    /** Whether a set holds the element, or a map the key; answered with a flag. */
+    /** Tests whether a set contains the element, or a map the key. The result is a flag. */
     record Contains(Element element) implements What {
       @Override
       public Kind kind() {
@@ -223,7 +233,10 @@ public sealed interface Op {
       }
     }
 
-    /** When the CRDT, or a field of a map, is over; answered with a count of milliseconds since the epoch, 0 where it stays. */
+    /**
+     * Reads the expiry time of a CRDT or map field. The result is a count of milliseconds since the
+     * epoch, or 0 if there is no expiry time.
+     */
     record End() implements What {
       @Override
       public Kind kind() {
@@ -231,7 +244,7 @@ public sealed interface Op {
       }
     }
 
-    /** How many elements a set or keys a map has; answered with a count. */
+    /** Counts the elements of a set or the keys of a map. */
     record Count() implements What {
       @Override
       public Kind kind() {
@@ -240,12 +253,12 @@ public sealed interface Op {
     }
 
     /**
-     * The elements of a set or keys of a map in their order, some at a time; answered with {@link OpResult.Range}, or with everything by a node of an
-     * earlier release.
+     * Reads one page of a set's elements or a map's keys, in order. The result is an
+     * {@link OpResult.Range}; a node of an earlier release returns the whole value instead.
      *
-     * @param from the first that may come; null for the very first
-     * @param until neither this one nor what comes after it; null for all that follow
-     * @param prefix only texts that begin so; empty for all there are
+     * @param from the inclusive lower bound, or null for none
+     * @param until the exclusive upper bound, or null for none
+     * @param prefix matches only strings with this prefix; empty matches all elements
      */
     record Range(@Nullable Element from, @Nullable Element until, String prefix) implements What {
       @Override
@@ -257,7 +270,7 @@ public sealed interface Op {
         Names.requireWellFormed("prefix", prefix);
       }
 
-      /** What of everything is in this range. */
+      /** Selects this range from the whole value of a set or map. */
       public OpResult.Range of(OpResult everything) {
         Stream<Element> all = everything instanceof OpResult.Entries map
             ? map.entries().stream().map(entry -> entry.field().key()).distinct()

@@ -11,35 +11,38 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operation is answered with: the {@code Result} of the session protocol. Changes of sets, registers, flags and maps are
- * answered with {@link Done}, those of counters with their {@link Count}. An operation that is refused as a whole has no answer: its stage
- * completes exceptionally.
+ * The result of an operation, corresponding to {@code Result} in the session protocol. Writes to
+ * sets, registers, flags and maps return {@link Done}, and writes to counters return a
+ * {@link Count}. A refused operation has no result: its stage completes exceptionally.
  */
 public sealed interface OpResult {
 
-  /** It is applied; there is nothing to tell. */
+  /** The operation was applied and has no return value. */
   record Done() implements OpResult {}
 
-  /** The value of a counter, or how many there are. */
+  /** The value of a counter, or another number such as a size. */
   record Count(long count) implements OpResult {}
 
-  /** The value of a flag, or whether something is so. */
+  /** The value of a flag, or another boolean result. */
   record Flag(boolean flag) implements OpResult {}
 
-  /** The elements of a set, or the values of a register, each once: one, several, or none. */
+  /** The distinct elements of a set or values of a register. The list may be empty. */
   record Values(List<Element> values) implements OpResult {}
 
   /**
-   * Some of the elements of a set, or keys of a map, in order.
+   * One page of a set's elements or a map's keys, in order.
    *
-   * @param next where to go on; null where there is no more
+   * @param next the start of the next page, or null if this is the last
    */
   record Range(List<Element> values, @Nullable Element next) implements OpResult {}
 
-  /** What a map holds. */
+  /** The entries of a map. */
   record Entries(List<Entry> entries) implements OpResult {}
 
-  /** One value of a map that cannot be told, such as a counter beyond 64 bits; never the whole answer. */
+  /**
+   * Replaces one value that cannot be returned, such as a counter in a map that exceeds 64 bits. It
+   * is never the result of a whole call.
+   */
   record Refused(MisoException failure) implements OpResult {
     @Override
     public OpResult told() {
@@ -51,9 +54,9 @@ public sealed interface OpResult {
   record Entry(Op.Field field, OpResult value) {}
 
   /**
-   * This.
+   * Returns this result.
    *
-   * @throws MisoException if it cannot be told
+   * @throws MisoException if it is {@link Refused}
    */
   default OpResult told() {
     return this;
@@ -81,15 +84,15 @@ public sealed interface OpResult {
   }
 
   /**
-   * Tells a result, or what is made of it. To wait for it where nothing could complete it meanwhile would be to wait for ever: that is refused
-   * at once, and so are waits for what depends on it.
+   * A future for a result, or for a value derived from one. A wait that would deadlock fails
+   * immediately, both on this stage and on dependent stages.
    */
   class Stage<T extends @Nullable Object> extends CompletableFuture<T> {
 
-    /** Who knows when a stage cannot be waited for. */
+    /** Detects waits that would deadlock. */
     public interface Guard {
 
-      /** Why the calling thread cannot wait now; null where it can. */
+      /** Returns the reason why the calling thread must not wait now, or null if it may. */
       @Nullable
       String obstacle();
 

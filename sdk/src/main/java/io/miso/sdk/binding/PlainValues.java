@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Elements as the plain values of Java that stand between them and any other form: texts, numbers, booleans, {@link Element.Bytes}, lists and maps,
- * and null inside these.
+ * Converts between elements and plain Java values, the intermediate form for all other conversions:
+ * strings, numbers, booleans, {@link Element.Bytes}, and lists and maps, which may contain null.
  */
 public final class PlainValues {
 
@@ -40,7 +40,7 @@ public final class PlainValues {
     if (plain instanceof List<?> items) {
       return Element.ofArray(items);
     }
-    @SuppressWarnings("unchecked") // there is nothing else
+    @SuppressWarnings("unchecked") // the only remaining kind
     Map<String, @Nullable Object> members = (Map<String, @Nullable Object>) plain;
     return Element.ofObject(members);
   }

@@ -1,7 +1,8 @@
 /**
- * What a binding has to offer: the way of one function to a node, whichever node that is. Operations ({@link io.miso.sdk.binding.Op}) on CRDTs ({@link
- * io.miso.sdk.binding.CrdtRef}) enter, results ({@link io.miso.sdk.binding.OpResult}) and what is watched ({@link io.miso.sdk.binding.Feed}) leave. For bindings, not
- * for functions.
+ * The interface between the SDK's proxies and a remote or embedded node. A binding takes operations
+ * ({@link io.miso.sdk.binding.Op}) on CRDTs ({@link io.miso.sdk.binding.CrdtRef}), and returns
+ * results ({@link io.miso.sdk.binding.OpResult}) and watch events
+ * ({@link io.miso.sdk.binding.Feed}). Functions should not use this package.
  */
 @NullMarked
 package io.miso.sdk.binding;

@@ -26,13 +26,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Each operation as a call of the node in this process. */
+/** A binding that calls the node in this process directly. */
 final class NodeBinding implements Binding {
 
-  /** Above the bounded waits of a node, such as that for the first restore. */
+  /** Longer than the node's own bounded waits, such as the initial fetch. */
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
-  /** No character has more bytes of UTF-8 for each unit of a Java string. */
+  /** The maximum number of UTF-8 bytes per {@code char}. */
   private static final int MOST_BYTES_PER_UNIT = 3;
 
   private final NodeOperations node;
@@ -42,17 +42,18 @@ final class NodeBinding implements Binding {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /**
-   * What is registered.
+   * The identity under which the function is registered.
    *
-   * @param pod names this instance of the function
+   * @param pod the name of this function instance
    */
   record Instance(String function, String pod, String nodeName, String nodeIp) {}
 
   /**
-   * Opens one.
+   * Creates a binding.
    *
-   * @param nameBytes of the longest name that the node takes, which it checks where requests come in; here no request comes in
-   * @throws MisoException.InvalidRequest if a name is longer
+   * @param nameBytes the node's maximum name length in bytes. The node checks it only at its
+   *     network endpoints, which this binding bypasses.
+   * @throws MisoException.InvalidRequest if a name is too long
    */
   NodeBinding(NodeOperations node, Instance instance, int nameBytes, Runnable onClose) {
     this.node = node;
@@ -201,7 +202,7 @@ final class NodeBinding implements Binding {
         object(ref.objectId()), fitting(CrdtRef.NAME, ref.name()), NodeUpdates.type(ref.kind()));
   }
 
-  /** Passes a name on. */
+  /** Checks the length of a name and returns the name. */
   private String fitting(String field, String name) {
     if (name.length() > nameBytes / MOST_BYTES_PER_UNIT
         && name.getBytes(StandardCharsets.UTF_8).length > nameBytes) {

@@ -11,19 +11,22 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the node was asked for, and so what it means to a function where that fails. */
+/** The kind of call to the node, which determines the exception that a failure causes. */
 enum NodeCall {
-  /** A node that leaves while it is asked gives no answer; a change it was asked for may have been applied and sent. */
+  /** A write. If the node stops before it responds, the write may have been applied and sent. */
   CHANGE,
   READ,
-  /** A wait for others to have what was applied. */
+  /** A wait for peers to acknowledge a write that was already applied. */
   DELIVERY;
 
   <T> CompletionStage<T> told(CompletionStage<T> stage) {
     return told(stage, Function.identity());
   }
 
-  /** The answer is made in the same stage, since operations in process are made of little else. */
+  /**
+   * Maps the result and the failure in one stage, because stages are most of the cost of an
+   * in-process operation.
+   */
   <T, A extends @Nullable Object> CompletionStage<A> told(
       CompletionStage<T> stage, Function<T, A> answer) {
     BiFunction<T, @Nullable Throwable, A> either = (value, failure) -> {

@@ -22,12 +22,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A watch of the node; states are read when they are taken. */
+/** The feed of a watch on an embedded node. It reads each state when the event is taken. */
 final class NodeFeed implements Feed {
 
   private final Watched watched;
 
-  /** Large sets and maps of which the reader knows the content. */
+  /** The large sets and maps whose content the reader already has. */
   private final Set<CrdtKey> followed = new HashSet<>();
 
   private boolean isComplete;
@@ -36,7 +36,7 @@ final class NodeFeed implements Feed {
     this.watched = watched;
   }
 
-  /** Of a watch that never was. A node that is asked over a session says so in the same way. */
+  /** Returns the feed of a refused watch. A session reports a refusal in the same way. */
   static Feed refused(MisoException why) {
     return new Feed() {
       @Override
@@ -58,7 +58,7 @@ final class NodeFeed implements Feed {
     if (seen != null) {
       return changed(seen);
     }
-    if (becameComplete()) { // found among what was nothing to tell
+    if (becameComplete()) { // completed while take() skipped entries with no event
       return Complete.COMPLETE;
     }
     Throwable failure = watched.failure();

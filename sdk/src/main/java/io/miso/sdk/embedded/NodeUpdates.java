@@ -21,16 +21,16 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Operations as the node takes them. */
+/** Converts the SDK's operations to the node's updates and queries. */
 final class NodeUpdates {
 
   private static final Question.What WHOLE = new Question.Whole();
   private static final Question.What COUNT = new Question.Count();
 
-  /** Of what is read of a range at a time, as over a session. */
+  /** The size limit of one page of a range read, the same as in a session. */
   private static final long RANGE_WEIGHT = 64 * 1024;
 
-  /** By kind, since each operation asks for it. */
+  /** A lookup table, because every operation needs this mapping. */
   private static final Map<CrdtKind, CrdtType> TYPES = new EnumMap<>(CrdtKind.class);
 
   static {
@@ -125,7 +125,7 @@ final class NodeUpdates {
         Long.parseUnsignedLong(hex, 0, 16, 16), Long.parseUnsignedLong(hex, 16, 32, 16));
   }
 
-  /** Elements are checked where they are made, so nothing is refused here. */
+  /** Converts an element. This cannot fail, because elements are validated on creation. */
   private static Value value(Element element) {
     return inner(PlainValues.of(element));
   }

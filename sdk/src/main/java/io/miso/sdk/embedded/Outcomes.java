@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the node's outcomes mean to a function. */
+/** Converts the node's outcomes to the SDK's results and exceptions. */
 final class Outcomes {
 
   private static final OpResult DONE = new OpResult.Done();
@@ -34,7 +34,7 @@ final class Outcomes {
 
   private Outcomes() {}
 
-  /** The state after the operation, or what was refused. */
+  /** Returns the state after the operation, or throws if the operation was refused. */
   static Crdt<?> state(Outcome outcome) {
     if (outcome instanceof Outcome.Done done) {
       return done.state();
@@ -43,9 +43,9 @@ final class Outcomes {
   }
 
   /**
-   * An answer for each operation of a batch.
+   * Returns one result per operation of a batch.
    *
-   * @throws MisoException if one was refused, and so nothing applied
+   * @throws MisoException if an operation was refused, in which case none was applied
    */
   static List<OpResult> answers(List<Binding.Part> parts, BatchOutcome outcome) {
     if (outcome instanceof BatchOutcome.Refused fault) {
@@ -66,7 +66,7 @@ final class Outcomes {
       return value(OperationResult.of(looked.state(), NodeUpdates.question(read)));
     }
     if (result instanceof StepResult.State && op instanceof Op.ReadRights) {
-      return new OpResult.Count(0); // nobody has written the counter
+      return new OpResult.Count(0); // the counter was never written
     }
     return result.accept(TRANSLATOR);
   }

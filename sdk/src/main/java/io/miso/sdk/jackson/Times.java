@@ -13,8 +13,9 @@ import java.time.temporal.TemporalQueries;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times that Jackson writes as a number of seconds. A double tells about half of those with microseconds and few with nanoseconds, and no number tells an
- * offset or a zone.
+ * Handles the time types that Jackson writes as a number of seconds. A double represents only about
+ * half of all times with microseconds and few with nanoseconds, and a number cannot hold an offset
+ * or a zone.
  */
 final class Times {
   private Times() {}
@@ -26,7 +27,10 @@ final class Times {
         || type == ZonedDateTime.class;
   }
 
-  /** The text of a time that its number would change; null where the number does. One time always has the same form, or a set would not find it. */
+  /**
+   * Returns the time as a string if a number would lose information, and otherwise null. A given
+   * time must always have the same form, or a set lookup would miss it.
+   */
   static @Nullable String textOf(Object time) {
     boolean told;
     if (time instanceof Duration duration) {
@@ -41,7 +45,7 @@ final class Times {
     return told ? null : time.toString();
   }
 
-  /** What {@link #textOf} wrote; null where this is another text. */
+  /** Parses the output of {@link #textOf}. Returns null for a string in another format. */
   static @Nullable ZonedDateTime zoned(String text) {
     try {
       return ZonedDateTime.parse(text);

@@ -27,8 +27,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with a daemon that connects at once and comes back by itself: carries out what {@link SessionCore} decides. Thread-safe; nothing
- * blocks but {@link #awaitFirst} and {@link #close}.
+ * A session with a daemon, which connects immediately and reconnects automatically. It performs the
+ * I/O for {@link SessionCore}. It is thread-safe, and only {@link #awaitFirst} and {@link #close}
+ * block.
  */
 final class ClientSession implements OpResult.Stage.Guard {
 
@@ -75,10 +76,10 @@ final class ClientSession implements OpResult.Stage.Guard {
   }
 
   /**
-   * Waits for the first welcome.
+   * Waits for the node's first welcome frame.
    *
-   * @throws MisoException.NotAllowed if the node does not serve this program
-   * @throws MisoException.Unavailable if none comes within the connect timeout
+   * @throws MisoException.NotAllowed if the node denies this client access
+   * @throws MisoException.Unavailable if no welcome arrives within the connect timeout
    */
   void awaitFirst() {
     long millis = settings.connectTimeout().toMillis();
@@ -97,9 +98,9 @@ final class ClientSession implements OpResult.Stage.Guard {
   }
 
   /**
-   * Hands over a call; those that one thread hands over for a CRDT are applied in that order.
+   * Submits a call. One thread's calls on one CRDT are applied in submission order.
    *
-   * @throws IllegalStateException if this is closed
+   * @throws IllegalStateException if the session is closed
    */
   void hand(Call<?> call) {
     if (isClosed.get()
@@ -165,12 +166,12 @@ final class ClientSession implements OpResult.Stage.Guard {
     }
   }
 
-  /** Does nothing once this is closed. */
+  /** Cancels a watch. Has no effect after the session is closed. */
   void unwatch(long number) {
     tell(() -> core.unwatch(number));
   }
 
-  /** Says farewell once what is under way is answered, for a moment, then cuts it off. */
+  /** Waits briefly for calls in flight, sends the close frame, and then disconnects. */
   void close() {
     if (!isClosed.compareAndSet(false, true)) {
       return;
@@ -272,16 +273,16 @@ final class ClientSession implements OpResult.Stage.Guard {
     }
   }
 
-  /** The stream has a connection and can take frames, or can so again. */
+  /** Handles a stream that has connected or has become writable again. */
   void writable() {
     core.connected();
     pump();
   }
 
   /**
-   * The stream is over.
+   * Handles the end of a stream.
    *
-   * @param isRefused whether the node does not serve this program
+   * @param isRefused whether the node denied this client access
    */
   void closed(NodeStream from, String reason, boolean isRefused) {
     if (from == stream) {
@@ -371,7 +372,7 @@ final class ClientSession implements OpResult.Stage.Guard {
   }
 
   private void pump() {
-    if (hasEnded) { // what was handed over meanwhile ends as well
+    if (hasEnded) { // also fails calls submitted in the meantime
       core.end(CLOSED, System.nanoTime());
       return;
     }

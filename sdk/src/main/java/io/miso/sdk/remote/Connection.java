@@ -13,20 +13,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * The channel to one daemon, and when it is tried again. gRPC's own pauses between attempts grow to two minutes, too long for a daemon on the
- * same machine; so they are cut short here.
+ * The gRPC channel to one daemon, and its reconnect schedule. gRPC's own backoff grows to two
+ * minutes, which is too long for a daemon on the same machine, so this class resets it.
  */
 final class Connection {
 
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(50);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(3);
 
-  /** While a daemon is away that said it comes back: the functions of one machine are few, and wait for it. */
+  /**
+   * The maximum backoff if the daemon announced a restart. It can be short because a machine has
+   * few functions, and they are waiting.
+   */
   private static final Duration LONGEST_WHILE_EXPECTED = Duration.ofMillis(250);
 
   static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(20);
 
-  /** Above what a node accepts of one value; a bound nevertheless. */
+  /** A safety limit, above the largest value that a node accepts. */
   static final int LARGEST_FRAME_BYTES = 128 << 20;
 
   private final SessionThread thread;
@@ -51,21 +54,22 @@ final class Connection {
         .build();
   }
 
-  /** The node has welcomed the session: the next pause is the shortest. */
+  /** Resets the backoff after the node has accepted the session. */
   void welcomed() {
     backoff.reset();
   }
 
   /**
-   * Calls back for the next attempt: after a pause, and as soon as there is a connection. A channel does not tell why it has none, but a call
-   * upon it ends at once with the reason, so attempts are made without one as well.
+   * Schedules the next attempt, for when the channel connects or the backoff ends, whichever is
+   * first. An attempt is useful even without a connection: the channel does not expose why it
+   * failed to connect, but a call on it fails immediately with the reason.
    *
-   * @param isExpected whether the node said that it comes back
+   * @param isExpected whether the node announced a restart
    */
   void again(Runnable attempt, boolean isExpected) {
     int mine = ++turn;
     if (isExpected) {
-      // The connection may be open for a while, to the process that goes.
+      // The connection to the stopping process may stay open for a while.
       channel.enterIdle();
     }
     ConnectivityState state = channel.getState(true);
@@ -112,7 +116,7 @@ final class Connection {
     channel.shutdownNow();
   }
 
-  /** Pauses between attempts: each up to twice the one before, up to a bound, spread so that many clients do not come at once. */
+  /** Capped exponential backoff, with jitter so that clients do not reconnect all at once. */
   static final class Backoff {
 
     private static final int MOST_DOUBLINGS = 20;
@@ -126,14 +130,14 @@ final class Connection {
       this.random = random;
     }
 
-    /** From half of the full pause to all of it. */
+    /** Returns a random delay between half of the current backoff and all of it. */
     Duration next(Duration longest) {
       int doublings = Math.min(attempts++, MOST_DOUBLINGS);
       long full = Math.min(shortest.toNanos() << doublings, longest.toNanos());
       return Duration.ofNanos(full / 2 + random.nextLong(full / 2 + 1));
     }
 
-    /** The next pause is the shortest again. */
+    /** Returns to the shortest delay. */
     void reset() {
       attempts = 0;
     }

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 /** A stream on a gRPC call. */
 final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeStream {
 
-  /** Frames of the node that may be under way: one that is handled, and some so that it never waits for this side to ask. */
+  /**
+   * The number of frames requested from the node: one being handled, and enough others that the
+   * node never waits for demand.
+   */
   private static final int FRAMES_AHEAD = 8;
 
   private static final Metadata.Key<String> AUTHORIZATION =
@@ -47,9 +50,9 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeS
   }
 
   /**
-   * Begins it.
+   * Starts the call.
    *
-   * @param token empty where there is none
+   * @param token the bearer token, or empty for none
    */
   void open(ClientFrame hello, String token) {
     Metadata headers = new Metadata();
@@ -117,7 +120,7 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeS
         over(status.isOk() ? "the node closed the stream" : reason(status), isRefusal(status)));
   }
 
-  /** Returns true if the node does not serve this program. */
+  /** Returns true if the node denied this client access. */
   static boolean isRefusal(Status status) {
     return status.getCode() == Status.Code.PERMISSION_DENIED
         || status.getCode() == Status.Code.UNAUTHENTICATED;
@@ -130,7 +133,7 @@ final class GrpcStream extends ClientCall.Listener<ServerFrame> implements NodeS
     }
   }
 
-  /** Why there is no stream, in words for a person. */
+  /** Returns a human-readable reason for the stream's failure. */
   static String reason(Status status) {
     if (status.getCode() == Status.Code.UNIMPLEMENTED) {
       return "the server does not implement the session service; check that it is a MISO node of a compatible release";

@@ -5,7 +5,7 @@ import io.miso.grpc.session.v1.ClientFrame;
 /** One stream of a session. Its methods are called with the lock of the {@link SessionThread}. */
 interface NodeStream {
 
-  /** Returns true if a frame would leave soon. */
+  /** Returns true if a frame can be sent without a long delay. */
   boolean isWritable();
 
   void send(ClientFrame frame);

@@ -33,7 +33,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Everything over one session: each call of a binding as the protocol has it. Stages complete on the thread of the session. */
+/**
+ * A binding that translates each call to the session protocol and sends it over one session. Stages
+ * complete on the session's thread.
+ */
 final class RemoteBinding implements Binding {
 
   private final ConnectionSettings settings;
@@ -69,7 +72,10 @@ final class RemoteBinding implements Binding {
     return perform(crdt, op, Function.identity());
   }
 
-  /** Callers may keep a stage for long, so only the call of an addition is handed out: others hold what was sent, which may be large. */
+  /**
+   * Returns the call itself only for a counter addition. Callers may keep a stage for a long time,
+   * and other calls retain their request, which may be large.
+   */
   @Override
   public <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {

@@ -5,7 +5,7 @@ import io.miso.sdk.Connector;
 import io.miso.sdk.Miso;
 import io.miso.sdk.binding.proxy.BoundMiso;
 
-/** Connects to a daemon by gRPC. Public because {@link java.util.ServiceLoader} makes it. */
+/** Connects to a daemon over gRPC. Public so that {@link java.util.ServiceLoader} can create it. */
 public final class RemoteConnector implements Connector {
 
   public RemoteConnector() {}

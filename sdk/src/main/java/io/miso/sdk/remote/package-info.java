@@ -1,6 +1,7 @@
 /**
- * The binding to a daemon: the connection, the one thread that serves it, and the stream that carries out what {@code io.miso.sdk.remote.session} decides. Operations of a
- * function enter, frames of gRPC leave. No Akka, no CRDT code.
+ * The binding to a daemon: the connection, its single I/O thread, and the streams that perform the
+ * I/O for {@code io.miso.sdk.remote.session}. It turns a function's operations into session frames,
+ * and depends on neither Akka nor the CRDT code.
  */
 @NullMarked
 package io.miso.sdk.remote;

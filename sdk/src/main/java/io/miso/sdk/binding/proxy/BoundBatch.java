@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A batch: its proxies gather operations, which are applied together. */
+/** A batch, whose proxies collect operations that are then applied together. */
 final class BoundBatch extends BoundCrdts.OfObject<BoundBatch.Gathering> implements Batch {
 
   BoundBatch(Way direct, String objectId) {
@@ -73,7 +73,7 @@ final class BoundBatch extends BoundCrdts.OfObject<BoundBatch.Gathering> impleme
       return isApplied ? null : "cannot wait for an operation of a batch before apply() is called";
     }
 
-    /** The stage completes after those of the operations. */
+    /** Sends the batch. The returned stage completes after the stages of its operations. */
     CompletionStage<@Nullable Void> apply() {
       return send().whenComplete(this::tell).thenApply(all -> null);
     }
@@ -86,13 +86,13 @@ final class BoundBatch extends BoundCrdts.OfObject<BoundBatch.Gathering> impleme
             ? CompletableFuture.completedFuture(List.of())
             : binding.batch(objectId, List.copyOf(parts));
       } catch (RuntimeException refused) {
-        // Who waits for a stage is to hear of it as whoever applies the batch does.
+        // Callers that wait for an operation get the same error as the caller of apply().
         tell(null, refused);
         throw refused;
       }
     }
 
-    /** Nothing is gathered any more. */
+    /** Completes the operations' stages. Needs no lock, because the batch is closed by now. */
     private void tell(@Nullable List<OpResult> all, @Nullable Throwable failure) {
       for (int i = 0; i < results.size(); i++) {
         OpResult.Stage<OpResult> each = results.get(i);

@@ -8,9 +8,9 @@ import io.miso.sdk.binding.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value at a place as it was read, which is asked for by its type.
+ * A value that was read, with a getter for each type.
  *
- * @param value null where it carries no content any more
+ * @param value null if the CRDT or field no longer has content
  */
 record BoundChange(Place place, @Nullable OpResult value) implements CrdtKind.Value {
 

@@ -12,10 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A counter of any kind, known by an interface that has what its kind allows. */
+/** The proxy for all counter types. Each interface exposes the methods that its type allows. */
 record BoundCounter(Place place) implements Placed, GCounter, PNCounter, BoundedCounter {
 
-  // Fields that are checked before anything is sent, named as the session protocol names them.
+  // The session protocol's names for the fields that are validated before sending.
   private static final String AMOUNT = "value";
   private static final String TO_NODE_ID = "to_node_id";
   private static final String RIGHTS = "amount";

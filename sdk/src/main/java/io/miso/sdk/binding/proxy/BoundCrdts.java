@@ -15,7 +15,7 @@ abstract class BoundCrdts<K> implements CrdtKind.Proxies<K> {
     return Families.proxy(place(key, kind), elements);
   }
 
-  /** Those of an object, whatever way their operations go. */
+  /** The proxies of an object, for any {@link Way} of sending their operations. */
   abstract static class OfObject<W extends Way> extends BoundCrdts<String>
       implements CrdtKind.ObjectProxies {
 

@@ -16,18 +16,21 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A delivery: what its proxies change goes to other nodes at once, and it gathers who has all of it. */
+/**
+ * A delivery, which replicates its proxies' writes immediately and tracks which nodes have all of
+ * them.
+ */
 final class BoundDelivery extends BoundCrdts.OfObject<BoundDelivery.Delivering>
     implements Delivery {
 
-  /** @param nodes so many others are enough; 0 means all that run the function */
+  /** @param nodes how many other nodes must acknowledge; 0 means all that run the function */
   BoundDelivery(Way direct, String objectId, int nodes, Duration timeout) {
     super(new Delivering(direct, nodes, timeout), objectId);
   }
 
   @Override
   public DeliveryReport report() {
-    // The last change may have yet to be answered.
+    // Adds the call timeout, because the last write may still be in flight.
     return way.read(reportAsync(), way.callTimeout.plus(way.timeout));
   }
 
@@ -36,13 +39,13 @@ final class BoundDelivery extends BoundCrdts.OfObject<BoundDelivery.Delivering>
     return way.report();
   }
 
-  /** Has each change delivered. */
+  /** Requests a delivery report for each write. */
   static final class Delivering extends Way {
 
     private final int nodes;
     private final Duration timeout;
 
-    /** On all changes up to now; null before the first. */
+    /** The combined report of all writes so far; null before the first write. */
     private @Nullable CompletionStage<DeliveryReport> report;
 
     Delivering(Way direct, int nodes, Duration timeout) {

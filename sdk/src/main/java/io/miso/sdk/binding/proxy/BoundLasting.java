@@ -8,14 +8,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The CRDTs of an object, each of which lasts for a time after each change. */
+/** The proxies of an object whose writes also set a TTL. */
 final class BoundLasting extends BoundCrdts.OfObject<BoundLasting.Renewing> {
 
   BoundLasting(Way direct, String objectId, Op.Expire end) {
     super(new Renewing(direct, end), objectId);
   }
 
-  /** Sets the end with each change of content. */
+  /** Adds the expiry time to each write of content. */
   static final class Renewing extends Way {
     private final Op.Expire end;
 

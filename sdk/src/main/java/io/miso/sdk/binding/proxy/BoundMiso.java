@@ -27,7 +27,7 @@ public final class BoundMiso implements Miso {
     this.defaultObjectId = sha256Hex(binding.function());
   }
 
-  /** The same over a binding made of this one's. */
+  /** Returns a {@link Miso} whose binding is derived from this one's. */
   public Miso over(UnaryOperator<Binding> making) {
     return new BoundMiso(making.apply(binding));
   }

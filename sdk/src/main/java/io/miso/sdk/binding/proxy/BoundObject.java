@@ -34,13 +34,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** An object, and what is asked of it as a whole. */
+/** The proxy of an object, with the operations that apply to the whole object. */
 final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObject {
 
   private static final Duration SHORTEST_WAIT = Duration.ofMillis(1);
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
 
-  /** By the names that a list has for them; a newer node may list others. */
+  /** The types that can expire, by their names in a listing. A newer node may list others. */
   private static final Map<String, CrdtKind> EXPIRING = Arrays.stream(CrdtKind.values())
       .filter(kind -> !kind.has(CrdtKind.Trait.NO_EXPIRY))
       .collect(Collectors.toUnmodifiableMap(CrdtKind::name, kind -> kind));
@@ -205,7 +205,7 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
         (int) answers.stream().filter(OpResult::flag).count());
   }
 
-  /** The answers of those that can have an end, all asked at once. */
+  /** Performs the operation concurrently on all listed CRDTs that can expire. */
   private CompletionStage<List<OpResult>> ofExpiring(List<CrdtEntry> crdts, Op op) {
     CompletionStage<List<OpResult>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (CrdtEntry crdt : crdts) {
@@ -231,7 +231,7 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
     return timeout;
   }
 
-  /** What a watcher was told of the CRDTs of this object; the last value of each is kept. */
+  /** Notifies a watcher of this object's CRDTs, and keeps the last value of each. */
   private final class Contents extends Told<CrdtChange> {
 
     private final Map<CrdtRef, OpResult> last = new HashMap<>();

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A register of any kind that shows one value. */
+/** The proxy for all register types that hold a single value. */
 record BoundRegister<E>(Place place, ElementType<E> type)
     implements Placed, LWWRegister<E>, MaxRegister<E>, MinRegister<E> {
 
@@ -42,7 +42,7 @@ record BoundRegister<E>(Place place, ElementType<E> type)
     return place.watch(watcher, result -> place.first(result, type));
   }
 
-  /** A register that shows all that was assigned at the same time. */
+  /** The proxy for a register that keeps all concurrently assigned values. */
   record Several<E>(Place place, ElementType<E> type) implements Placed, MVRegister<E> {
 
     @Override

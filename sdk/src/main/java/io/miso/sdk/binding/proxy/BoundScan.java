@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what is at a place range by range. */
+/** Reads a set's elements or a map's keys page by page. */
 record BoundScan<E>(Place place, ElementType<E> type, Op.What.Range range) implements Scan<E> {
 
   BoundScan(Place place, ElementType<E> type) {
@@ -45,7 +45,7 @@ record BoundScan<E>(Place place, ElementType<E> type, Op.What.Range range) imple
 
     private Iterator<Element> part = Collections.emptyIterator();
 
-    /** What is to be asked for next; null at the end. */
+    /** The range of the next request; null after the last page. */
     private Op.What.@Nullable Range rest = range;
 
     @Override
@@ -60,7 +60,7 @@ record BoundScan<E>(Place place, ElementType<E> type, Op.What.Range range) imple
       return part.hasNext();
     }
 
-    /** A node of an earlier release tells all there is. */
+    /** Extracts the page. A node of an earlier release returns the whole value instead. */
     private OpResult.Range range(OpResult answer) {
       return answer instanceof OpResult.Range told ? told : range.of(answer);
     }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A set of any kind; those that have no removal are known by an interface without one. */
+/** The proxy for all set types. The interface of a grow-only set hides the removal methods. */
 record BoundSet<E>(Place place, ElementType<E> type)
     implements Placed, GSet<E>, ORSet<E>, RWSet<E> {
 

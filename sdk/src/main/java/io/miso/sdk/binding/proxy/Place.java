@@ -29,22 +29,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the value of a proxy is: a CRDT, or a field of maps in it.
+ * The location of a proxy's value: a CRDT, or a map field nested in it.
  *
- * @param path into the fields of maps, outermost first; empty means the CRDT itself
- * @param renewal what each change of a field sets with it; null where it sets nothing
+ * @param path the map fields to descend into, outermost first; empty for the CRDT itself
+ * @param renewal the expiry time that each write to a field also sets, or null for none
  */
 record Place(
     Way way, CrdtRef root, List<Op.Field> path, @Nullable Renewal renewal) {
 
   /**
-   * When a field is over after a change of what is in it.
+   * The expiry time that a map field gets whenever its content is written.
    *
-   * @param level how many maps the map is in
+   * @param level the nesting depth of the field's map; 0 for a top-level map
    */
   record Renewal(int level, Op.Expire end) {}
 
-  /** Of which a change sets no end. */
+  /** Creates a place whose writes set no expiry time. */
   Place(Way way, CrdtRef root, List<Op.Field> path) {
     this(way, root, path, null);
   }
@@ -56,12 +56,12 @@ record Place(
     return new Place(way, crdt, List.of());
   }
 
-  /** The map that is here, of which each field that is changed is over at an end. */
+  /** Returns a view of this map in which each write sets the written field's expiry time. */
   Place lasting(Op.Expire end) {
     return new Place(way, root, path, new Renewal(path.size(), end));
   }
 
-  /** A value under a key of the map that is here. */
+  /** Returns the place of a field of this map. */
   Place field(Element key, CrdtKind kind) {
     List<Op.Field> longer = new ArrayList<>(path);
     longer.add(new Op.Field(key, kind));
@@ -84,12 +84,12 @@ record Place(
     return op.takesTtl() ? new Op.Lasting(op, end) : op;
   }
 
-  /** A change that is answered by nothing but that it is done. */
+  /** Performs a write that has no return value. */
   CompletionStage<@Nullable Void> apply(Op op) {
     return change(op, answer -> null);
   }
 
-  /** A change of a counter, answered by its value. */
+  /** Adds to a counter and returns its new value. */
   CompletionStage<Long> count(long amount) {
     return change(new Op.Add(amount), OpResult::count);
   }
@@ -99,15 +99,15 @@ record Place(
   }
 
   /**
-   * Watches what is here.
+   * Watches this place.
    *
-   * @param read makes a value of what reading it would answer
+   * @param read converts a read result to the watcher's value
    */
   <V> Watch watch(Watcher<? super V> watcher, Function<OpResult, V> read) {
     return way.watch(new Binding.Scope.One(root), new Told.Value<V>(path, kind(), watcher, read));
   }
 
-  /** Watches the set or map that is here. */
+  /** Watches the set or map at this place. */
   Watch watch(Told<?> told) {
     return way.watch(new Binding.Scope.One(root), told);
   }
@@ -129,7 +129,7 @@ record Place(
     return path.isEmpty() ? root.kind() : path.get(path.size() - 1).kind();
   }
 
-  /** The values that a node holds here, as the caller asked for them. */
+  /** Decodes the values of a result to the caller's element type. */
   <E> Set<E> all(OpResult result, ElementType<E> type) {
     return all(result.values(), type);
   }
@@ -147,7 +147,7 @@ record Place(
     return values.isEmpty() ? Optional.empty() : Optional.of(one(values.get(0), type));
   }
 
-  /** @throws MisoException.WrongType if it is something else */
+  /** @throws MisoException.WrongType if the element cannot be decoded as this type */
   <E> E one(Element element, ElementType<E> type) {
     try {
       return type.decode(element);
@@ -166,12 +166,12 @@ record Place(
   }
 
   /**
-   * How the operations of a proxy come to the node, and how callers wait for them: each by itself, answered by the node alone, unless a subclass
-   * knows another way.
+   * Sends a proxy's operations to the node, and lets callers wait for them. By default, each
+   * operation is sent separately and completes without waiting for peers. Subclasses change that.
    */
   static class Way {
 
-    /** Bindings have deadlines of their own, which tell more; so they are given this much longer. */
+    /** Added to each wait, so that the binding's more informative timeout fires first. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
     final Binding binding;
@@ -184,7 +184,7 @@ record Place(
       this.callTimeout = binding.callTimeout();
     }
 
-    /** For another way to the same node. */
+    /** Creates another way to the same node. */
     Way(Way direct) {
       this.binding = direct.binding;
       this.watches = direct.watches;
@@ -197,32 +197,33 @@ record Place(
       return binding.perform(crdt, op, answer);
     }
 
-    /** Begins a watch. */
+    /** Starts a watch. */
     Watch watch(Binding.Scope scope, Told<?> told) {
       return watches.begin(binding, scope, told);
     }
 
     /**
-     * This, for a blocking call. Asked before the operation is handed over, so that nothing of it is done where its caller cannot wait.
+     * Prepares a blocking call and returns this object. Call it before submitting the operation, so
+     * that nothing is applied if the caller cannot wait.
      *
-     * @throws IllegalStateException if it cannot
+     * @throws IllegalStateException if blocking calls are not allowed here
      */
     Way blocking() {
       binding.expectBlockingCall();
       return this;
     }
 
-    /** Waits for a change; where no answer comes it may or may not have been applied. */
+    /** Waits for a write. Without a response, the write may or may not have been applied. */
     final <T extends @Nullable Object> T write(CompletionStage<T> stage) {
       return await(stage, callTimeout, true);
     }
 
-    /** Waits for something that changes nothing. */
+    /** Waits for a read-only call. */
     final <T> T read(CompletionStage<T> stage) {
       return await(stage, callTimeout, false);
     }
 
-    /** For what may take so much longer. */
+    /** Waits for a read-only call, with the timeout extended by {@code longer}. */
     final <T> T read(CompletionStage<T> stage, Duration longer) {
       return await(stage, callTimeout.plus(longer), false);
     }
@@ -247,7 +248,10 @@ record Place(
           : new MisoException.Unavailable(reason, cause);
     }
 
-    /** Shows where the caller stands in the stack trace; the cause of the exception shows where the answer came in. */
+    /**
+     * Returns the exception to throw, with the caller's stack trace. Its cause shows where the
+     * response was received.
+     */
     private static RuntimeException thrown(@Nullable Throwable cause) {
       Throwable origin = cause instanceof CompletionException wrapper ? wrapper.getCause() : cause;
       if (origin instanceof MisoException failure) {

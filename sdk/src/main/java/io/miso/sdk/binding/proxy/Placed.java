@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** A proxy of a CRDT that can be over at some time. */
+/** A proxy of a CRDT that can expire. */
 interface Placed extends Expiring {
 
   Place place();
@@ -65,15 +65,18 @@ interface Placed extends Expiring {
   }
 
   /**
-   * So long from when the node is asked.
+   * Returns an operation that sets a TTL, counted from when the node applies it.
    *
-   * @throws MisoException.InvalidRequest if that is less than a millisecond, or more than there are in 63 bits
+   * @throws MisoException.InvalidRequest if the TTL is below 1 ms, or is 2^63 ms or more
    */
   static Op.Expire after(Duration time) {
     return new Op.Expire(positive("after_ms", time::toMillis), 0);
   }
 
-  /** At a moment; refused as by {@link #after}, by its time since the epoch. */
+  /**
+   * Returns an operation that sets an expiry time. The limits of {@link #after} apply to its
+   * milliseconds since the epoch.
+   */
   static Op.Expire at(Instant moment) {
     return new Op.Expire(0, positive("at_ms", moment::toEpochMilli));
   }

@@ -16,17 +16,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a map holds. */
+/** A snapshot of a map's content. */
 final class ReadMap<K> implements CrdtKind.Fields<K> {
 
   private final Place place;
   private final ElementType<K> keyType;
   private final PatchedMap content;
 
-  /** Null until somebody asks: of a large map that is told at each change hardly anybody does. */
+  /** Computed lazily, because few watchers of a large map need its keys on every change. */
   private volatile @Nullable Set<K> keys;
 
-  /** Content of which the keys are known to be of the type. */
+  /** Wraps content whose keys are already known to have the key type. */
   ReadMap(Place place, ElementType<K> keyType, PatchedMap content) {
     this.place = place;
     this.keyType = keyType;
@@ -34,9 +34,9 @@ final class ReadMap<K> implements CrdtKind.Fields<K> {
   }
 
   /**
-   * What was read.
+   * Wraps the result of a read.
    *
-   * @throws MisoException.WrongType if a key is of another type
+   * @throws MisoException.WrongType if a key has another type
    */
   ReadMap(Place place, ElementType<K> keyType, List<OpResult.Entry> entries) {
     this(place, keyType, PatchedMap.ofOrdered(entries));

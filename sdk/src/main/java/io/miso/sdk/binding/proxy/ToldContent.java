@@ -9,11 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in a set or map, as its watcher was told it. Where that is much the node tells what changed, and a change costs little more than that here as well.
+ * Tracks the content of a set or map as last delivered to its watcher. For large content, the node
+ * sends only the changes, and the cost of applying them here is roughly proportional to their size.
  *
- * @param <A> all that is in it
- * @param <C> what changed
- * @param <V> what the watcher is told at each change
+ * @param <A> the whole content
+ * @param <C> the changes
+ * @param <V> the value that the watcher receives on each change
  */
 abstract class ToldContent<A, C extends Map<?, ?>, V> extends Told<V> {
 
@@ -22,25 +23,25 @@ abstract class ToldContent<A, C extends Map<?, ?>, V> extends Told<V> {
   private A content;
   private boolean isTold;
 
-  /** Whether the watcher heard why there is no value. */
+  /** Whether the watcher received an error instead of a value. */
   private boolean isRefused;
 
-  /** @param nothing what there is before anything is told */
+  /** @param nothing the empty content, used until the first event */
   ToldContent(Place place, A nothing, Watcher<? super V> watcher) {
     super(place.path(), watcher);
     this.place = place;
     this.content = nothing;
   }
 
-  /** What a read of all of it answered; null where there is nothing. */
+  /** Converts the result of reading the whole value, which is null if there is no content. */
   abstract A read(@Nullable OpResult answer);
 
   abstract C difference(A before, A after);
 
   /**
-   * What to tell of a change; null for nothing.
+   * Returns the value to deliver for a change, or null to deliver nothing.
    *
-   * @throws MisoException if it cannot be told
+   * @throws MisoException if the value cannot be decoded
    */
   abstract @Nullable V value(C changes, A all);
 
@@ -60,7 +61,7 @@ abstract class ToldContent<A, C extends Map<?, ?>, V> extends Told<V> {
     }
   }
 
-  /** There is a first value, also where nothing was written. */
+  /** Delivers an initial value even if the CRDT was never written. */
   @Override
   protected final void complete() {
     if (!isTold && !isRefused) {

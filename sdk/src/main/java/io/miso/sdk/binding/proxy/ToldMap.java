@@ -25,9 +25,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a map, as its watcher was told them.
+ * Tracks the fields of a map as last delivered to its watcher.
  *
- * @param <V> what the watcher is told at each change
+ * @param <V> the value that the watcher receives on each change
  */
 abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Nullable OpResult>, V> {
 
@@ -43,7 +43,7 @@ abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Null
     return answer == null ? PatchedMap.EMPTY : PatchedMap.ofOrdered(answer.entries());
   }
 
-  /** The fields that changed, and what is in them now; null where that is nothing. */
+  /** Returns the new value of each changed field, or null for a removed field. */
   @Override
   final Map<Op.Field, @Nullable OpResult> difference(PatchedMap before, PatchedMap after) {
     Map<Op.Field, @Nullable OpResult> changes = new LinkedHashMap<>();
@@ -62,7 +62,7 @@ abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Null
 
   @Override
   protected final void differs(Feed.FieldsDiffer difference) {
-    if (!path.isEmpty()) { // of a map that this one is in
+    if (!path.isEmpty()) { // the changes are to an enclosing map
       super.differs(difference);
     } else if (difference.isBeginning()) {
       become(PatchedMap.EMPTY.with(difference.changes()));
@@ -75,10 +75,10 @@ abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Null
     }
   }
 
-  /** Tells all of it each time. */
+  /** Delivers the whole map on each change. */
   static final class Whole<K> extends ToldMap<K, MapValue<K>> {
 
-    /** Why keys that are in the map cannot be told. */
+    /** The decoding error of each current key that has the wrong type. */
     private final Map<Op.Field, MisoException> wrong = new LinkedHashMap<>();
 
     Whole(Place place, ElementType<K> type, Watcher<? super MapValue<K>> watcher) {
@@ -108,10 +108,10 @@ abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Null
     }
   }
 
-  /** Tells what changed. */
+  /** Delivers only the changes. */
   static final class Changes<K> extends ToldMap<K, MapChange<K>> {
 
-    /** All types so far: mostly there is one, and so one place to look under a key. */
+    /** All field types seen so far. Usually there is one, so a key needs one lookup. */
     private final Set<CrdtKind> kinds = EnumSet.noneOf(CrdtKind.class);
 
     Changes(Place place, ElementType<K> type, Watcher<? super MapChange<K>> watcher) {
@@ -144,7 +144,7 @@ abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Null
       return keys;
     }
 
-    /** Also what did not change. */
+    /** Returns all fields under a key, including unchanged ones. */
     private List<OpResult.Entry> under(Element key, PatchedMap all) {
       List<OpResult.Entry> found = new ArrayList<>();
       for (CrdtKind kind : kinds) {

@@ -17,9 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of a set, as its watcher was told them.
+ * Tracks the elements of a set as last delivered to its watcher.
  *
- * @param <V> what the watcher is told at each change
+ * @param <V> the value that the watcher receives on each change
  */
 abstract class ToldSet<E, V> extends ToldContent<PatchedSet<Element>, Map<Element, Boolean>, V> {
 
@@ -37,7 +37,7 @@ abstract class ToldSet<E, V> extends ToldContent<PatchedSet<Element>, Map<Elemen
     return answer == null ? NOTHING : PatchedSet.of(answer.values());
   }
 
-  /** The elements that came or went, and whether they are there now. */
+  /** Returns the added elements mapped to true, and the removed ones mapped to false. */
   @Override
   final Map<Element, Boolean> difference(PatchedSet<Element> before, PatchedSet<Element> after) {
     Map<Element, Boolean> changes = new LinkedHashMap<>();
@@ -62,13 +62,13 @@ abstract class ToldSet<E, V> extends ToldContent<PatchedSet<Element>, Map<Elemen
     }
   }
 
-  /** Tells all elements each time. */
+  /** Delivers the whole set on each change. */
   static final class Whole<E> extends ToldSet<E, Set<E>> {
 
-    /** So many are told in their order, whatever changed. */
+    /** A set of up to this size is rebuilt on every change, which preserves its order. */
     private static final int FEW = 1_000;
 
-    /** Null where one could not be told. */
+    /** The last delivered set; null if an element could not be decoded. */
     private @Nullable PatchedSet<E> last;
 
     private int elementsBefore;
@@ -77,7 +77,10 @@ abstract class ToldSet<E, V> extends ToldContent<PatchedSet<Element>, Map<Elemen
       super(place, type, watcher);
     }
 
-    /** Where two elements are one in Java, only all of them tell what is left. */
+    /**
+     * Patches the last set if possible. If two elements decode to equal Java values, the changes do
+     * not determine the result, so the set is rebuilt.
+     */
     @Override
     Set<E> value(Map<Element, Boolean> changes, PatchedSet<Element> all) {
       PatchedSet<E> before = last;
@@ -101,7 +104,7 @@ abstract class ToldSet<E, V> extends ToldContent<PatchedSet<Element>, Map<Elemen
     }
   }
 
-  /** Tells what changed. */
+  /** Delivers only the changes. */
   static final class Changes<E> extends ToldSet<E, SetChange<E>> {
 
     Changes(Place place, ElementType<E> type, Watcher<? super SetChange<E>> watcher) {

@@ -10,23 +10,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a map with what is in them; never changes. It shares with those before and after it what they have in common, as a {@link PatchedSet} does. */
+/**
+ * An immutable map from fields to values. Like {@link PatchedSet}, it shares unchanged content with
+ * earlier and later versions.
+ */
 public final class PatchedMap {
 
   public static final PatchedMap EMPTY = ofOrdered(List.of());
 
   private static final int MOST_DIFFERENT = 1_000;
 
-  /** Of the fields. */
+  /** The patch may grow by one entry per this many fields of the base. */
   private static final int PART_DIFFERENT = 16;
 
   private static final Comparator<Op.Field> ORDER =
       Comparator.comparing(Op.Field::key, ElementOrder.INSTANCE).thenComparing(Op.Field::kind);
 
-  /** In order. */
+  /** Sorted by field. */
   private final Map<Op.Field, OpResult> base;
 
-  /** What is different from the base; null where nothing is in the field. */
+  /** The differences from the base. A null value marks a removed field. */
   private final Map<Op.Field, @Nullable OpResult> patch;
 
   private PatchedMap(Map<Op.Field, OpResult> base, Map<Op.Field, @Nullable OpResult> patch) {
@@ -34,16 +37,16 @@ public final class PatchedMap {
     this.patch = patch;
   }
 
-  /** Of fields that are in the order in which nodes have them. */
+  /** Creates a map from entries that are already in the nodes' sort order. */
   public static PatchedMap ofOrdered(List<OpResult.Entry> entries) {
     Map<Op.Field, OpResult> base = new LinkedHashMap<>();
     entries.forEach(entry -> base.put(entry.field(), entry.value()));
     return new PatchedMap(base, Map.of());
   }
 
-  /** With other values in some fields; null where there is none any more. */
+  /** Returns a map with the changes applied. A null value removes the field. */
   public PatchedMap with(Map<Op.Field, @Nullable OpResult> changes) {
-    // In this order, which mostly is theirs: so little is left to sort.
+    // Keeps insertion order, which is usually sorted already and makes the later sort cheap.
     Map<Op.Field, @Nullable OpResult> different = new LinkedHashMap<>(patch);
     different.putAll(changes);
     PatchedMap changed = new PatchedMap(base, different);
@@ -56,7 +59,7 @@ public final class PatchedMap {
     return patch.containsKey(field) ? patch.get(field) : base.get(field);
   }
 
-  /** All fields with something in them, in order. */
+  /** Returns all fields that have a value, in order. */
   public List<OpResult.Entry> entries() {
     List<OpResult.Entry> added = new ArrayList<>();
     patch.forEach((field, value) -> {

@@ -11,19 +11,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An unmodifiable set that shares with those before and after it what they have in common: what is told of a large set at each change. It is a set that
- * never changes, and what is different; once that is much, the next one is made anew.
+ * An immutable set that shares unchanged content with earlier and later versions, so that a watcher
+ * can receive a large set on every change. It consists of a base set and a patch. Once the patch is
+ * large, the next version gets a new base.
  */
 public final class PatchedSet<E> extends AbstractSet<E> {
 
   private static final int MOST_DIFFERENT = 1_000;
 
-  /** Of the elements. */
+  /** The patch may grow by one entry per this many elements of the base. */
   private static final int PART_DIFFERENT = 16;
 
   private final Set<E> base;
 
-  /** Those that are in this and not in the base, or the other way round, and whether they are in this. */
+  /** The differences from the base: true for an added element, false for a removed one. */
   private final Map<E, Boolean> patch;
 
   private final int size;
@@ -34,13 +35,13 @@ public final class PatchedSet<E> extends AbstractSet<E> {
     this.size = size;
   }
 
-  /** Of different elements or not, in their order. */
+  /** Creates a set in the order of the elements, ignoring duplicates. */
   public static <E> PatchedSet<E> of(Collection<E> elements) {
     Set<E> base = new LinkedHashSet<>(elements);
     return new PatchedSet<>(base, new LinkedHashMap<>(), base.size());
   }
 
-  /** With some elements and without others, as is said of each. */
+  /** Returns a set with the elements mapped to true added, and those mapped to false removed. */
   public PatchedSet<E> with(Map<E, Boolean> changes) {
     Map<E, Boolean> different = new LinkedHashMap<>(patch);
     int count = size;

@@ -14,15 +14,18 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What one watcher was told. Used by one thread at a time. */
+/**
+ * Delivers events to one watcher, and tracks the values that it has received. Used by one thread at
+ * a time.
+ */
 public abstract class Told<V> {
 
   protected final Watcher<? super V> watcher;
 
-  /** Into the fields of maps; empty means whole CRDTs. */
+  /** The path of the watched map field; empty if whole CRDTs are watched. */
   protected final List<Op.Field> path;
 
-  // Of which the node tells what changed.
+  // The content of the CRDTs for which the node sends only changes.
   private final Map<CrdtRef, PatchedSet<Element>> largeSets = new HashMap<>();
   private final Map<CrdtRef, PatchedMap> largeMaps = new HashMap<>();
 
@@ -51,13 +54,13 @@ public abstract class Told<V> {
   }
 
   /**
-   * Tells it, if it differs from what was told last.
+   * Delivers a value if it differs from the last delivered one.
    *
-   * @param value null where there is no content any more
+   * @param value null if the CRDT no longer has content
    */
   protected abstract void changed(CrdtRef crdt, @Nullable OpResult value);
 
-  /** As {@link #changed}, of a large set; made of all its elements, unless a subclass knows better. */
+  /** Handles changes to a large set. By default, passes the whole set to {@link #changed}. */
   protected void differs(Feed.Differs difference) {
     PatchedSet<Element> before = difference.isBeginning()
         ? PatchedSet.of(List.of())
@@ -67,7 +70,7 @@ public abstract class Told<V> {
     changed(difference.crdt(), new OpResult.Values(List.copyOf(after)));
   }
 
-  /** As of a large set. Who is told of one field needs no other. */
+  /** Handles changes to a large map. A watcher of one field ignores the other fields. */
   protected void differs(Feed.FieldsDiffer difference) {
     CrdtRef map = difference.crdt();
     if (path.isEmpty()) {
@@ -86,10 +89,10 @@ public abstract class Told<V> {
     }
   }
 
-  /** Before the watcher hears of it. */
+  /** Runs before the watcher learns that the initial values are complete. */
   protected void complete() {}
 
-  /** What is in fields of maps, outermost first; null where there is nothing. */
+  /** Returns the value at a path of map fields, outermost first, or null if there is none. */
   public static @Nullable OpResult inside(@Nullable OpResult value, List<Op.Field> path) {
     OpResult here = value;
     for (Op.Field field : path) {
@@ -107,7 +110,7 @@ public abstract class Told<V> {
     return null;
   }
 
-  /** One value: that of a CRDT, or of a field of maps in it. */
+  /** Tracks a single value: that of a CRDT, or of a map field nested in it. */
   public static final class Value<V> extends Told<V> {
 
     private final OpResult absent;
@@ -130,7 +133,7 @@ public abstract class Told<V> {
       tell(here == null ? absent : here);
     }
 
-    /** There is a first value, also where nothing was written. */
+    /** Delivers an initial value even if the CRDT was never written. */
     @Override
     protected void complete() {
       if (last == null) {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of a function, and the threads that tell their watchers: as many as are told at a time, so that a slow one holds up nobody else.
- * Threads that nobody needs end by themselves.
+ * The watches of a function, and the threads that call their watchers. Each running callback has
+ * its own thread, so a slow watcher delays no other. Idle threads terminate.
  */
 public final class Watches {
 
@@ -28,13 +28,13 @@ public final class Watches {
       TimeUnit.SECONDS,
       new SynchronousQueue<>(),
       Watches::thread,
-      new ThreadPoolExecutor.DiscardPolicy()); // closed: nobody is told any more
+      new ThreadPoolExecutor.DiscardPolicy()); // no callbacks after close
 
   public Watch begin(Binding binding, Binding.Scope scope, Told<?> told) {
     BoundWatch watch = new BoundWatch(told);
     watch.begin(binding, scope);
     open.add(watch);
-    if (watch.isOver || threads.isShutdown()) { // already, or begun too late
+    if (watch.isOver || threads.isShutdown()) { // ended already, or started after close
       watch.close();
     }
     return watch;
@@ -51,12 +51,15 @@ public final class Watches {
     return thread;
   }
 
-  /** Takes what there is to tell, one after the other, on threads that a watcher may hold up. */
+  /** Delivers a feed's events in order, on threads that a watcher may block. */
   private final class BoundWatch implements Watch {
 
     private final Told<?> told;
 
-    /** How often there was something to take since it was found to be all taken. Whoever makes it 1 has it taken. */
+    /**
+     * The number of notifications since the feed was last drained. The thread that raises it to 1
+     * schedules the next drain.
+     */
     private final AtomicInteger calls = new AtomicInteger();
 
     private @Nullable Feed feed;
@@ -66,7 +69,7 @@ public final class Watches {
       this.told = told;
     }
 
-    /** The feed may call before it is known here, from another thread. */
+    /** Synchronized because the feed may call back from another thread before it is assigned. */
     synchronized void begin(Binding binding, Binding.Scope scope) {
       feed = binding.watch(scope, this::ready);
     }
@@ -99,7 +102,7 @@ public final class Watches {
         }
         isDone = true;
       } finally {
-        if (!isDone) { // what the watcher threw is for the thread to report
+        if (!isDone) { // the watcher threw; this thread reports the exception
           threads.execute(this::tellAll);
         }
       }

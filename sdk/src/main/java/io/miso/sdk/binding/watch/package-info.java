@@ -1,5 +1,6 @@
 /**
- * The watches of a function, and what each watcher was told. Events of a {@link io.miso.sdk.binding.Feed} enter; calls of watchers leave, on threads that they may hold up.
+ * Runs a function's watches and tracks the values that each watcher has received. Events of a
+ * {@link io.miso.sdk.binding.Feed} become watcher callbacks, on threads that a watcher may block.
  */
 @NullMarked
 package io.miso.sdk.binding.watch;
