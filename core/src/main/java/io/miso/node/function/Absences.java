@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How long nothing was heard of each node, neither from itself nor a new row of it from another: pure. Only time counts in which this
- * node was up and heard of somebody, so nobody is absent for a node that slept, or that is cut off itself.
+ * Measures how long each node has been absent: no message from it, and no new membership record of
+ * it through another node. Performs no I/O. Time counts only while this node is up and hears from
+ * some peer, so a node that was suspended or partitioned does not consider its peers absent.
  */
 final class Absences {
   private static final long HOUR_MS = Duration.ofHours(1).toMillis();
@@ -23,15 +24,15 @@ final class Absences {
 
   private final Runnable changed;
 
-  /** Nobody is absent. */
+  /** Creates a tracker in which no node is absent. */
   Absences() {
     this(Map.of(), () -> {});
   }
 
   /**
-   * Goes on from what {@link #hours} told an earlier process.
+   * Resumes from the {@link #hours} of an earlier process.
    *
-   * @param changed run where that says something else now
+   * @param changed runs when the result of {@link #hours} changes
    */
   Absences(Map<NodeId, Integer> hours, Runnable changed) {
     this.changed = changed;
@@ -40,27 +41,30 @@ final class Absences {
     hours.forEach((node, count) -> absentMs.put(node, count * HOUR_MS));
   }
 
-  /** Who has been absent for how many hours, where it is one or more; to be kept, as no process lives as long as it takes to forget a node. For any thread. */
+  /**
+   * Returns the hours of absence of each node that has been absent for at least an hour. They must
+   * be persisted, because a process may not live as long as it takes to remove a node. Thread-safe.
+   */
   Map<NodeId, Integer> hours() {
     return hours;
   }
 
-  /** The node itself was heard. */
+  /** Records a message from the node itself. */
   void alive(NodeId node) {
     alone = false;
     renewed(node);
   }
 
-  /** Another node has a new row of it. */
+  /** Records a new membership record of the node. */
   void renewed(NodeId node) {
     heard.add(node);
     absentMs.remove(node);
   }
 
   /**
-   * Time passed in which this node was up.
+   * Accounts for time during which this node was up.
    *
-   * @param known the other nodes there are
+   * @param known all other known nodes
    */
   void passed(long elapsedMs, Set<NodeId> known) {
     absentMs.keySet().retainAll(known);
@@ -87,7 +91,7 @@ final class Absences {
     return absentMs.containsKey(node);
   }
 
-  /** Who was absent for at least so long, sorted. */
+  /** Returns the nodes that have been absent for at least this long, sorted. */
   Set<NodeId> forAtLeast(long ms) {
     Set<NodeId> absent = new TreeSet<>();
     absentMs.forEach((node, time) -> {

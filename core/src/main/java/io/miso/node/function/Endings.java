@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Functions that stop running here once what is pending of them has gone out: pure. Until then the function runs on, and a use of it
- * meanwhile ends the ending.
+ * Tracks functions that will stop running here once their pending changes are sent. Performs no
+ * I/O. Until then a function still runs, and a call to it cancels the ending.
  */
 public final class Endings {
   private static final class Ending {
@@ -26,20 +26,20 @@ public final class Endings {
     return open.containsKey(function);
   }
 
-  /** Whether it is this ending of the function that is under way. */
+  /** Returns whether the ending with this number is still in progress. */
   public boolean isUnderWay(String function, long number) {
     Ending ending = open.get(function);
     return ending != null && ending.number == number;
   }
 
-  /** A function is about to end; answers the number of this ending. */
+  /** Starts ending a function, and returns the number of this ending. */
   public long begin(String function) {
     Ending ending = new Ending(++last);
     open.put(function, ending);
     return ending.number;
   }
 
-  /** Runs the action once no ending of the function is under way. */
+  /** Runs the action once no ending of the function is in progress. */
   public void whenOver(String function, Runnable action) {
     Ending ending = open.get(function);
     if (ending == null) {
@@ -49,7 +49,7 @@ public final class Endings {
     }
   }
 
-  /** The function ended, or was used again. */
+  /** Completes an ending, because the function has stopped or was used again. */
   public void over(String function) {
     Ending ending = open.remove(function);
     if (ending != null) {

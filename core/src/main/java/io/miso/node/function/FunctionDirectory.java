@@ -11,20 +11,20 @@ public final class FunctionDirectory {
   private volatile FunctionView view;
   private volatile Others others;
 
-  /** What a view says of other nodes. */
+  /** The cached table of the other nodes in a view. */
   private record Others(FunctionView of, FunctionTable table) {}
 
-  /** Of a node that knows nobody. */
+  /** Creates the directory of a node that knows no peers. */
   public FunctionDirectory(NodeId self) {
     this(self, FunctionTable.getDefaultInstance(), Map.of(), () -> {});
   }
 
   /**
-   * Of a node that goes on.
+   * Creates the directory of a restarted node.
    *
-   * @param known what it knew of others
+   * @param known the stored table of the other nodes
    * @param absentHours see {@link #absentHours}
-   * @param changed run after each change, by any thread
+   * @param changed runs after each change, on any thread
    */
   public FunctionDirectory(
       NodeId self, FunctionTable known, Map<NodeId, Integer> absentHours, Runnable changed) {
@@ -38,7 +38,9 @@ public final class FunctionDirectory {
     return view;
   }
 
-  /** What is known of all nodes but this one: the same object as long as that is the same. */
+  /**
+   * Returns the table of all other nodes. It is the same instance while the content is unchanged.
+   */
   public FunctionTable others() {
     FunctionView latest = view;
     Others known = others;
@@ -50,7 +52,7 @@ public final class FunctionDirectory {
     return others.table();
   }
 
-  /** For how many hours nothing was heard of nodes, of which nothing was heard for one or more. */
+  /** Returns the hours of absence of each node that has been absent for at least an hour. */
   public Map<NodeId, Integer> absentHours() {
     return absences.hours();
   }

@@ -6,30 +6,34 @@ import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.node.identity.NodeId;
 
 /**
- * How function rows get from node to node. Rows merge whatever way they take, so a strategy may lose, repeat and reorder them, as long as
- * every node gets the latest in the end. Thread-safe.
+ * Transports membership records (function rows) between nodes. Records merge in any order, so a
+ * strategy may lose, duplicate and reorder them, provided that every node eventually gets the
+ * latest. Implementations are thread-safe.
  */
 public interface FunctionDiscoveryStrategy {
 
-  /** Takes what other nodes say. Thread-safe. */
+  /** Receives the announcements of other nodes. Thread-safe. */
   interface Receiver {
     /**
-     * Rows and gone marks, of whatever nodes.
+     * Receives the membership records and removal marks of any nodes.
      *
-     * @param counted must only send a message; run once they count
+     * @param counted runs once they are merged; must only send a message
      */
     void heard(FunctionTable table, Runnable counted);
 
-    /** A node lives. */
+    /** Records that a node is alive. */
     void alive(NodeId node);
   }
 
-  /** Names who takes what others say. Called once, before anything is published. */
+  /** Sets the receiver. Called once, before anything is published. */
   void deliverTo(Receiver receiver);
 
-  /** This node's row changed: others are to be told. */
+  /** Announces this node's changed membership record. */
   void publish(FunctionRow own);
 
-  /** This node found out that another one never comes back: others are to be told. Where they are not, they find it in the next table that they hear. */
+  /**
+   * Announces that another node has left permanently. Without this announcement, peers learn it
+   * from the next table that they receive.
+   */
   default void publish(GoneNode gone) {}
 }

@@ -14,20 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's row beside those of all others, whoever passes them on, and what follows from them: who is gone, and what
- * this node keeps. Pure, time is an input.
+ * Merges this node's membership record with those of all other nodes, and derives which nodes are
+ * removed and which functions this node keeps. Performs no I/O; time is an input.
  */
 public final class FunctionRows {
 
   /**
-   * What comes of it.
+   * The actions that the owner performs for this class.
    *
-   * @param known is what the node knows from now on
-   * @param publish others are to be told of this node's row
-   * @param publishGone others are to be told at once that a node never comes back: one that took its address, and was told of the old one
-   *     before, would go on counting on it
-   * @param gone a node of which nothing is heard never comes back
-   * @param forgotten the others take this node for gone; once
+   * @param known receives each new view
+   * @param publish announces this node's record
+   * @param publishGone announces immediately that a node has left permanently; otherwise a node
+   *     that took its address and had already learnt of it would keep counting on it
+   * @param gone reports that an absent node was removed
+   * @param forgotten reports, once, that the peers have removed this node
    */
   public record Effects(
       Consumer<FunctionView> known,
@@ -37,11 +37,12 @@ public final class FunctionRows {
       Runnable forgotten) {}
 
   /**
-   * So often in the time after which a node is forgotten each writes its row anew: a sign of life to those that hear of it from others alone.
+   * How often a node republishes its record within the removal timeout. This shows that it is alive
+   * to nodes that hear of it only through others.
    */
   private static final int SIGNS_OF_LIFE = 10;
 
-  /** Operators know function discovery, not its parts. */
+  /** One logger for all of function discovery, because operators do not know its classes. */
   private static final Logger LOG =
       LoggerFactory.getLogger("io.miso.node.discovery.FunctionDiscovery");
 
@@ -57,9 +58,9 @@ public final class FunctionRows {
   private boolean forgotten;
 
   /**
-   * The rows as they are at the start.
+   * Creates the initial state and publishes this node's record.
    *
-   * @param known what the node knows from before
+   * @param known the view from before the start
    */
   public FunctionRows(
       FunctionView known,
@@ -80,7 +81,7 @@ public final class FunctionRows {
     ownChanged(nowMs);
   }
 
-  /** This node's row changed. */
+  /** Publishes this node's changed record. */
   public void ownChanged(long nowMs) {
     publishedMs = nowMs;
     FunctionRow row = own.toRow();
@@ -89,7 +90,7 @@ public final class FunctionRows {
     chooseKept(nowMs);
   }
 
-  /** Others say so. */
+  /** Merges a table received from a peer. */
   public void heard(FunctionTable table, long nowMs) {
     FunctionView before = view;
     know(view.merge(table));
@@ -108,12 +109,12 @@ public final class FunctionRows {
     chooseKept(nowMs);
   }
 
-  /** A node lives. */
+  /** Records that a node is alive. */
   public void alive(NodeId node) {
     absences.alive(node);
   }
 
-  /** A node never comes back: it left, or another one took its address. */
+  /** Removes a node permanently, because it left or another node took its address. */
   public void gone(NodeId node, long nowMs) {
     if (!view.isGone(node)) {
       know(view.gone(node, nowMs));
@@ -122,7 +123,7 @@ public final class FunctionRows {
     chooseKept(nowMs);
   }
 
-  /** Time passed: to be called every check interval. */
+  /** Accounts for elapsed time. Must be called once per check interval. */
   public void passed(long nowMs) {
     long mostMs = 2 * settings.functions().checkInterval().toMillis();
     absences.passed(Math.min(Math.max(0, nowMs - passedMs), mostMs), others());
@@ -145,7 +146,10 @@ public final class FunctionRows {
     chooseKept(nowMs);
   }
 
-  /** Nobody takes in the row of a node that is forgotten, so it is no copy that counts. */
+  /**
+   * Chooses the functions to keep. A removed node keeps none, because peers ignore its record and
+   * would not count its replicas.
+   */
   private void chooseKept(long nowMs) {
     Set<NodeId> away = absences.forAtLeast(settings.functions().awayAfter().toMillis());
     if (own.keep(view.forgottenHere() ? Set.of() : keepers.chosen(view.rows(), away))) {
@@ -153,7 +157,7 @@ public final class FunctionRows {
     }
   }
 
-  /** The nodes that are there; those that are on their way to be forgotten are not. */
+  /** Describes this node's side of a partition, without nodes that are halfway to removal. */
   private GoneMarks.Part partHere(long forgetMs) {
     Set<NodeId> there = new TreeSet<>(view.rows().keySet());
     there.removeAll(absences.forAtLeast(forgetMs / 2));

@@ -6,9 +6,10 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 
 /**
- * What function discovery needs.
+ * The dependencies of function discovery.
  *
- * @param before what ran here under another id, and runs on; what is held here from the start
+ * @param before the functions that continue to run from a previous node id, and those that the node
+ *     holds at its start
  */
 public record FunctionScope(
     NodeId self,

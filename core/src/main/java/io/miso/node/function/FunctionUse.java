@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Whether and when a function was last used on this node. Every operation touches it, so it is cheap: one volatile read in the usual case.
  */
 public final class FunctionUse {
-  /** Times closer together than this are not told apart; a lease is minutes. */
+  /** The resolution of the last-use time. It can be coarse because a lease lasts minutes. */
   private static final long GRAIN_MS = 1_000;
 
   private enum State {

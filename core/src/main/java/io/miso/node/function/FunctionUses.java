@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The functions this node has heard of from its own functions, bounded. Thread-safe. */
+/** The bounded set of functions in use on this node. Thread-safe. */
 public final class FunctionUses {
   private final ConcurrentHashMap<String, FunctionUse> uses = new ConcurrentHashMap<>();
   private final NodeClock clock;
@@ -18,7 +18,7 @@ public final class FunctionUses {
     this.limit = limit;
   }
 
-  /** The use of a function; empty where the limit of functions is reached. */
+  /** Returns the use of a function, or empty if it is new and the function limit is reached. */
   public Optional<FunctionUse> local(String function) {
     FunctionUse known = uses.get(function);
     if (known != null) {
@@ -27,7 +27,9 @@ public final class FunctionUses {
     return uses.size() >= limit ? Optional.empty() : Optional.of(joined(function));
   }
 
-  /** The use of a function that a peer told of; replication is never refused. */
+  /**
+   * Returns the use of a function regardless of the limit, because replication is never refused.
+   */
   public FunctionUse joined(String function) {
     return uses.compute(
         function, (name, known) -> known == null ? new FunctionUse(name, this) : known);
@@ -57,7 +59,10 @@ public final class FunctionUses {
     }
   }
 
-  /** Who is told that a function became active, those that already are included. A node that takes another id sets another one. */
+  /**
+   * Sets the listener for functions that become active, and calls it for those already active. A
+   * node that takes a new id replaces the listener.
+   */
   public void onActivated(Consumer<String> listener) {
     onActivated = listener;
     uses.values().stream()

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who runs, who keeps and who holds which function, as this node knows it: immutable, an index over the rows of all nodes. Each node is the
- * only writer of its own row (docs/adr/0013-function-rows.md).
+ * An immutable index of which nodes run, keep and hold each function, built from the membership
+ * records that this node knows. Each node is the only writer of its own record
+ * (docs/adr/0013-function-rows.md).
  */
 public final class FunctionView {
   private final NodeId self;
@@ -25,7 +26,7 @@ public final class FunctionView {
   private final Map<String, List<NodeId>> interested;
   private final Map<String, List<NodeId>> holders;
 
-  /** What the own row says, by function; made when somebody asks, as many views come and go unasked. */
+  /** This node's entries by function. Built lazily, because many views are never queried. */
   private volatile @Nullable Map<String, FunctionEntry> own;
 
   private FunctionView(NodeId self, RowTable table) {
@@ -39,42 +40,42 @@ public final class FunctionView {
     return new FunctionView(self, RowTable.empty(self));
   }
 
-  /** Whether the node of an entry is to be told of updates: it runs the function or keeps it. */
+  /** Returns whether an entry's node receives the function's updates: it runs or keeps it. */
   public static boolean wants(FunctionEntry entry) {
     return entry.getRuns() || entry.getKeeps();
   }
 
-  /** Functions that the node of a row is to be told of. */
+  /** Returns the functions whose updates a record's node receives. */
   public static Set<String> wantedIn(FunctionRow row) {
     return functions(row, FunctionView::wants);
   }
 
-  /** Takes in the row that this node wrote. */
+  /** Returns a view with this node's new record. */
   FunctionView own(FunctionRow row) {
     return with(table.own(row));
   }
 
-  /** Takes in rows unless newer ones are known, and gone marks. */
+  /** Returns a view with the removal marks and the newer records of a table merged in. */
   FunctionView merge(FunctionTable heard) {
     return with(table.merge(heard));
   }
 
-  /** A node never comes back: it left, or another one took its address. */
+  /** Marks a node as removed, because it left or another node took its address. */
   FunctionView gone(NodeId node, long atMs) {
     return with(table.gone(node, atMs));
   }
 
-  /** Nothing was heard of a node for so long that those that are there forget it. */
+  /** Marks a node as removed, because it was absent for too long. */
   FunctionView forgotten(NodeId node, long atMs, GoneMarks.Part by) {
     return with(table.forgotten(node, atMs, by));
   }
 
-  /** Peers that run or keep a function: the targets of its updates. */
+  /** Returns the peers that run or keep a function, and so receive its updates. */
   public List<NodeId> interestedPeers(String function) {
     return interested.getOrDefault(function, List.of());
   }
 
-  /** Peers that run, keep or hold a function: whom a restore asks. */
+  /** Returns the peers that run, keep or hold a function, which an initial fetch can ask. */
   public List<NodeId> holdingPeers(String function) {
     return holders.getOrDefault(function, List.of());
   }
@@ -89,7 +90,9 @@ public final class FunctionView {
     return functions(node, FunctionView::wants);
   }
 
-  /** What this node has to do with the function; empty where it neither runs, keeps nor holds it. */
+  /**
+   * Returns this node's entry for a function, which is empty if it does not run, keep or hold it.
+   */
   public FunctionEntry here(String function) {
     @Nullable Map<String, FunctionEntry> entries = own;
     if (entries == null) {
@@ -117,7 +120,7 @@ public final class FunctionView {
     return table.rows();
   }
 
-  /** The latest row known of a node; null where none is. */
+  /** Returns the latest known record of a node, or null. */
   public @Nullable FunctionRow row(NodeId node) {
     return table.row(node);
   }
@@ -128,17 +131,17 @@ public final class FunctionView {
     return own == null ? FunctionRow.getDefaultInstance() : own;
   }
 
-  /** Whether a node is known never to come back under this id. */
+  /** Returns whether a node was removed, and so never returns under this id. */
   public boolean isGone(NodeId node) {
     return table.gone().contains(node);
   }
 
-  /** The nodes that never come back. */
+  /** Returns the removed nodes. */
   public Set<NodeId> gone() {
     return table.gone();
   }
 
-  /** Whether the others take this node for gone. */
+  /** Returns whether the peers have removed this node. */
   boolean forgottenHere() {
     return isGone(self);
   }
@@ -147,7 +150,7 @@ public final class FunctionView {
     return table.marks();
   }
 
-  /** All that is known of other nodes. */
+  /** Returns the removal marks and the records of all other nodes. */
   FunctionTable others() {
     FunctionTable.Builder others = FunctionTable.newBuilder().addAllGone(marks());
     rows().forEach((node, row) -> {
@@ -158,7 +161,7 @@ public final class FunctionView {
     return others.build();
   }
 
-  /** Equal on nodes that know the same. */
+  /** Returns a digest that is equal on nodes with the same table. */
   public long digest() {
     return table.digest();
   }

@@ -19,20 +19,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Function discovery: writes this node's row, merges the rows of other nodes, whoever passes them on, and publishes all as a
- * {@link FunctionView}.
+ * The state machine of function discovery. It writes this node's membership record, merges the
+ * records of other nodes from any source, and publishes them as a {@link FunctionView}.
  */
 public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   /**
-   * Who is told of changes; called while they are handled.
+   * Callbacks that run while a change is handled.
    *
-   * @param handOver the last lease of a function on this node ended: what is pending of it is to go out; the action, which must only
-   *     send a message, is to be run then
-   * @param ended the function does not run here any more
-   * @param holds asked whether there is a copy of a function on this node
-   * @param gone a node of which nothing is heard never comes back
-   * @param forgotten the others take this node for gone, which is told once, with what it runs; answers who takes in what functions here
-   *     tell from then on
+   * @param handOver sends a function's pending changes after its last lease on this node has ended,
+   *     then runs the action, which must only send a message
+   * @param ended reports that the function no longer runs here
+   * @param holds returns whether this node has a replica of a function
+   * @param gone reports that an absent node was removed
+   * @param forgotten reports once, with this node's record, that the peers have removed this node;
+   *     returns the mailbox that handles local functions' requests from then on
    */
   public record Listeners(
       BiConsumer<String, Runnable> handOver,
@@ -41,7 +41,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
       Consumer<NodeId> gone,
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {}
 
-  /** That what is pending of a function has gone out takes too long. */
+  /** The timeout for sending a function's pending changes. */
   private record HandoverTimeout(String function, long ending) {}
 
   private final FunctionScope scope;
@@ -52,7 +52,10 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   private final Endings endings = new Endings();
   private boolean forgotten;
 
-  /** Who goes on under another id where the others forgot this node. Then only what is ending here comes to its end, so that everybody is answered. */
+  /**
+   * The state machine that continues under a new id after the peers removed this node. This one
+   * then only completes the endings in progress, so that every caller gets a response.
+   */
   private @Nullable CompletionStage<Mailbox<Consumer<FunctionsCore>>> successor;
 
   private FunctionsCore(
@@ -93,7 +96,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     message.accept(this);
   }
 
-  /** A function was called here for the first time since its lease ended. */
+  /** Handles the first call of a function since its lease ended. */
   private void used(String function) {
     if (successor == null) {
       endings.over(function);
@@ -101,17 +104,22 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     }
   }
 
-  /** State of a function came into being here. */
+  /** Records that this node now has state of a function. */
   public void held(String function) {
     publishIf(own.held(function));
   }
 
-  /** The last copy of a function was dropped. One that came into being meanwhile is told of before or after this: who is asked decides. */
+  /**
+   * Records that the last replica of a function was dropped. The message for a concurrently created
+   * replica may arrive before or after this one, so the current state is checked again.
+   */
   public void released(String function) {
     publishIf(!listeners.holds().test(function) && own.released(function));
   }
 
-  /** Answers true where the instance was new; fails with {@link LimitException} at a limit. */
+  /**
+   * Registers an instance. The reply is true if it is new, or a {@link LimitException} at a limit.
+   */
   public void register(
       String function,
       String pod,
@@ -143,7 +151,10 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     }
   }
 
-  /** Answers true where the instance was known; where it was the last one, once what is pending of the function has gone out. */
+  /**
+   * Unregisters an instance. The reply is true if it was registered. For the last instance, the
+   * reply waits until the function's pending changes are sent.
+   */
   public void unregister(String function, String pod, CompletableFuture<Boolean> reply) {
     if (isHandedOn(next -> next.unregister(function, pod, reply))) {
       return;
@@ -167,15 +178,16 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     return successor != null;
   }
 
-  /** An instance is no more; its function runs here until its lease ends. */
+  /** Removes an instance. Its function still runs here until the lease ends. */
   public void instanceGone(String function, String pod) {
     publishIf(own.unregister(function, pod));
   }
 
   /**
-   * A peer is forgotten here. One that is only left out of count may live on for others: its row stays.
+   * Handles the local removal of a peer. A peer that was dropped only because of a limit may still
+   * be alive for other nodes, so its record stays.
    *
-   * @param forGood whether the node never comes back under this id, so that all are to know
+   * @param forGood whether the node never returns under this id, which is then announced to all
    */
   public void forget(NodeId node, boolean forGood) {
     if (forGood && successor == null) {
@@ -214,7 +226,10 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     return scope.uses().now() - scope.settings().functions().lease().toMillis();
   }
 
-  /** The function runs on until what is pending of it has gone out, so that peers take this node for interested as long. */
+  /**
+   * Starts ending a function. It keeps running until its pending changes are sent, so that peers
+   * consider this node interested until then.
+   */
   private void end(String function) {
     if (!endings.isUnderWay(function) && !scope.uses().joined(function).isPinned()) {
       scope.uses().joined(function).deactivate();

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which nodes never come back: immutable. All marks are kept and passed on, so that what is known is the same in whatever order it was heard;
- * of two parts of a cluster that forgot each other, only the marks of the stronger one count (docs/adr/0015-forgotten-nodes.md).
+ * The immutable set of marks for removed nodes. All marks are kept and forwarded, so the result
+ * does not depend on the order of arrival. If two sides of a partition removed each other, only the
+ * marks of the stronger side count (docs/adr/0015-forgotten-nodes.md).
  */
 final class GoneMarks {
   static final GoneMarks NONE = new GoneMarks(Map.of());
@@ -32,9 +33,9 @@ final class GoneMarks {
   }
 
   /**
-   * The nodes that were there when another one was forgotten. The first in order is the strongest.
+   * The nodes that were present when another node was removed. The strongest part sorts first.
    *
-   * @param size how many
+   * @param size the number of nodes
    * @param lowest the lowest of their ids
    */
   record Part(int size, NodeId lowest) implements Comparable<Part> {
@@ -48,21 +49,23 @@ final class GoneMarks {
   }
 
   /**
-   * A node is gone.
+   * The record of a node's removal.
    *
-   * @param atMs by the clock of whoever said so first
-   * @param by who forgot it; null where it left, or another node took its address
+   * @param atMs the time of the removal, by the clock of the node that created the mark
+   * @param by the part that removed the node for absence; null if the node left or another took its
+   *     address
    */
   record Mark(long atMs, @Nullable Part by) {
 
-    /** It left, or another node took its address. */
+    /** Returns the mark of a node that left, or whose address another node took. */
     static Mark known(long atMs) {
       return new Mark(atMs, null);
     }
 
     /**
-     * Times join by maximum, so that which marks are the latest is the same whatever came first. What is known for certain wins over what
-     * was concluded from silence, and the stronger part over the weaker.
+     * Joins two marks. Times join by maximum, so the set of latest marks is independent of arrival
+     * order. A certain removal wins over one inferred from absence, and the stronger part wins over
+     * the weaker.
      */
     Mark join(Mark other) {
       Part part =
@@ -79,22 +82,22 @@ final class GoneMarks {
     }
   }
 
-  /** Whether a mark of the node counts. */
+  /** Returns whether the node has a mark that counts. */
   boolean contains(NodeId node) {
     return counting.contains(node);
   }
 
-  /** The nodes of which a mark counts, sorted. */
+  /** Returns the nodes whose mark counts, sorted. */
   Set<NodeId> nodes() {
     return counting;
   }
 
-  /** The nodes that have a mark, whether it counts or not. */
+  /** Returns all nodes that have a mark, whether or not it counts. */
   Set<NodeId> marked() {
     return Collections.unmodifiableSet(all.keySet());
   }
 
-  /** Takes in what others say; answers the same where that is nothing new. */
+  /** Merges received marks. Returns this instance if none is new. */
   GoneMarks merge(List<GoneNode> heard) {
     if (heard.isEmpty()) {
       return this;
@@ -130,7 +133,7 @@ final class GoneMarks {
     return Collections.unmodifiableSet(new TreeSet<>(counting));
   }
 
-  /** Whether a stronger part, whose marks count, and this one forgot each other. */
+  /** Returns whether this part and a stronger part, whose marks count, removed each other. */
   private static boolean isBeaten(Part part, Map<NodeId, Mark> all, Set<NodeId> counting) {
     Part stronger = counting.contains(part.lowest()) ? forgetters(all, part.lowest()) : null;
     if (stronger == null || stronger.compareTo(part) >= 0) {
@@ -163,7 +166,7 @@ final class GoneMarks {
     return lowest == null ? null : new Part(said.getForgottenBySize(), lowest);
   }
 
-  /** Whatever is no node id means nothing. */
+  /** Parses a node id. Returns null if the bytes are not one. */
   static @Nullable NodeId id(ByteString bytes) {
     return bytes.size() == NODE_ID_BYTES ? NodeId.of(bytes) : null;
   }

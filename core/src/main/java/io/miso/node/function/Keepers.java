@@ -15,13 +15,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Chooses which functions a node keeps, so that each has a minimum of copies: pure. Every node computes the same from the same rows and
- * follows what comes out for itself, so nobody has to agree. Nodes with different views choose too many for a while, which costs a copy and
- * harms nobody.
+ * Chooses the functions that this node keeps, so that each function has a minimum number of
+ * replicas. Performs no I/O. Every node computes the same result from the same membership records
+ * and applies its own share, so no agreement is needed. Nodes with different views temporarily
+ * choose too many keepers, which only costs an extra replica.
  *
- * <p>What a node already keeps is no input, or it would keep for keeping's sake; what it holds is: of the candidates those with a copy come
- * first, so that a choice stays and no copy travels without need, then the highest hash of function and node (rendezvous hashing), which
- * spreads functions over nodes.
+ * <p>The functions that a node already keeps are not an input, or the choice would perpetuate
+ * itself. The functions that it holds are: candidates that have a replica come first, which keeps
+ * the choice stable and avoids transfers. Ties are broken by a hash of function and node
+ * (rendezvous hashing), which spreads functions across nodes.
  */
 final class Keepers {
   private static final Hasher64 HASH = Hashing.xxh3_64();
@@ -29,7 +31,7 @@ final class Keepers {
   private final NodeId self;
   private final int minCopies;
 
-  /** Of one function, among the nodes that are there. */
+  /** The present nodes that run or hold one function. */
   private static final class Copies {
     private final Set<NodeId> runners = new HashSet<>();
     private final Set<NodeId> holders = new HashSet<>();
@@ -41,9 +43,9 @@ final class Keepers {
   }
 
   /**
-   * The functions this node is to keep, sorted.
+   * Returns the functions that this node should keep, sorted.
    *
-   * @param away nodes that count as no copy and are not chosen
+   * @param away absent nodes, which neither count as replicas nor are chosen
    */
   Set<String> chosen(Map<NodeId, FunctionRow> rows, Set<NodeId> away) {
     Set<String> chosen = new TreeSet<>();
@@ -73,7 +75,7 @@ final class Keepers {
     return candidates.limit(Math.max(0, minCopies - copies.runners.size())).anyMatch(self::equals);
   }
 
-  /** By function, those that no node has a copy of left out. */
+  /** Groups the nodes by function, omitting functions that no node runs or holds. */
   private static Map<String, Copies> copies(Map<NodeId, FunctionRow> present) {
     Map<String, Copies> byFunction = new HashMap<>();
     present.forEach((node, row) -> {

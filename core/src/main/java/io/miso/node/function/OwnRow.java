@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What this node runs, keeps and holds: pure, time comes in as input. A function runs here from its first call or registration until
- * it is said to have ended.
+ * This node's membership record: the functions that it runs, keeps and holds. Performs no I/O; time
+ * is an input. A function runs here from its first call or registration until {@link #expire}.
  */
 public final class OwnRow {
   private record Instance(String nodeName, String nodeIp, long registeredAtMs, long lastUsedMs) {}
@@ -29,7 +29,10 @@ public final class OwnRow {
   private final Set<String> held = new TreeSet<>();
   private Set<String> kept = Set.of();
 
-  /** What the row says of each function; a node with thousands of them writes its row anew whenever one changes. */
+  /**
+   * The cached entry of each function, because a node with thousands of functions rebuilds its
+   * record whenever one of them changes.
+   */
   private final SortedMap<String, FunctionEntry> entries = new TreeMap<>();
 
   private long version = 1;
@@ -39,9 +42,10 @@ public final class OwnRow {
   }
 
   /**
-   * A first row.
+   * Creates the initial record.
    *
-   * @param before what ran here under another id, and runs on; what is held here from the start
+   * @param before the functions that continue to run from a previous node id, and those that the
+   *     node holds at its start
    */
   public OwnRow(NodeId node, long incarnation, int instancesLimit, FunctionRow before) {
     this.node = node;
@@ -58,7 +62,7 @@ public final class OwnRow {
     held.forEach(this::write);
   }
 
-  /** The function was called; true where the row changed. */
+  /** Marks a function as running. Returns true if the record changed. */
   public boolean used(String function) {
     if (running.containsKey(function)) {
       return false;
@@ -68,7 +72,7 @@ public final class OwnRow {
     return true;
   }
 
-  /** State of the function came into being here; true where the row changed. */
+  /** Marks a function as having state here. Returns true if the record changed. */
   public boolean held(String function) {
     boolean changed = held.add(function);
     if (changed) {
@@ -77,7 +81,7 @@ public final class OwnRow {
     return changed;
   }
 
-  /** No state of the function is left here; true where the row changed. */
+  /** Marks a function as having no state here. Returns true if the record changed. */
   public boolean released(String function) {
     boolean changed = held.remove(function);
     if (changed) {
@@ -86,7 +90,7 @@ public final class OwnRow {
     return changed;
   }
 
-  /** These functions are kept here and no others; true where the row changed. */
+  /** Replaces the set of kept functions. Returns true if the record changed. */
   boolean keep(Set<String> functions) {
     if (kept.equals(functions)) {
       return false;
@@ -139,7 +143,7 @@ public final class OwnRow {
     return running.containsKey(function);
   }
 
-  /** True where the instance was known. */
+  /** Removes an instance. Returns true if it was registered. */
   public boolean unregister(String function, String pod) {
     Map<String, Instance> instances = running.get(function);
     if (instances == null || instances.remove(pod) == null) {
@@ -153,14 +157,14 @@ public final class OwnRow {
     return !running.getOrDefault(function, Map.of()).isEmpty();
   }
 
-  /** The function runs here no more. */
+  /** Marks a function as no longer running here. */
   public void expire(String function) {
     if (running.remove(function) != null) {
       changed(function);
     }
   }
 
-  /** Says the same anew, so that whoever hears of it from others knows that this node lives. */
+  /** Increments the version, so that nodes without a direct stream see that this node is alive. */
   void renew() {
     version++;
   }

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What one peer is told of rows, and when: pure, time is an input. This node's row whenever it changed, the whole table when the stream
- * starts; and either again where the peer's heartbeats show that it did not get there.
+ * Decides which membership records to send to one peer, and when. Performs no I/O; time is an
+ * input. It sends this node's record on every change and the whole table when a stream opens. It
+ * resends either if the peer's heartbeats show that it was lost.
  */
 public final class RowExchange {
-  /** An answer to what was sent may just be under way. */
+  /** Delays a resend, because the confirming heartbeat may still be in flight. */
   private static final int HEARTBEATS_UNTIL_RESENT = 2;
 
-  /** Whom the rows are told. */
+  /** The peer that receives the records. */
   public record Receiver(NodeId id, long incarnation, long maxFrameBytes) {}
 
   private final Supplier<FunctionView> view;
@@ -38,25 +39,25 @@ public final class RowExchange {
     this.repairMs = settings.replication().repairInterval().toMillis();
   }
 
-  /** A stream to the peer starts with these frames. */
+  /** Returns the frames with which a new stream to the peer starts. */
   public List<PeerFrame> attached(Receiver receiver, long nowMs) {
     peer = receiver;
     differs = false;
     List<PeerFrame> frames = new ArrayList<>();
     frames.add(row(view.get().ownRow(), nowMs));
-    // What changed while the stream opened is not in it.
+    // The table lacks changes made while the stream opened, so allow an early resend.
     frames.addAll(table(nowMs, resendMs));
     return frames;
   }
 
-  /** This node's row changed. */
+  /** Returns the frame for this node's changed record. */
   public PeerFrame row(FunctionRow row, long nowMs) {
     sent = row;
     sentMs = nowMs;
     return PeerFrame.newBuilder().setFunctionRow(row).build();
   }
 
-  /** What a heartbeat to the peer says. */
+  /** Returns the next heartbeat for the peer. */
   public PeerFrame heartbeat() {
     FunctionView latest = view.get();
     FunctionRow known = latest.row(peer.id());
@@ -70,11 +71,11 @@ public final class RowExchange {
         .build();
   }
 
-  /** A heartbeat of the peer came; answers what it lacks. */
+  /** Handles the peer's heartbeat, and returns frames with the records that the peer lacks. */
   public List<PeerFrame> heard(Heartbeat heartbeat, long nowMs) {
     FunctionView latest = view.get();
     List<PeerFrame> frames = new ArrayList<>();
-    // Nobody takes in the row of a node that is taken for gone.
+    // Peers ignore the record of a removed node.
     if (!latest.forgottenHere()
         && Long.compareUnsigned(heartbeat.getKnownRowVersion(), sent.getVersion()) < 0
         && nowMs - sentMs > resendMs) {
@@ -91,7 +92,7 @@ public final class RowExchange {
     return frames;
   }
 
-  /** The whole table, which is not sent again for so long. */
+  /** Returns the whole table, and blocks the next resend for {@code pauseMs}. */
   private List<PeerFrame> table(long nowMs, long pauseMs) {
     tableMayGoMs = nowMs + pauseMs;
     return TableFrames.of(view.get(), peer.id(), peer.maxFrameBytes());

@@ -14,13 +14,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows and gone marks that a node has: immutable. Rows merge by (incarnation, version) and a mark wins over every row of its node, so
- * tables that have been merged in whatever order, however often, are equal.
+ * An immutable table of membership records and removal marks. Records merge by (incarnation,
+ * version), and a mark wins over every record of its node, so merging is commutative and
+ * idempotent.
  */
 final class RowTable {
   /**
-   * Rows beyond are not taken in, gone marks beyond give way to later ones, so that no peer makes the table grow without end. Ten times what
-   * a full mesh can be; a mark costs some 100 bytes.
+   * The maximum number of records and of marks, so that no peer can grow the table without bound.
+   * Further records are ignored, and further marks replace the oldest. This is ten times the size
+   * of the largest full mesh; a mark takes about 100 bytes.
    */
   static final int MOST = 10_000;
 
@@ -41,14 +43,14 @@ final class RowTable {
     return new RowTable(self, Map.of(), GoneMarks.NONE);
   }
 
-  /** Takes in the row that this node wrote. */
+  /** Returns a table with this node's new record. */
   RowTable own(FunctionRow row) {
     Map<NodeId, FunctionRow> merged = new TreeMap<>(rows);
     merged.put(self, row);
     return new RowTable(self, merged, gone);
   }
 
-  /** Takes in what others say. Nobody else writes this node's row. */
+  /** Merges a received table, except for this node's record, which only this node writes. */
   RowTable merge(FunctionTable heard) {
     GoneMarks marks = gone.merge(heard.getGoneList());
     Map<NodeId, FunctionRow> merged = new TreeMap<>(rows);
@@ -66,12 +68,12 @@ final class RowTable {
     return merged.equals(rows) && marks == gone ? this : new RowTable(self, merged, marks);
   }
 
-  /** A node never comes back: it left, or another one took its address. */
+  /** Marks a node as removed, because it left or another node took its address. */
   RowTable gone(NodeId node, long atMs) {
     return marked(node, GoneMarks.Mark.known(atMs));
   }
 
-  /** Nothing was heard of a node for so long that those that are there forget it. */
+  /** Marks a node as removed, because it was absent for too long. */
   RowTable forgotten(NodeId node, long atMs, GoneMarks.Part by) {
     return marked(node, new GoneMarks.Mark(atMs, by));
   }
@@ -99,7 +101,7 @@ final class RowTable {
     return gone.toList();
   }
 
-  /** Equal on all nodes that have the same rows of the same nodes, and take the same ones for gone. */
+  /** Returns a digest that is equal on nodes with the same records and the same removed nodes. */
   long digest() {
     return digest;
   }
@@ -110,7 +112,7 @@ final class RowTable {
         || (byIncarnation == 0 && Long.compareUnsigned(row.getVersion(), known.getVersion()) > 0);
   }
 
-  /** When a node was found gone is left out: nodes that see another one leave note different times. */
+  /** Omits removal times, because nodes that see a peer leave record different times. */
   private static long digest(Map<NodeId, FunctionRow> rows, GoneMarks gone) {
     long sum = 0;
     for (Map.Entry<NodeId, FunctionRow> row : rows.entrySet()) {

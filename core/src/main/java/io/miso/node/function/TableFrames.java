@@ -11,15 +11,15 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Cuts all that a node knows of rows and gone nodes into frames that a peer accepts: pure. */
+/** Splits a node's membership records and removal marks into frames that a peer accepts. */
 final class TableFrames {
   private static final Logger LOG =
       LoggerFactory.getLogger("io.miso.node.discovery.FunctionDiscovery");
 
-  /** Tags and lengths around one row or mark, and around the table. */
+  /** An upper bound for the tags and lengths around one record or mark, or around the table. */
   private static final int OVERHEAD = 16;
 
-  /** Small enough that what follows on the stream does not wait for long. */
+  /** Small enough not to delay the following frames for long. */
   private static final long MOST_BYTES = 1 << 20;
 
   private final List<PeerFrame> frames = new ArrayList<>();
@@ -32,10 +32,10 @@ final class TableFrames {
   }
 
   /**
-   * The frames for a peer; none where there is nothing to tell.
+   * Returns the frames for a peer, or none if there is nothing to send.
    *
-   * @param peer its own row is left out
-   * @param maxFrameBytes the largest frame it accepts
+   * @param peer the receiver, whose own record is omitted
+   * @param maxFrameBytes the largest frame that the peer accepts
    */
   static List<PeerFrame> of(FunctionView view, NodeId peer, long maxFrameBytes) {
     TableFrames cut = new TableFrames(maxFrameBytes);

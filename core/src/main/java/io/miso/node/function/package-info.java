@@ -1,4 +1,8 @@
-/** Function discovery: who runs what and who holds what. In: calls of functions, rows of peers, time. Out: the row of this node, and a view of all. */
+/**
+ * Function discovery: tracks which nodes run and hold each function. Its inputs are function calls,
+ * the peers' membership records and time. Its outputs are this node's record and a view of all
+ * records.
+ */
 @NullMarked
 package io.miso.node.function;
 

@@ -8,18 +8,19 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the replica ids of a node. A copy of a CRDT that starts from empty takes a fresh one at its first write, so no event is
- * ever written twice under one id (docs/adr/0001-identity-and-births.md). A copy that was dropped, and comes back with all that it wrote, has its id again
+ * Issues a node's replica ids. A replica that starts empty takes a fresh id at its first write, so
+ * no two events ever share an id and a sequence number (docs/adr/0001-identity-and-births.md). A
+ * dropped replica that comes back with all its own writes reuses its id
  * (docs/adr/0030-replica-ids-are-not-folded.md). Thread-safe.
  */
 public class Births {
-  /** Some 8 MB; those that were dropped longest ago are forgotten, and take a fresh id. */
+  /** About 8 MB. The oldest entries are discarded, and those replicas take a fresh id. */
   private static final int MOST_DROPPED = 50_000;
 
   private final NodeId node;
   private volatile Writer writer;
 
-  /** With the parts of the id beside it, since each write compares them. */
+  /** Stores the halves of the id inline, because every write compares them. */
   private record Writer(NodeId id, long high, long low, AtomicLong last) {
     private Writer(NodeId id, long last) {
       this(id, id.high(), id.low(), new AtomicLong(last));
@@ -27,47 +28,50 @@ public class Births {
   }
 
   /**
-   * How far it came.
+   * The state of the generation counter.
    *
-   * @param node the id under which births are counted
-   * @param last the last one that was handed out
+   * @param node the node id under which generations are counted
+   * @param last the last generation issued
    */
   public record Given(NodeId node, long last) {}
 
   /**
-   * A copy that is no more.
+   * A dropped replica.
    *
-   * @param events the digest of all that it wrote
+   * @param events the digest of all its writes
    */
   private record Dropped(ReplicaId replica, long events) {}
 
-  /** By the hash of the key. Never on disk: an old copy of that would tell of ids under which more was written since. */
+  /**
+   * Keyed by the hash of the CRDT's key. Never persisted, because an old copy of the disk would
+   * list ids that have been used for more writes since.
+   */
   private final Map<Long, Dropped> dropped = new LinkedHashMap<>();
 
   private volatile boolean knowsDropped;
 
-  /** Of a node that begins. */
+  /** Creates the counter of a new node. */
   public Births(NodeId node) {
     this(node, 0);
   }
 
-  /** Of a node that goes on after the last birth that it handed out. */
+  /** Creates the counter of a restarted node, continuing after the last issued generation. */
   public Births(NodeId node, long last) {
     this.node = node;
     this.writer = new Writer(node, last);
   }
 
-  /** A replica id that was never handed out before. */
+  /** Returns a replica id that was never issued before. */
   public ReplicaId next() {
     Writer now = writer;
     return new ReplicaId(now.high(), now.low(), now.last().incrementAndGet());
   }
 
   /**
-   * A copy was dropped, and writes nothing more under its id.
+   * Records a dropped replica, which writes nothing more under its id.
    *
-   * @param copy the hash of its key
-   * @param events the digest of all that it wrote
+   * @param copy the hash of the CRDT's key
+   * @param events the digest of all the replica's writes
    */
   public synchronized void dropped(long copy, ReplicaId replica, long events) {
     dropped.remove(copy);
@@ -78,16 +82,20 @@ public class Births {
     }
   }
 
-  /** Whether a copy may have its id {@link #again}: cheap, as it is asked for each state that comes. */
+  /**
+   * Returns whether {@link #again} can succeed at all. Cheap, because every incoming state calls
+   * it.
+   */
   public boolean knowsDropped() {
     return knowsDropped;
   }
 
   /**
-   * The id under which the copy that was dropped last wrote, where all that it wrote is back; null where it is not. It is handed out once.
+   * Returns the id of a dropped replica if all its writes are back, and otherwise null. The id is
+   * returned only once.
    *
-   * @param copy the hash of its key
-   * @param events the digest of what is back of the events of an id
+   * @param copy the hash of the CRDT's key
+   * @param events returns the digest of an id's writes in the current state
    */
   public synchronized @Nullable ReplicaId again(long copy, ToLongFunction<ReplicaId> events) {
     Dropped last = dropped.get(copy);
@@ -100,13 +108,16 @@ public class Births {
     return last.replica();
   }
 
-  /** For the first write of a copy: the id that it has {@link #again}, else a fresh one. A node on an old copy of its disk counts some births again. */
+  /**
+   * Returns the id for a replica's first write: its previous id if {@link #again} allows that, and
+   * otherwise a fresh one. A node on an old copy of its disk counts some generations twice.
+   */
   public ReplicaId next(long copy, ToLongFunction<ReplicaId> events) {
     ReplicaId id = knowsDropped ? again(copy, events) : null;
     return id == null ? fresh(events) : id;
   }
 
-  /** One under which nobody has heard of anything. */
+  /** Returns a new id, skipping those under which the state already has writes. */
   public ReplicaId fresh(ToLongFunction<ReplicaId> events) {
     ReplicaId id = next();
     while (events.applyAsLong(id) != 0) {
@@ -115,32 +126,33 @@ public class Births {
     return id;
   }
 
-  /** To be kept where copies are, at least as new as they are. */
+  /** Returns the counter's state, which must be persisted no later than the replicas. */
   public Given given() {
     Writer now = writer;
     return new Given(now.id(), now.last().get());
   }
 
-  /** Whether it came no further. */
+  /** Returns whether the counter is unchanged since {@code before}. */
   @SuppressWarnings(
-      "ReferenceEquality") // another object for the same id is taken for another one, which does no
+      "ReferenceEquality") // an equal id in another instance counts as a change, which does no
   // harm
   public boolean isAt(Given before) {
     Writer now = writer;
     return now.id() == before.node() && now.last().get() == before.last();
   }
 
-  /** Whether a copy that was given the replica id may write under it still; otherwise it takes the next one. */
+  /** Returns whether a replica may still write under this id. If not, it must take a new one. */
   public boolean valid(ReplicaId replica) {
     Writer now = writer;
     return replica.nodeHigh() == now.high() && replica.nodeLow() == now.low();
   }
 
   /**
-   * Another node lives under the id of this one, and counts the same births: from now on every copy writes under a fresh id. Nobody else
-   * has that, so that it stays, however often the other node is met; each change would add to every state that is written.
+   * Switches all replicas to a fresh node id, because another node uses this node's id and would
+   * issue the same replica ids. No other node has the fresh id, so later calls have no effect; each
+   * switch would enlarge every state that is written.
    *
-   * @param fresh random
+   * @param fresh a random id
    */
   public synchronized void renew(NodeId fresh) {
     if (writer.id().equals(node)) {

@@ -6,23 +6,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stamps of a node: a hybrid logical clock (Kulkarni et al. 2014). A stamp is the time in milliseconds, shifted by 16 bits, and below it
- * a count of what happened within one millisecond. Stamps only rise, also where somebody sets the clock back. Thread-safe.
+ * A node's hybrid logical clock (Kulkarni et al. 2014). A timestamp is the time in milliseconds,
+ * shifted left by 16 bits, plus a counter of events within that millisecond. Timestamps always
+ * increase, even if the system clock is set back. Thread-safe.
  */
 public final class HybridClock {
 
-  /** Keeps what was given out beyond the life of a process. */
+  /** Persists an upper bound of the issued timestamps across restarts. */
   @FunctionalInterface
   public interface HighWater {
 
-    /** For nodes whose states do not outlive them either. */
+    /** For nodes whose states do not survive a restart either. */
     HighWater IN_MEMORY = stamp -> Long.MAX_VALUE;
 
     /**
-     * Sees to it that no later life of this node gives out a stamp at or below what is returned; called before the first stamp beyond the
-     * last return is given out.
+     * Ensures that after a restart this node issues only timestamps above the result. Called before
+     * a timestamp above the previous result is issued.
      *
-     * @return at least the stamp
+     * @return at least {@code stamp}
      */
     long reserve(long stamp);
   }
@@ -39,10 +40,10 @@ public final class HybridClock {
   private volatile long reserved;
 
   /**
-   * A clock that goes on from an earlier life.
+   * Creates a clock that continues from an earlier process.
    *
-   * @param last what was reserved then; 0 in the first
-   * @param skew how far ahead of the clock stamps of others may be to be followed
+   * @param last the bound reserved by that process, or 0 at the first start
+   * @param skew how far a peer's timestamp may be ahead of this clock and still be followed
    */
   public HybridClock(NodeClock clock, Duration skew, long last, HighWater highWater) {
     this.clock = clock;
@@ -52,7 +53,9 @@ public final class HybridClock {
     this.reserved = last;
   }
 
-  /** A stamp above all that were given out or followed: that of the time now, unless those are ahead. */
+  /**
+   * Returns the current time's timestamp, raised if necessary above all issued or followed ones.
+   */
   public long next() {
     return next(clock.millis());
   }
@@ -66,7 +69,10 @@ public final class HybridClock {
     return stamp;
   }
 
-  /** Follows a stamp of another node, unless it is too far ahead of the time here: that is reported, at most once a minute. */
+  /**
+   * Advances to a peer's timestamp. A timestamp that is too far ahead is ignored and logged, at
+   * most once a minute.
+   */
   public void follow(long stamp) {
     long nowMs = clock.millis();
     if (stamp <= stampOf(nowMs + skew.toMillis())) {

@@ -6,34 +6,36 @@ import java.util.concurrent.TimeUnit;
 /** The time, from the system or from a simulator. */
 @FunctionalInterface
 public interface NodeClock {
-  /** Milliseconds since the epoch. It jumps where somebody sets the clock. */
+  /** Returns milliseconds since the epoch. The value jumps if the clock is set. */
   long millis();
 
-  /** Milliseconds since some moment before the start, for how long something takes. It never jumps. */
+  /** Returns monotonic milliseconds since an arbitrary past origin, for measuring durations. */
   default long steadyMillis() {
     return millis();
   }
 
-  /** The same in microseconds, as far as this clock tells them. */
+  /** Returns the monotonic time in microseconds, at this clock's resolution. */
   default long steadyMicros() {
     return steadyMillis() * 1_000;
   }
 
-  /** Another node has this time now, in milliseconds since the epoch. */
+  /** Records another node's current time, in milliseconds since the epoch. */
   default void hasTime(NodeId node, long millis) {}
 
-  /** Of the machine itself, for those who need no time of day. */
+  /** Returns the machine's uncorrected clock, for callers that do not need the time of day. */
   default NodeClock machine() {
     return this;
   }
 
-  /** Runs something short after a while, and at once then: Akka's timers are two ticks and more late, which is 20 ms. */
+  /**
+   * Runs a short action after a precise delay. Akka's timers fire two or more ticks (20 ms) late.
+   */
   default CompletableFuture<Void> after(long delayMs, Runnable action) {
     return CompletableFuture.runAsync(
         action, CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run));
   }
 
-  /** As above, for less than a millisecond as well, where this clock tells that. */
+  /** Like {@link #after}, in microseconds if this clock has that resolution. */
   default CompletableFuture<Void> afterMicros(long delay, Runnable action) {
     return after((delay + 999) / 1_000, action);
   }

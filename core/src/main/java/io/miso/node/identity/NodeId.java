@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
-/** 128 random bits that name a node and are never used again by another. Ordered unsigned. */
+/** A node's id: 128 random bits that no other node ever reuses. Ids are compared as unsigned. */
 public record NodeId(long high, long low) implements Comparable<NodeId> {
   private static final int BYTES = 16;
 
@@ -15,9 +15,9 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
   }
 
   /**
-   * The id of 16 bytes.
+   * Parses an id.
    *
-   * @throws IllegalArgumentException where there are not exactly 16 bytes
+   * @throws IllegalArgumentException if there are not exactly 16 bytes
    */
   public static NodeId of(ByteString bytes) {
     if (bytes.size() != BYTES) {

@@ -1,4 +1,7 @@
-/** Who a node is, under which replica ids it writes, and where it takes the time from. In: what was on disk, and the clock. Out: ids and time stamps. */
+/**
+ * A node's id, replica ids and clocks. Its inputs are the stored identity and the system clock. Its
+ * outputs are ids and timestamps.
+ */
 @NullMarked
 package io.miso.node.identity;
 

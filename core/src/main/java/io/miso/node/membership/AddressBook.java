@@ -12,13 +12,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Addresses that nodes may answer at, and when to dial which: pure. A configured address and one that once answered are dialled for
- * ever; any other is given up after a few failures and comes back when somebody finds it again.
+ * Tracks the addresses of possible peers and decides when to dial each. Performs no I/O. An address
+ * that is configured or has ever answered is retried indefinitely. Any other address is dropped
+ * after a few failures, until it is discovered again.
  */
 public final class AddressBook {
   private static final int GIVEN_UP_AFTER = 5;
 
-  /** What is known of one address. */
+  /** The state of one address. */
   static final class Entry {
     private final Seed address;
     private @Nullable NodeId id;
@@ -42,7 +43,7 @@ public final class AddressBook {
       return Optional.ofNullable(id);
     }
 
-    /** Somebody else tells why it fails. */
+    /** Suppresses the log message for this failure, which is reported elsewhere. */
     void reported() {
       reported = true;
     }
@@ -56,7 +57,10 @@ public final class AddressBook {
       return failures > 0 && !self;
     }
 
-    /** Whether a failure is worth a line: the first of a configured address since it last answered. */
+    /**
+     * Returns true for a configured address's first failure since it last answered, and marks it as
+     * reported.
+     */
     boolean reportable() {
       boolean worth = configured && !reported;
       reported = true;
@@ -74,8 +78,9 @@ public final class AddressBook {
   }
 
   /**
-   * Notes an address that was found, and answers it where somebody should dial it: because it is new, or because nothing else leads
-   * there, for example since another address of the node was tried first. Empty where a dial is under way or due, or the book is full.
+   * Records a discovered address. Returns its entry if it should be dialled: it is new, or it is
+   * idle, for example because another address of the node was tried first. Returns empty if a dial
+   * is in progress or scheduled, or if the book is full.
    */
   Optional<Entry> note(Seed address, Optional<NodeId> id, boolean configured) {
     Entry known = entries.get(address);
@@ -101,7 +106,7 @@ public final class AddressBook {
     return entries.get(address);
   }
 
-  /** Marks an address as being dialled; false where it must not be now. */
+  /** Marks an address as being dialled. Returns false if it must not be dialled now. */
   boolean startDialling(Entry entry) {
     if (entry.dialling || entry.self || diallingElsewhere(entry)) {
       return false;
@@ -111,12 +116,12 @@ public final class AddressBook {
     return true;
   }
 
-  /** The address is to be dialled after a delay, see {@link #due}. */
+  /** Marks an address as scheduled for a later dial; see {@link #due}. */
   void dialLater(Entry entry) {
     entry.redialDue = true;
   }
 
-  /** The dial led to a node that keeps another stream. */
+  /** Records that the dial reached a node that keeps another stream to this one. */
   void duplicate(Seed address, NodeId id) {
     Entry entry = entries.get(address);
     if (entry != null) {
@@ -125,7 +130,7 @@ public final class AddressBook {
     }
   }
 
-  /** The delay of {@link #failed} or {@link #dialLater} is over. */
+  /** Records that the delay of {@link #failed} or {@link #dialLater} has elapsed. */
   @Nullable
   Entry due(Seed address) {
     Entry entry = entries.get(address);
@@ -147,8 +152,8 @@ public final class AddressBook {
   }
 
   /**
-   * A node that there is a stream to says that it can be dialled there. Where the book is full of addresses that somebody told and nobody
-   * answered at, it takes the place of one.
+   * Records the address that a connected peer advertises. If the book is full, the address replaces
+   * a discovered one that has never answered.
    */
   void told(Seed address, NodeId id) {
     if (!entries.containsKey(address) && entries.size() >= settings.maxKnown()) {
@@ -161,7 +166,7 @@ public final class AddressBook {
     answered(address, id);
   }
 
-  /** The dial led to a node. */
+  /** Records that the dial reached a node. */
   void answered(Seed address, NodeId id) {
     Entry entry = entries.get(address);
     if (entry != null) {
@@ -172,14 +177,17 @@ public final class AddressBook {
     }
   }
 
-  /** A stream to the node has lasted for a while: not before is it dialled at once when it breaks. */
+  /**
+   * Resets the backoff of a node's addresses. Called once a stream has stayed open for a while, so
+   * that a flapping stream is not redialled immediately.
+   */
   void lasted(NodeId id) {
     entries.values().stream()
         .filter(entry -> id.equals(entry.id))
         .forEach(entry -> entry.failures = 0);
   }
 
-  /** The address is this node's own. */
+  /** Marks an address as this node's own. */
   void isSelf(Seed address) {
     Entry entry = entries.get(address);
     if (entry != null) {
@@ -188,7 +196,10 @@ public final class AddressBook {
     }
   }
 
-  /** The dial or its stream failed; answers after how long to dial again, or nothing where the address is given up. */
+  /**
+   * Records a failed dial or stream. Returns the delay before the next dial, or empty if the
+   * address is dropped.
+   */
   Optional<Duration> failed(Seed address) {
     Entry entry = entries.get(address);
     if (entry == null) {
@@ -205,7 +216,7 @@ public final class AddressBook {
     return Optional.of(backoff(entry.failures));
   }
 
-  /** A node is gone for good: its addresses are no longer dialled for its sake. */
+  /** Drops the addresses of a removed node, except those that are configured or being dialled. */
   void forget(NodeId id) {
     entries.values().removeIf(entry -> id.equals(entry.id) && !entry.configured && !entry.dialling);
     entries.values().stream()

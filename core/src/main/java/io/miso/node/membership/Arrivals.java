@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Nodes that are met for the first time, by where they are. A process that is started again and again without its data comes under another id each
- * time; one line for each place and minute tells of it, with a count of those that were left out.
+ * Rate-limits the log messages about new nodes, per host or address and minute, and counts the
+ * suppressed messages. A process that keeps restarting without its data has a new id each time, and
+ * would otherwise flood the log.
  */
 final class Arrivals {
   private static final long MINUTE_MS = 60_000;
 
-  /** What was told of one place in the minute that began then. */
+  /** The message counts of one host or address in the current minute. */
   private static final class Minute {
     private long beganMs;
     private int told;
@@ -24,7 +25,7 @@ final class Arrivals {
   private final int maxRemembered;
   private final Map<String, Minute> places = new LinkedHashMap<>();
 
-  /** Of whose arrival nothing was said, so that their leaving is no news either. */
+  /** Nodes whose arrival was not logged, so that their departure is not logged either. */
   private final Set<NodeId> unannounced = new LinkedHashSet<>();
 
   Arrivals(int maxRemembered) {
@@ -32,10 +33,11 @@ final class Arrivals {
   }
 
   /**
-   * A node came.
+   * Records the arrival of a node.
    *
-   * @param most lines of a place in a minute
-   * @return how many were left out since the last line; below 0 where this one is left out as well
+   * @param most the maximum number of messages per place and minute
+   * @return the number of messages suppressed since the last one, or a negative number if this
+   *     message is suppressed too
    */
   int came(String place, NodeId id, int most, long nowMs) {
     Minute minute = places.computeIfAbsent(place, first -> new Minute());
@@ -56,7 +58,7 @@ final class Arrivals {
     return untold;
   }
 
-  /** Whether somebody who went was told to be here. */
+  /** Returns whether the node's arrival was logged. */
   boolean wasAnnounced(NodeId id) {
     return !unannounced.contains(id);
   }

@@ -2,11 +2,11 @@ package io.miso.node.membership;
 
 import org.jspecify.annotations.Nullable;
 
-/** Words for why a stream failed. */
+/** Describes why a stream failed. */
 public final class Causes {
   private Causes() {}
 
-  /** The innermost message, which names what the network said. */
+  /** Returns the message of the root cause, which names the network error. */
   public static String describe(@Nullable Throwable cause) {
     if (cause == null) {
       return "the other side closed the stream";

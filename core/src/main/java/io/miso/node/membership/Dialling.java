@@ -11,25 +11,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which addresses are dialled, and when: pure but for its effects. A node that there is a stream to is not dialled; an address that
- * fails is dialled again for as long as the {@link AddressBook} says.
+ * Decides which addresses to dial, and when. All I/O goes through {@link Effects}. A connected node
+ * is not dialled, and a failed address is retried for as long as the {@link AddressBook} keeps it.
  */
 public final class Dialling {
 
-  /** What comes of it. */
+  /** The actions that the owner performs for this class. */
   public interface Effects {
     void dial(Seed address);
 
     /** Calls {@link #due} after the delay. */
     void dialLater(Seed address, Duration delay);
 
-    /** Asks {@link #stillUnreachable} after a while. */
+    /** Calls {@link #stillUnreachable} after a while, and logs the failure if it persists. */
     void remember(Seed address, @Nullable Throwable cause);
   }
 
   /**
-   * Nodes mostly find each other at the same time. The one of the lower id dials at once, the other only if no stream came by then:
-   * of two one is closed again, and what it takes to dial is what nodes that just started are short of. Below the first round's timeout.
+   * How long the node with the higher id waits before it dials. Nodes usually discover each other
+   * at the same time. If both dialled, one stream would be closed again, and dialling is expensive
+   * for a node that has just started. Shorter than the first round's timeout.
    */
   static final Duration PRECEDENCE = Duration.ofSeconds(2);
 
@@ -49,7 +50,7 @@ public final class Dialling {
     this.effects = effects;
   }
 
-  /** A node may be there. */
+  /** Handles a discovered candidate. */
   public void found(Candidate candidate, boolean configured) {
     if (candidate.id().filter(id -> id.equals(self) || streams.connected(id)).isPresent()
         || (streams.full() && !configured)) {
@@ -63,7 +64,7 @@ public final class Dialling {
     }
   }
 
-  /** A peer knows of nodes. */
+  /** Handles the nodes that a peer has reported. */
   public void introduced(KnownNodes nodes) {
     for (NodeAddress node : nodes.getNodesList()) {
       if (node.getNodeId().size() == 16 && !node.getHost().isEmpty() && node.getPort() > 0) {
@@ -73,12 +74,12 @@ public final class Dialling {
     }
   }
 
-  /** Nobody has to wait for these any more. */
+  /** Stops the first round from waiting for these nodes. */
   public void settled(KnownNodes nodes) {
     nodes.getNodesList().forEach(node -> settled(new Seed(node.getHost(), node.getPort())));
   }
 
-  /** The delay of a redial is over. */
+  /** Dials an address whose delay has elapsed. */
   public void due(Seed address) {
     AddressBook.Entry entry = book.due(address);
     if (entry != null) {
@@ -86,44 +87,47 @@ public final class Dialling {
     }
   }
 
-  /** The dial led to a node. */
+  /** Records that the dial reached a node. */
   void answered(Seed address, NodeId id) {
     book.answered(address, id);
   }
 
-  /** A stream to the node has lasted for a while. */
+  /** Resets the backoff of a node whose stream has stayed open for a while. */
   void lasted(NodeId id) {
     book.lasted(id);
   }
 
-  /** A node says that it can be dialled there. */
+  /** Records the address that a node advertises. */
   void told(Seed address, NodeId id) {
     book.told(address, id);
   }
 
-  /** The dial led to a node that keeps another stream. */
+  /** Records that the dial reached a node that keeps another stream to this one. */
   void duplicate(Seed address, NodeId id) {
     book.duplicate(address, id);
     firstRound.settled(address);
   }
 
-  /** The address is this node's own. */
+  /** Marks an address as this node's own. */
   void isSelf(Seed address) {
     book.isSelf(address);
     firstRound.settled(address);
   }
 
-  /** The row of a node is merged, or its stream ended: nobody has to wait for it any more. */
+  /**
+   * Stops the first round from waiting for a node whose membership record was merged or whose
+   * stream ended.
+   */
   void met(NodeId id) {
     book.addressesOf(id).forEach(firstRound::settled);
   }
 
-  /** Nobody has to wait for the address any more. */
+  /** Stops the first round from waiting for the address. */
   public void settled(Seed address) {
     firstRound.settled(address);
   }
 
-  /** The dial failed. */
+  /** Handles a failed dial. */
   void failed(Seed address, @Nullable Throwable cause) {
     firstRound.settled(address);
     if (reportable(address)) {
@@ -132,7 +136,7 @@ public final class Dialling {
     again(address);
   }
 
-  /** The stream to the peer that can be dialled there broke, which is told already. */
+  /** Schedules a redial after a peer's stream broke. The caller has already logged the loss. */
   void lost(Seed address) {
     AddressBook.Entry entry = book.get(address);
     if (entry != null) {
@@ -141,7 +145,7 @@ public final class Dialling {
     again(address);
   }
 
-  /** Nobody is to be reached there now, which is no failure. */
+  /** Schedules a redial without reporting a failure. */
   void later(Seed address) {
     firstRound.settled(address);
     again(address);
@@ -153,7 +157,7 @@ public final class Dialling {
     }
   }
 
-  /** A node is gone for good: only addresses that somebody configured are dialled on. */
+  /** Stops dialling a removed node, except at configured addresses. */
   void forget(NodeId id) {
     book.forget(id);
   }
@@ -162,12 +166,12 @@ public final class Dialling {
     return book.configuredAddressesOf(id);
   }
 
-  /** This node goes: nothing is dialled any more, or its peers would take it for one that came back. */
+  /** Stops all dialling because this node is leaving. Peers would take a dial for its return. */
   void leave() {
     leaving = true;
   }
 
-  /** Whether a failure of the address is worth a line now; only the first one is, until it answers. */
+  /** Returns whether to log a failure. Only the first is logged until the address answers again. */
   boolean reportable(Seed address) {
     AddressBook.Entry entry = book.get(address);
     return entry != null && entry.reportable();
@@ -177,7 +181,7 @@ public final class Dialling {
     return book.get(address) != null;
   }
 
-  /** Whether a failure that was worth a line still is. */
+  /** Returns whether the address is still failing and its node is still not connected. */
   public boolean stillUnreachable(Seed address) {
     AddressBook.Entry entry = book.get(address);
     return entry != null
@@ -198,7 +202,10 @@ public final class Dialling {
     effects.dial(entry.address());
   }
 
-  /** The node there is to dial this one. Whoever waits for a dial waits for its stream as well. */
+  /**
+   * Waits for the node at this address to dial first. The first round waits for that stream as it
+   * would for a dial.
+   */
   private void awaitStream(AddressBook.Entry entry) {
     if (!leaving) {
       book.dialLater(entry);

@@ -7,8 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The first discovery round: every way was looked at once, and every address it gave either failed or led to a node whose function row
- * arrived. First operations wait for it, so it is bounded by a timeout of its owner. Only its owner's thread changes it.
+ * The first discovery round. It ends when every discovery method has run once, and every address
+ * found has either failed or led to a node whose membership record has arrived. The first
+ * operations wait for it, so its owner bounds it with a timeout. Only the owner's thread modifies
+ * it.
  */
 public final class FirstRound {
   private final CompletableFuture<Void> over = new CompletableFuture<>();
@@ -16,22 +18,31 @@ public final class FirstRound {
   private int looks;
   private Set<String> upToDate = Set.of();
 
-  /** Completes when the round is over, never exceptionally. */
+  /** Returns a stage that completes when the round ends. It never fails. */
   public CompletionStage<Void> over() {
     return over.minimalCompletionStage();
   }
 
-  /** Completes when the node may be given callers: at once where its functions are up to date. */
+  /**
+   * Returns a stage that completes when the node can accept clients: immediately if it took over
+   * up-to-date functions.
+   */
   public CompletionStage<Void> ready() {
     return upToDate.isEmpty() ? over() : CompletableFuture.completedStage(null);
   }
 
-  /** Completes when first operations on a function may go on: at once where it is up to date. */
+  /**
+   * Returns a stage that completes when operations on a function may start: immediately if the
+   * function is up to date.
+   */
   public CompletionStage<Void> overFor(String function) {
     return upToDate.contains(function) ? CompletableFuture.completedStage(null) : over();
   }
 
-  /** Until a moment ago another process had these functions here, and heard of all changes. Called before anybody waits. */
+  /**
+   * Marks functions as up to date, because another process served them here until just now and
+   * received all changes. Must be called before any caller waits.
+   */
   public void areUpToDate(Set<String> functions) {
     upToDate = Set.copyOf(functions);
   }

@@ -8,21 +8,21 @@ import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 
-/** The first frames of a stream: pure. */
+/** Builds and validates the first frames of a peer stream. Performs no I/O. */
 public final class Handshake {
-  /** Raised with every change that an older node would misunderstand. */
+  /** Incremented with every change that an older node would misinterpret. */
   public static final int PROTOCOL_VERSION = 1;
 
   private static final int MAX_NAME_LENGTH = NodeSettings.LONGEST_NODE_NAME;
   private static final long MIN_FRAME_BYTES = NodeSettings.Replication.LEAST_FRAME_BYTES;
 
-  /** What a first frame leads to. */
+  /** The result of validating a first frame. */
   sealed interface Verdict {
     /**
-     * A peer.
+     * A valid peer.
      *
-     * @param stream the number it gave the stream, where it opened it
-     * @param process tells two nodes apart that live under one id
+     * @param stream the peer's number for the stream, if the peer opened it
+     * @param process distinguishes two nodes that use the same id
      */
     record Accepted(PeerIdentity identity, long stream, long process) implements Verdict {}
 
@@ -31,7 +31,7 @@ public final class Handshake {
     /** The node dialled itself. */
     record Self() implements Verdict {}
 
-    /** The other side said goodbye instead. */
+    /** The other side sent a Goodbye instead of a Hello. */
     record TurnedAway(Goodbye goodbye) implements Verdict {}
   }
 
@@ -41,9 +41,9 @@ public final class Handshake {
   private final NodeSettings settings;
 
   /**
-   * The handshakes of one start of a node.
+   * Creates the handshake for one incarnation of a node.
    *
-   * @param process random
+   * @param process a random number that identifies this process
    */
   public Handshake(NodeId self, long incarnation, long process, NodeSettings settings) {
     this.self = self;
@@ -78,7 +78,9 @@ public final class Handshake {
         .build();
   }
 
-  /** The last frame of a stream that is one too many; it says to whom the other one leads. */
+  /**
+   * Returns the Goodbye for a duplicate stream. It names the node that the kept stream leads to.
+   */
   PeerFrame duplicate() {
     return PeerFrame.newBuilder()
         .setGoodbye(Goodbye.newBuilder()
@@ -88,9 +90,9 @@ public final class Handshake {
   }
 
   /**
-   * The last frame of every stream of a node that goes.
+   * Returns the Goodbye that a leaving node sends on every stream.
    *
-   * @param forGood whether it never comes back under its id, since it keeps nothing
+   * @param forGood whether the node has no storage, and so never returns under its id
    */
   static PeerFrame leaving(boolean forGood) {
     return PeerFrame.newBuilder()
@@ -101,12 +103,12 @@ public final class Handshake {
         .build();
   }
 
-  /** There is no room for one more. */
+  /** Returns the rejection for a node that has reached its peer limit. */
   static Verdict.Rejected tooMany(String who, String detail) {
     return new Verdict.Rejected(Goodbye.Reason.TOO_MANY_PEERS, who, detail);
   }
 
-  /** Who already has a stream, or this node itself, lives under the id that the other one claims. */
+  /** Returns the rejection for a peer whose id is in use by a connected peer or by this node. */
   static Verdict.Rejected copied(String who, String owner, NodeId id) {
     return new Verdict.Rejected(
         Goodbye.Reason.COPIED_NODE_ID,
@@ -188,7 +190,7 @@ public final class Handshake {
         + ")";
   }
 
-  /** What was not checked yet, for a line of the log. */
+  /** Truncates unvalidated text for the log. */
   private static String shortened(String text) {
     return text.length() <= MAX_NAME_LENGTH ? text : text.substring(0, MAX_NAME_LENGTH);
   }

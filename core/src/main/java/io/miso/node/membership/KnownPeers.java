@@ -7,23 +7,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The peers that this node met and did not forget, with a stream or without, and how each stands with it: pure. Of those without a stream
- * a bounded number is kept; the one that is gone longest has to be forgotten first.
+ * The peers that this node has met and not removed, with their connection state. Performs no I/O.
+ * The number of disconnected peers is bounded; the one that has been disconnected longest is
+ * removed first.
  */
 final class KnownPeers {
 
-  /** What a handshake with a peer means. */
+  /** The peer's state before a handshake. */
   enum Meeting {
     NEW,
-    /** It was lost before. */
+    /** The peer was unreachable. */
     BACK,
-    /** It was there all along, over another stream. */
+    /** The peer was connected all along, through another stream. */
     STILL_THERE
   }
 
   private enum Standing {
     CONNECTED,
-    /** Its stream gave way to another one, whose handshake is still to come. */
+    /** The peer's stream was closed as a duplicate, and the other handshake is pending. */
     BETWEEN_STREAMS,
     LOST
   }
@@ -32,14 +33,14 @@ final class KnownPeers {
 
   private final int maxGone;
 
-  /** Those that changed last come last. */
+  /** Ordered by last change, oldest first. */
   private final Map<NodeId, Known> peers = new LinkedHashMap<>();
 
   KnownPeers(int maxGone) {
     this.maxGone = maxGone;
   }
 
-  /** The peer passed the handshake. */
+  /** Records that the peer passed the handshake. */
   Meeting met(PeerIdentity peer) {
     Known before = peers.get(peer.id());
     put(peer, Standing.CONNECTED);
@@ -49,23 +50,23 @@ final class KnownPeers {
     return before.standing() == Standing.LOST ? Meeting.BACK : Meeting.STILL_THERE;
   }
 
-  /** The peer's stream ended in favour of another one. */
+  /** Records that the peer's stream was closed in favour of another one. */
   void betweenStreams(PeerIdentity peer) {
     put(peer, Standing.BETWEEN_STREAMS);
   }
 
-  /** There is no stream to the peer, and none is expected. */
+  /** Records that the peer has no stream, and that none is expected. */
   void lost(PeerIdentity peer) {
     put(peer, Standing.LOST);
   }
 
-  /** Whether the stream that was expected has not come. */
+  /** Returns whether the replacement stream is still missing. */
   boolean stillBetweenStreams(NodeId id) {
     Known known = peers.get(id);
     return known != null && known.standing() == Standing.BETWEEN_STREAMS;
   }
 
-  /** Who else says to be at the address of the peer: at most one of them is right. */
+  /** Returns the other peers that advertise the same address. At most one node can have it. */
   List<PeerIdentity> othersAt(PeerIdentity peer) {
     return peers.values().stream()
         .map(Known::identity)
@@ -73,7 +74,7 @@ final class KnownPeers {
         .toList();
   }
 
-  /** Who else says to have the name of the peer, at another address. */
+  /** Returns the other peers that have the same name and a different address. */
   List<PeerIdentity> othersNamedAs(PeerIdentity peer) {
     return peers.values().stream()
         .map(Known::identity)
@@ -83,7 +84,7 @@ final class KnownPeers {
         .toList();
   }
 
-  /** Those gone longest, where more are gone than are to be kept. */
+  /** Returns the longest-disconnected peers in excess of the limit. */
   List<PeerIdentity> tooMany() {
     List<PeerIdentity> gone = peers.values().stream()
         .filter(known -> known.standing() != Standing.CONNECTED)

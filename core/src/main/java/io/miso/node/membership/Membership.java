@@ -20,29 +20,31 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is a peer of this node: what handshakes, broken streams and goodbyes lead to. Pure but for its effects and the streams, which take
- * last frames.
+ * Maintains this node's set of peers in response to handshakes, broken streams and Goodbye frames.
+ * Its only I/O is through {@link Effects} and the frames that it sends on the streams.
  */
 public final class Membership {
 
-  /** What comes of it. */
+  /** The actions that the owner performs for this class. */
   public interface Effects {
-    /** The address at which the peer can dial this node. */
+    /** Returns the address at which the peer can dial this node. */
     Seed ownAddressTowards(Seed peer);
 
-    /** Hands the stream to the peer's actor; the action runs once that takes its frames. */
+    /**
+     * Hands the stream to the peer's actor. The action runs once that actor receives its frames.
+     */
     void attach(PeerIdentity peer, StreamLink link, Runnable attached);
 
-    /** Tells every peer of a node. */
+    /** Announces a node to every peer. */
     void introduce(PeerFrame knownNodes);
 
-    /** The node is forgotten; for good where it never comes back under this id. */
+    /** Removes a node. {@code forGood} means that it never returns under this id. */
     void remove(NodeId id, boolean forGood);
 
-    /** Another node lives under the id of this one: nothing may be written under it any more. */
+    /** Reports that another node uses this node's id, so nothing more may be written under it. */
     void nodeIdIsCopied();
 
-    /** Runs the action after the delay, unless another one of the subject takes its place. */
+    /** Runs the action after the delay. A later call for the same subject replaces it. */
     void later(Object subject, Duration delay, Runnable action);
   }
 
@@ -76,7 +78,7 @@ public final class Membership {
     this.farewell = Handshake.leaving(settings.storage().mode() == Mode.NONE);
   }
 
-  /** A peer opens a stream; answers whether its Hello is waited for. */
+  /** Handles an incoming stream. Returns true if the node now waits for its Hello. */
   public boolean opened(StreamLink link) {
     boolean crowded = streams.crowded();
     streams.opened(link);
@@ -88,9 +90,9 @@ public final class Membership {
   }
 
   /**
-   * The first frame of a stream. Nothing follows on a stream that is refused.
+   * Handles the first frame of a stream. No more frames are read from a rejected stream.
    *
-   * @param handled asks for the next one
+   * @param handled requests the next frame
    */
   public void firstFrame(StreamLink link, PeerFrame frame, Runnable handled) {
     if (!streams.awaitsHandshake(link)) {
@@ -109,7 +111,7 @@ public final class Membership {
       return;
     }
     if (streams.isOverdue(link)) {
-      // The dial that followed will be told the same.
+      // The newer dial will get the same response.
       streams.drop(link);
       link.close();
       return;
@@ -131,8 +133,8 @@ public final class Membership {
   }
 
   /**
-   * The handshake took too long; answers whether it may take as long again. On a machine with too much to do the answer to a dial may just
-   * be under way: this node dials again, but takes the answer if it comes.
+   * Handles a handshake timeout, and returns whether to wait for one more period. On an overloaded
+   * machine the response may merely be late, so this node dials again but still accepts it.
    */
   public boolean timedOut(StreamLink link) {
     if (!streams.awaitsHandshake(link)) {
@@ -147,7 +149,7 @@ public final class Membership {
     }
     if (streams.isOverdue(link)) {
       streams.drop(link);
-      // Whoever answers after all is to know that no peer is lost by it.
+      // Tells a late responder that closing this stream does not mean losing a peer.
       link.end(handshake.duplicate());
       return false;
     }
@@ -156,7 +158,7 @@ public final class Membership {
     return true;
   }
 
-  /** A stream ended. */
+  /** Handles the end of a stream. */
   public void ended(StreamLink link, @Nullable Throwable cause) {
     streams.ended(link).ifPresent(ended -> {
       Seed dialled = ended.dialled();
@@ -180,14 +182,17 @@ public final class Membership {
     });
   }
 
-  /** The peer's row is merged. */
+  /** Records that the peer's membership record was merged. */
   public void rowReceived(NodeId id) {
     if (streams.rowReceived(id)) {
       dialling.met(id);
     }
   }
 
-  /** The peer said goodbye for good. Another node may start at an address that somebody configured. */
+  /**
+   * Removes a peer that has left permanently. Its configured addresses are still dialled, because
+   * another node may start there.
+   */
   public void departed(PeerIdentity peer) {
     notices.left(peer);
     List<Seed> configured = dialling.configuredAddressesOf(peer.id());
@@ -195,7 +200,7 @@ public final class Membership {
     configured.forEach(dialling::lost);
   }
 
-  /** This node goes: says goodbye to every peer, and meets nobody any more. */
+  /** Sends a Goodbye to every peer, and rejects all further handshakes. */
   public void leave() {
     leaving = true;
     dialling.leave();
@@ -235,7 +240,10 @@ public final class Membership {
     watch(peer);
   }
 
-  /** Whoever is new hears of all, and all of whoever is new: in a large cluster the whole list for everybody would be most of the traffic. */
+  /**
+   * Sends the full peer list to a new peer. Existing peers learn only of the new one, because in a
+   * large cluster full lists for all would be most of the traffic.
+   */
   private void introduceOthersTo(PeerIdentity peer, StreamLink link) {
     List<PeerIdentity> others =
         streams.peers().stream().filter(other -> !other.id().equals(peer.id())).toList();
@@ -244,7 +252,10 @@ public final class Membership {
     }
   }
 
-  /** Whether the stream lasts, and whether the peer's doubles live: by then a stream that leads to nobody is taken for broken. */
+  /**
+   * Schedules the checks whether the stream is stable, and whether nodes with the same address or
+   * name are alive. The delays are long enough to detect a dead stream.
+   */
   private void watch(PeerIdentity peer) {
     Duration silence = Liveness.untilLost(settings.acceptablePause());
     effects.later(List.of("lasts", peer.id()), silence, () -> {
@@ -292,7 +303,10 @@ public final class Membership {
     presence.lost(peer, cause).forEach(this::forget);
   }
 
-  /** Whoever lives under the id of this node, by what it says or by what others say, counts the same births. */
+  /**
+   * Handles a duplicate of this node's id, whether this node or a peer detected it. Both nodes
+   * would issue the same replica ids.
+   */
   private void checkId(Goodbye.Reason reason) {
     if (reason == Goodbye.Reason.COPIED_NODE_ID) {
       effects.nodeIdIsCopied();

@@ -6,9 +6,10 @@ import java.util.List;
 import org.slf4j.event.Level;
 
 /**
- * What a node that found no peer says once, and how loud: whoever named seeds expects peers, any other node may be alone on purpose.
+ * The message that a node logs once if it finds no peer. It is a warning only if seeds are
+ * configured, since any other node may be standalone on purpose.
  *
- * @param text with what can be done, of the ways that are in use
+ * @param text includes advice for the discovery methods in use
  */
 record NoPeerNotice(Level level, String text) {
 
@@ -21,7 +22,7 @@ record NoPeerNotice(Level level, String text) {
             + " s; running standalone until one is found: " + advice(discovery, config, seeds));
   }
 
-  /** Of the methods of Akka Discovery but that for seeds. */
+  /** Returns the configured Akka Discovery methods, other than seeds and mDNS. */
   private static List<String> lookups(Discovery discovery) {
     return discovery.methods().stream()
         .filter(m -> !m.equals(DiscoveryMethod.MDNS) && !m.equals(DiscoveryMethod.CONFIG))

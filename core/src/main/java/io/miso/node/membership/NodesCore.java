@@ -18,14 +18,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Node discovery: has every finder look for nodes, and performs what {@link Dialling} and {@link Membership} decide: one stream to each node, which its
- * {@link io.miso.node.replication.peer.PeerCore} takes over. Nobody is told to leave for being alone.
+ * The state machine of node discovery. It polls every finder, and carries out the decisions of
+ * {@link Dialling} and {@link Membership}. The result is one stream to each node, which a
+ * {@link io.miso.node.replication.peer.PeerCore} takes over. An isolated node is never shut down.
  */
 public final class NodesCore implements Core<Consumer<NodesCore>> {
-  /** Nodes that start together take a moment to find each other; that is worth no line. */
+  /** Delays the warning, because nodes that start together need a moment to find each other. */
   private static final Duration UNREACHABLE_NOTICE = Duration.ofSeconds(3);
 
-  /** First operations wait no longer for nodes where they were before: they may be gone, or elsewhere. */
+  /**
+   * How long the first operations wait for peers at their previous addresses, which may be stale.
+   */
   private static final Duration PATIENCE_WITH_OLD_ADDRESSES = Duration.ofSeconds(3);
 
   private final OverlayScope scope;
@@ -71,22 +74,22 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     message.accept(this);
   }
 
-  /** A peer knows of other nodes. */
+  /** Handles the nodes that a peer has reported. */
   public void introduced(KnownNodes nodes) {
     dialling.introduced(nodes);
   }
 
-  /** A peer's function row is merged. */
+  /** Records that a peer's membership record was merged. */
   public void rowReceived(PeerIdentity peer) {
     membership.rowReceived(peer.id());
   }
 
-  /** A peer said goodbye for good. */
+  /** Removes a peer that has left permanently. */
   public void departed(PeerIdentity peer) {
     membership.departed(peer);
   }
 
-  /** This node goes: says goodbye to every peer; the action runs once that is done. */
+  /** Sends a Goodbye to every peer and stops the finders, then runs the action. */
   public void leave(Runnable left) {
     leaving = true;
     membership.leave();
@@ -120,7 +123,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     }
   }
 
-  /** After a failure nobody said that the node goes, and finders have threads of their own. */
+  /** Stops the finders' threads, because {@link #leave} is not called after a failure. */
   @Override
   public void stopped() {
     var unused = scope.leaveFinders();
@@ -151,14 +154,14 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     }
   }
 
-  /** One action for one subject. */
+  /** Schedules an action, replacing any pending action for the same subject. */
   private void later(Object subject, Duration delay, Runnable action) {
     runner.tellAfter(subject, delay, nodes -> action.run());
   }
 
-  /** Streams that no peer's core takes yet: their first frame comes here, and their end. */
+  /** Receives the first frame and the end of streams that no peer's actor has taken over yet. */
   private final class NewStreams implements StreamLink.Receiver {
-    /** A peer opened a stream. */
+    /** Handles an incoming stream. */
     private StreamLink accepted(PeerStream stream) {
       StreamLink link = new StreamLink(false, this);
       link.bind(stream);

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What node discovery tells the operator: once where it would repeat itself, and with what to do. */
+/** The log messages of node discovery. They say what to do, and repetitions are suppressed. */
 public final class Notices {
-  /** Operators know node discovery, not its parts. */
+  /** One logger for all of node discovery, because operators do not know its classes. */
   private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.discovery.NodeDiscovery");
 
-  /** Of one reason, about what comes from one host. */
+  /** The maximum number of messages per reason and remote host. */
   private static final int LINES_PER_HOST = 10;
 
   private final int maxRemembered;
@@ -33,8 +33,10 @@ public final class Notices {
   private final LongSupplier nowMs;
 
   /**
-   * @param maxRemembered how many subjects of lines are remembered, and so reported
-   * @param nowMs of a steady clock
+   * Creates the log.
+   *
+   * @param maxRemembered the maximum number of subjects that are tracked, and so reported
+   * @param nowMs a monotonic clock
    */
   public Notices(int maxRemembered, LongSupplier nowMs) {
     this.maxRemembered = maxRemembered;
@@ -42,7 +44,7 @@ public final class Notices {
     this.nowMs = nowMs;
   }
 
-  /** A node that was never met. Several may be on one machine. */
+  /** Logs a node that connected for the first time. One machine may run several. */
   void connected(PeerIdentity peer) {
     int untold = arrivals.came(peer.address().host(), peer.id(), LINES_PER_HOST, nowMs.getAsLong());
     if (untold >= 0) {
@@ -50,7 +52,7 @@ public final class Notices {
     }
   }
 
-  /** It is back under the id it had. */
+  /** Logs a peer that reconnected under the same id. */
   void back(PeerIdentity peer) {
     LOG.info("peer {} reconnected", peer);
   }
@@ -61,7 +63,7 @@ public final class Notices {
     }
   }
 
-  /** Another stream is to come in a moment, so that nobody has to know. */
+  /** Logs at debug level only, because the replacement stream is expected in a moment. */
   void betweenStreams(PeerIdentity peer) {
     LOG.debug("replacing a duplicate stream to peer {}", peer);
   }
@@ -92,7 +94,7 @@ public final class Notices {
             + " data directory gets a new id at every start.";
   }
 
-  /** Two nodes that live say the same address. */
+  /** Warns that two live nodes advertise the same address. */
   void sameAddress(PeerIdentity one, PeerIdentity other) {
     boolean ordered = one.id().compareTo(other.id()) < 0;
     PeerIdentity first = ordered ? one : other;
@@ -109,7 +111,7 @@ public final class Notices {
     }
   }
 
-  /** Names are labels. */
+  /** Logs a duplicate name, which is harmless because names are only labels. */
   void sameName(PeerIdentity one, String other) {
     if (isNew("same name", one.name())) {
       LOG.info(
@@ -120,7 +122,7 @@ public final class Notices {
     }
   }
 
-  /** The peer's stream is closed for what it did. */
+  /** Warns that a peer's stream is closed for a protocol violation. */
   void misbehaved(PeerIdentity peer, String fault, Duration pause) {
     LOG.warn(
         "peer {} {}; closing its stream and rejecting new ones for {} s. Check that both nodes run the same release.",
@@ -129,7 +131,7 @@ public final class Notices {
         pause.toSeconds());
   }
 
-  /** Somebody who did not pass the handshake. */
+  /** Warns of a protocol violation by a client that has not passed the handshake. */
   void strangerMisbehaved(String remote, String fault) {
     if (isNew("stranger " + host(remote), fault)) {
       LOG.warn("{} opened a stream and {}; closing it", remote, fault);
@@ -147,7 +149,7 @@ public final class Notices {
     saidForgotten = true;
   }
 
-  /** Told once until it works again. */
+  /** Logs a finder's failure, once until the finder succeeds again. */
   public void looked(PeerFinder finder, @Nullable Throwable failure) {
     if (failure == null) {
       failing.remove(finder.name());
@@ -159,10 +161,10 @@ public final class Notices {
     }
   }
 
-  /** This node refused another. */
+  /** Warns that this node rejected another. */
   void refused(String remote, Verdict.Rejected rejected) {
     boolean first = rejected.reason() == Goodbye.Reason.TOO_MANY_PEERS
-        // Who is one too many is another one each time.
+        // Logged only once, because a different node exceeds the limit each time.
         ? isNew(rejected.reason().name(), "")
         : isNew(rejected.reason() + host(remote), rejected.who());
     if (first) {
@@ -186,7 +188,7 @@ public final class Notices {
     }
   }
 
-  /** Whether nothing was said of the subject yet; what cannot be remembered any more counts as said. */
+  /** Returns true if the subject has not been logged yet and can still be tracked. */
   private boolean isNew(String kind, String subject) {
     Set<String> subjects = said.get(kind);
     if (subjects == null) {
@@ -199,7 +201,7 @@ public final class Notices {
     return subjects.size() < LINES_PER_HOST && subjects.add(subject);
   }
 
-  /** Ports change with every connection. */
+  /** Strips the port, which differs for every connection. */
   private static String host(String remote) {
     int colon = remote.lastIndexOf(':');
     return colon < 0 ? remote : remote.substring(0, colon);
@@ -211,7 +213,10 @@ public final class Notices {
         : text.substring(0, NodeSettings.LONGEST_NODE_NAME) + "...";
   }
 
-  /** First operations wait no longer. A node with no way to find others is alone on purpose, and waits to be found. */
+  /**
+   * Logs if the first round timed out without a peer. A node without finders is standalone on
+   * purpose and waits to be dialled, so it logs nothing.
+   */
   public void firstRoundOver(List<PeerIdentity> peers, List<PeerFinder> finders) {
     if (peers.isEmpty() && !finders.isEmpty()) {
       LOG.info(

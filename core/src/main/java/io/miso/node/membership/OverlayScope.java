@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * What node discovery needs.
+ * The dependencies of node discovery.
  *
- * @param before where others were when the node ran last
+ * @param before the peers' addresses when this node last ran
  */
 public record OverlayScope(
     NodeId self,
@@ -38,12 +38,12 @@ public record OverlayScope(
     LimitCounts limits,
     NodeClock clock) {
 
-  /** The listener is told which finder found what between looks, by a thread of the finder. */
+  /** Subscribes to candidates found between polls. The listener runs on the finder's thread. */
   void listen(BiConsumer<PeerFinder, List<Candidate>> listener) {
     finders.forEach(finder -> finder.listen(found -> listener.accept(finder, found)));
   }
 
-  /** Has every finder say goodbye; completes when all goodbyes are out. */
+  /** Stops all finders. The stage completes when all have announced the departure. */
   CompletionStage<Void> leaveFinders() {
     return CompletableFuture.allOf(finders.stream()
         .map(finder -> finder.leave().toCompletableFuture())

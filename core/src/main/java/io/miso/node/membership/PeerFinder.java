@@ -8,30 +8,33 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** One way to find nodes. All ways end in the same handshake. Thread-safe. */
+/** A discovery method. All methods lead to the same handshake. Implementations are thread-safe. */
 public interface PeerFinder {
 
   /**
-   * A node that may be there.
+   * A possible peer.
    *
-   * @param id where the way tells it
-   * @param addresses where to dial it; one is enough
+   * @param id the node's id, if the discovery method provides it
+   * @param addresses the node's addresses, of which one has to work
    */
   record Candidate(Optional<NodeId> id, List<Seed> addresses) {}
 
-  /** For logs. */
+  /** Returns the name used in log messages. */
   String name();
 
-  /** Whether somebody configured these addresses, so that one that cannot be reached is worth a line. */
+  /** Returns true if the addresses are configured, so an unreachable one should be logged. */
   boolean configured();
 
-  /** Looks once; the first look says whether anybody is there yet. */
+  /** Polls once. The first poll determines whether any node is there yet. */
   CompletionStage<List<Candidate>> look();
 
-  /** From now on the listener is told what is found between looks, by a thread of the finder. */
+  /** Subscribes to candidates found between polls. The listener runs on the finder's thread. */
   default void listen(Consumer<List<Candidate>> listener) {}
 
-  /** Says goodbye where the way knows goodbyes, and ends. The stage completes, never exceptionally, once the goodbye is out. */
+  /**
+   * Announces this node's departure, if the method supports that, and stops. The stage completes
+   * once the announcement is sent, and never fails.
+   */
   default CompletionStage<Void> leave() {
     return CompletableFuture.completedFuture(null);
   }

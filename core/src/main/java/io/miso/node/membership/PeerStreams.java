@@ -15,16 +15,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams to other nodes, from their opening on, and the one that is kept to each: pure. Of several between the same two nodes the
- * one of the highest {@link StreamRank} stays. A stream that is no longer in the set has nothing more to say.
+ * Tracks the streams to other nodes from the moment they open, and selects one per peer. Performs
+ * no I/O. Of several streams between two nodes, the one with the highest {@link StreamRank} is
+ * kept. Events of a stream that is no longer tracked are ignored.
  */
 public final class PeerStreams {
 
   /**
-   * A stream and where it came from.
+   * The origin and stage of a stream.
    *
-   * @param dialled the address it was opened to; null where the peer opened it
-   * @param number counts the streams that this node opened, 0 where the peer opened it
+   * @param dialled the dialled address, or null if the peer opened the stream
+   * @param number this node's sequence number for the stream, or 0 if the peer opened it
    */
   private record Opening(@Nullable Seed dialled, long number, Stage stage) {
     Opening at(Stage next) {
@@ -34,14 +35,17 @@ public final class PeerStreams {
 
   private enum Stage {
     AWAITS_HANDSHAKE,
-    /** As before, but its opener dials again: its end means nothing, its Hello still counts. */
+    /**
+     * The handshake timed out and this node dials again. A late Hello is still accepted, but the
+     * stream's end is ignored.
+     */
     OVERDUE,
     ADMITTED,
     REFUSED
   }
 
   private record Kept(PeerIdentity peer, StreamLink link, StreamRank rank, long process) {
-    /** A node that starts again under its id counts up its incarnation. */
+    /** Detects a duplicate id. A node that merely restarted has a higher incarnation. */
     boolean isOtherNodeThan(PeerIdentity claimant, long itsProcess) {
       return process != itsProcess && claimant.incarnation() <= peer.incarnation();
     }
@@ -51,23 +55,23 @@ public final class PeerStreams {
     }
   }
 
-  /** What becomes of a stream whose peer passed the handshake. */
+  /** The decision about a stream whose peer passed the handshake. */
   enum Admission {
-    /** It is the only one. */
+    /** It is the only stream to the peer. */
     FIRST,
-    /** It takes the place of another. */
+    /** It replaces another stream. */
     REPLACES,
-    /** Another one stays. */
+    /** Another stream is kept instead. */
     DUPLICATE,
-    /** Another node lives under the same id, and its stream stays. */
+    /** Another node uses the same id, and that node's stream is kept. */
     COPIED_ID
   }
 
   /**
-   * A stream that ended and was still in the set.
+   * A tracked stream that ended.
    *
-   * @param dialled the address it was opened to; null where the peer opened it
-   * @param peer whose kept stream it was; null where it was none
+   * @param dialled the dialled address, or null if the peer opened the stream
+   * @param peer the peer for which this stream was kept, or null
    */
   record Ended(@Nullable Seed dialled, @Nullable PeerIdentity peer) {}
 
@@ -79,19 +83,21 @@ public final class PeerStreams {
   private long lastNumber;
 
   /**
-   * @param maxConnected how many peers are kept a stream to
+   * Creates an empty set of streams.
+   *
+   * @param maxConnected the maximum number of connected peers
    */
   public PeerStreams(NodeId self, int maxConnected) {
     this.self = self;
     this.maxConnected = maxConnected;
   }
 
-  /** A peer opens a stream. */
+  /** Tracks an incoming stream. */
   void opened(StreamLink link) {
     streams.put(link, new Opening(null, 0, Stage.AWAITS_HANDSHAKE));
   }
 
-  /** Whether as many strangers as peers are allowed have opened a stream and said nothing yet. */
+  /** Returns whether the number of incoming streams without a Hello has reached the peer limit. */
   boolean crowded() {
     return streams.values().stream()
             .filter(o -> o.dialled() == null && o.stage() == Stage.AWAITS_HANDSHAKE)
@@ -99,12 +105,12 @@ public final class PeerStreams {
         >= maxConnected;
   }
 
-  /** Whether there is no room for a stream to one more peer. */
+  /** Returns whether the peer limit is reached. */
   boolean full() {
     return kept.size() >= maxConnected;
   }
 
-  /** This node opens a stream; answers its number. */
+  /** Tracks an outgoing stream and returns its number. */
   public long dialled(StreamLink link, Seed address) {
     long number = ++lastNumber;
     streams.put(link, new Opening(address, number, Stage.AWAITS_HANDSHAKE));
@@ -115,16 +121,16 @@ public final class PeerStreams {
     return streams.containsKey(link);
   }
 
-  /** The address a stream was opened to; nothing where the peer opened it, or it is not in the set. */
+  /** Returns the dialled address of a stream, or empty if it is incoming or not tracked. */
   Optional<Seed> dialledAddress(StreamLink link) {
     return Optional.ofNullable(streams.get(link)).map(Opening::dialled);
   }
 
   /**
-   * The peer of a stream passed the handshake.
+   * Decides whether to keep a stream whose peer passed the handshake.
    *
-   * @param peersNumber the number its opener gave the stream, where that is the peer
-   * @param process tells two nodes apart that live under one id
+   * @param peersNumber the peer's number for the stream, if the peer opened it
+   * @param process distinguishes two nodes that use the same id
    */
   Admission admit(StreamLink link, PeerIdentity peer, long peersNumber, long process) {
     StreamRank rank = rank(link, peer, peersNumber);
@@ -144,7 +150,7 @@ public final class PeerStreams {
     return other == null ? Admission.FIRST : Admission.REPLACES;
   }
 
-  /** This node has waited for the Hello for long and dials again. */
+  /** Marks a stream whose Hello has timed out. */
   void overdue(StreamLink link) {
     streams.computeIfPresent(link, (l, opening) -> opening.at(Stage.OVERDUE));
   }
@@ -154,17 +160,17 @@ public final class PeerStreams {
     return opening != null && opening.stage() == Stage.OVERDUE;
   }
 
-  /** Nothing that still comes on the stream counts; its end does. */
+  /** Marks a stream as rejected. Its further frames are ignored, but its end is still handled. */
   void refuse(StreamLink link) {
     streams.computeIfPresent(link, (l, opening) -> opening.at(Stage.REFUSED));
   }
 
-  /** Takes a stream out before it ends. */
+  /** Stops tracking a stream before it ends. */
   void drop(StreamLink link) {
     streams.remove(link);
   }
 
-  /** A stream ended; answers what it was, nothing where that is of no concern any more. */
+  /** Removes a stream that ended. Returns its description, or empty if the end can be ignored. */
   Optional<Ended> ended(StreamLink link) {
     Opening opening = streams.remove(link);
     if (opening == null || opening.stage() == Stage.OVERDUE) {
@@ -178,14 +184,17 @@ public final class PeerStreams {
     return Optional.of(new Ended(opening.dialled(), peer));
   }
 
-  /** Whether the stream is in the set and its first frame is still to be judged. */
+  /** Returns whether the stream is tracked and its first frame has not been validated yet. */
   boolean awaitsHandshake(StreamLink link) {
     Opening opening = streams.get(link);
     return opening != null
         && (opening.stage() == Stage.AWAITS_HANDSHAKE || opening.stage() == Stage.OVERDUE);
   }
 
-  /** The row of a peer is merged; false where there is no stream to it any more. */
+  /**
+   * Records that a peer's membership record was merged. Returns false if the peer is no longer
+   * connected.
+   */
   boolean rowReceived(NodeId id) {
     if (!kept.containsKey(id)) {
       return false;
@@ -194,12 +203,12 @@ public final class PeerStreams {
     return true;
   }
 
-  /** Whether there is a stream to the node and its row came. */
+  /** Returns whether the node is connected and its membership record has arrived. */
   boolean hasRowOf(NodeId id) {
     return rowsReceived.contains(id);
   }
 
-  /** A node is gone for good. */
+  /** Stops tracking a removed node. */
   void forget(NodeId id) {
     rowsReceived.remove(id);
     Kept gone = kept.remove(id);
@@ -208,7 +217,7 @@ public final class PeerStreams {
     }
   }
 
-  /** Who the stream under the id leads to. */
+  /** Returns the connected peer with this id. */
   Optional<PeerIdentity> peer(NodeId id) {
     return Optional.ofNullable(kept.get(id)).map(Kept::peer);
   }
@@ -217,12 +226,12 @@ public final class PeerStreams {
     return kept.containsKey(id);
   }
 
-  /** The peers there is a stream to. */
+  /** Returns the connected peers. */
   public List<PeerIdentity> peers() {
     return kept.values().stream().map(Kept::peer).toList();
   }
 
-  /** The one stream to each of them. */
+  /** Returns the kept stream of each connected peer. */
   Collection<StreamLink> links() {
     return kept.values().stream().map(Kept::link).toList();
   }
@@ -244,10 +253,11 @@ public final class PeerStreams {
   }
 
   /**
-   * Which of two streams between the same two nodes stays. Both sides compare the same two facts, so both keep the same one.
+   * Decides which of two streams between two nodes is kept. Both sides compare the same two values,
+   * so both keep the same stream.
    *
-   * @param dialledByLowerId whether the node with the lower id opened it
-   * @param number counts the streams that its opener opened
+   * @param dialledByLowerId whether the node with the lower id opened the stream
+   * @param number the opener's sequence number for the stream
    */
   record StreamRank(boolean dialledByLowerId, long number) implements Comparable<StreamRank> {
     @Override

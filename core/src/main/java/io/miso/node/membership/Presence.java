@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which peers are there and which are lost, what the operator is told of it, and whom to forget: pure. One line when a peer is lost, one
- * when it is back, none where one stream gives way to another. Of a peer whose streams break as soon as they are there nothing is said
- * between the first loss and the first stream that lasts.
+ * Tracks which peers are reachable, logs the changes, and selects peers to remove. It logs once
+ * when a peer is lost and once when it reconnects, but not when one stream replaces another. For a
+ * flapping peer, it logs nothing between the first loss and the first stable stream.
  */
 final class Presence {
 
   /**
-   * Whom to forget.
+   * A peer to remove.
    *
-   * @param forGood whether the node never comes back under this id
+   * @param forGood whether the node never returns under this id
    */
   record Forgotten(NodeId id, boolean forGood) {}
 
@@ -27,13 +27,13 @@ final class Presence {
   private final KnownPeers known;
   private final Notices notices;
 
-  /** Nodes that were found to live beside another one that says the same address, bounded. */
+  /** Nodes found to be alive at the same time as another with the same address. Bounded. */
   private final Set<NodeId> sharing = new HashSet<>();
 
-  /** Whose stream has lasted for a while. */
+  /** Peers whose stream has stayed open for a while. */
   private final Set<NodeId> steady = new HashSet<>();
 
-  /** Who is said to be lost until a stream lasts. */
+  /** Peers that are reported as lost until they have a stable stream. */
   private final Set<NodeId> unsteady = new HashSet<>();
 
   Presence(NodeSettings settings, PeerStreams streams, Notices notices) {
@@ -44,9 +44,9 @@ final class Presence {
   }
 
   /**
-   * There is a stream to the peer; answers whom to forget for it. A new id at a known address takes the place of the old one, which never
-   * comes back, once there is no stream to that. As long as there is one, both may live and one of them say a wrong address: neither gives
-   * way.
+   * Records a connected peer, and returns the peers that it replaces. A new id at a known address
+   * replaces the old id once the old one is disconnected. While both are connected, both may be
+   * alive and one may advertise a wrong address, so neither is removed.
    */
   List<Forgotten> met(PeerIdentity peer) {
     switch (known.met(peer)) {
@@ -59,13 +59,13 @@ final class Presence {
         }
       }
       case STILL_THERE -> {
-        // Nothing changed for anybody.
+        // Nothing to report.
       }
     }
     return List.of();
   }
 
-  /** The peer's stream has lasted for a while. */
+  /** Records that the peer's stream has stayed open for a while. */
   void lasted(PeerIdentity peer) {
     steady.add(peer.id());
     if (unsteady.remove(peer.id())) {
@@ -73,12 +73,17 @@ final class Presence {
     }
   }
 
-  /** Whether others say the address or the name of the peer, so that {@link #confirmAlive} has to find out. */
+  /**
+   * Returns whether other peers have the same address or name, which {@link #confirmAlive} must
+   * then check.
+   */
   boolean hasDoubles(PeerIdentity peer) {
     return !known.othersAt(peer).isEmpty() || !known.othersNamedAs(peer).isEmpty();
   }
 
-  /** Whoever says the peer's address or name as well and is still connected lives as the peer does. */
+  /**
+   * Reports the nodes that have the peer's address or name and are still connected, like the peer.
+   */
   void confirmAlive(PeerIdentity peer) {
     if (streams.connected(peer.id())) {
       known.othersAt(peer).stream()
@@ -90,23 +95,23 @@ final class Presence {
     }
   }
 
-  /** The peer's stream ended in favour of another one, which is to come. */
+  /** Records that the peer's stream was closed in favour of another, which is still pending. */
   void betweenStreams(PeerIdentity peer) {
     notices.betweenStreams(peer);
     known.betweenStreams(peer);
   }
 
-  /** Whether the stream that was to come has not. */
+  /** Returns whether the replacement stream is still missing. */
   boolean stillBetweenStreams(PeerIdentity peer) {
     return known.stillBetweenStreams(peer.id());
   }
 
-  /** The stream ended, as was said before. */
+  /** Records an announced end of the peer's stream, without a log message. */
   void parted(PeerIdentity peer) {
     known.lost(peer);
   }
 
-  /** There is no stream to the peer any more; answers whom to forget for it. */
+  /** Records that the peer is disconnected, and returns the peers to remove as a result. */
   List<Forgotten> lost(PeerIdentity peer, String cause) {
     Optional<PeerIdentity> successor = known.othersAt(peer).stream()
         .filter(other -> streams.connected(other.id()))
@@ -118,7 +123,10 @@ final class Presence {
     return gone(peer, () -> notices.lost(peer, cause));
   }
 
-  /** The peer broke the rules of the stream, which is closed; answers whom to forget for it. */
+  /**
+   * Records that the peer's stream was closed for a protocol violation, and returns the peers to
+   * remove as a result.
+   */
   List<Forgotten> misbehaved(PeerIdentity peer, String fault) {
     List<Forgotten> forgotten =
         gone(peer, () -> notices.misbehaved(peer, fault, settings.peers().faultPause()));
@@ -155,8 +163,9 @@ final class Presence {
   }
 
   /**
-   * Of nodes that share an address, one that is away is not gone because another one is there. Nor is one that keeps its id, and may come back at
-   * another address, unless the other one keeps its own and has the name as well: then the disk is another one.
+   * Decides whether a replaced node is removed permanently. It may return if it was known to share
+   * its address. It may also return, at another address, if it has storage, unless the new node has
+   * storage and the same name, which means that the disk was replaced.
    */
   private Forgotten replaced(PeerIdentity old, PeerIdentity by) {
     boolean mayComeBack = sharing.contains(old.id())

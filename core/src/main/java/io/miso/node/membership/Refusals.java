@@ -12,7 +12,7 @@ import io.miso.node.settings.NodeSettings.Seed;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Whom this node does not take for a peer, and what it means that others do not take this one: pure but for the streams' last frames. */
+/** Rejects peers, and handles rejections by peers. Its only network I/O is closing streams. */
 final class Refusals {
   private final PeerStreams streams;
   private final Dialling dialling;
@@ -34,7 +34,10 @@ final class Refusals {
     this.limits = limits;
   }
 
-  /** Ends the stream where there is no room for the peer, or it broke the rules a moment ago, which was told then. */
+  /**
+   * Closes the stream and returns true if the peer limit is reached, or if the peer recently
+   * violated the protocol. That violation has already been logged.
+   */
   boolean refuses(StreamLink link, PeerIdentity peer) {
     if (barred.contains(peer.id())) {
       end(
@@ -57,13 +60,13 @@ final class Refusals {
     return false;
   }
 
-  /** Ends the stream of a peer under whose id another one lives. */
+  /** Closes the stream of a peer whose id another node uses. */
   void refuseCopy(StreamLink link, PeerIdentity peer) {
     String owner = streams.peer(peer.id()).map(PeerIdentity::toString).orElseThrow();
     refuse(link, Handshake.copied(peer.toString(), owner, peer.id()));
   }
 
-  /** The peer broke the rules of a stream. */
+  /** Blocks a peer that violated the protocol. */
   void bar(NodeId id) {
     barred.add(id);
   }
@@ -72,7 +75,7 @@ final class Refusals {
     barred.remove(id);
   }
 
-  /** Ends a stream in its handshake, and tells of it. */
+  /** Closes a stream during its handshake, and logs the reason. */
   void refuse(StreamLink link, Verdict.Rejected rejected) {
     notices.refused(link.remote(), rejected);
     end(link, rejected);
@@ -83,7 +86,7 @@ final class Refusals {
     link.end(Frames.goodbye(rejected.reason(), rejected.detail()));
   }
 
-  /** The other side says goodbye in place of a Hello. */
+  /** Handles a Goodbye that arrives instead of a Hello. */
   void turnedAway(StreamLink link, Goodbye goodbye) {
     switch (goodbye.getReason()) {
       case OTHER_CLUSTER, PROTOCOL_VERSION, MALFORMED, TOO_MANY_PEERS, COPIED_NODE_ID -> {
@@ -100,7 +103,7 @@ final class Refusals {
           dialling.later(dialled);
         });
       default -> {
-        // Of a later version: nothing to tell.
+        // A reason from a later release: nothing to log.
       }
     }
   }
@@ -112,7 +115,10 @@ final class Refusals {
     });
   }
 
-  /** Without a stream here, the one that is kept there is broken and the other side has not noticed: it is dialled again. */
+  /**
+   * Handles a rejection as a duplicate. If this node has no stream to the peer, the stream that the
+   * peer kept is broken without the peer knowing, so the address is dialled again.
+   */
   private void duplicate(StreamLink link, Goodbye goodbye) {
     Seed dialled = streams.dialledAddress(link).orElse(null);
     if (dialled != null && goodbye.getNodeId().size() == 16) {

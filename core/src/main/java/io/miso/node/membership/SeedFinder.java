@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The configured seeds. */
+/** A finder that returns the configured seeds. */
 public final class SeedFinder implements PeerFinder {
   private final List<Candidate> candidates;
 
@@ -17,7 +17,10 @@ public final class SeedFinder implements PeerFinder {
         .toList();
   }
 
-  /** All nodes may have the same seeds. One that is its own would be known for that once it is dialled, which a cold JVM takes seconds for. */
+  /**
+   * Creates a finder without this node's own address, since all nodes may share one seed list.
+   * Dialling would detect that address too, but takes seconds on a cold JVM.
+   */
   public static SeedFinder ofOthers(List<Seed> seeds, Seed own) {
     return new SeedFinder(seeds.stream().filter(seed -> !seed.equals(own)).toList());
   }

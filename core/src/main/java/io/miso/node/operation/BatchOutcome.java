@@ -2,11 +2,11 @@ package io.miso.node.operation;
 
 import java.util.List;
 
-/** What became of a batch: all of it was applied, or nothing. */
+/** The outcome of a batch, which is applied either completely or not at all. */
 public sealed interface BatchOutcome {
 
   /**
-   * All was applied.
+   * All steps were applied.
    *
    * @param results one for each step, in order
    */
@@ -19,7 +19,7 @@ public sealed interface BatchOutcome {
   /**
    * Nothing was applied.
    *
-   * @param index of the first step that was refused
+   * @param index the index of the first refused step
    */
   record Refused(int index, Outcome.Refused refused) implements BatchOutcome {}
 }

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An operation of a batch.
  *
- * @param request recorded with what this step changes, together with the results of the whole batch; null where nobody asks again
+ * @param request stored with this step's change, together with the results of the whole batch; null
+ *     if the request is never retried
  */
 public record BatchStep(CrdtKey key, Step step, @Nullable SessionRequest request) {
 

@@ -1,6 +1,6 @@
 package io.miso.node.operation;
 
-/** Too much is under way; it may be tried again later. */
+/** Thrown if too many operations are pending. The caller may retry later. */
 public final class BusyException extends LimitException {
   private static final long serialVersionUID = 1;
 

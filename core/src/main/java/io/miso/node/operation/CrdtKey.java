@@ -6,13 +6,19 @@ import org.jspecify.annotations.Nullable;
 /** Identity of a CRDT: (function, object id, name, type). */
 public record CrdtKey(ObjectKey object, String name, CrdtType type) {
 
-  /** The same in every run, unlike that of an enum, so that what is kept by key comes in the same order: a simulation can be replayed. */
+  /**
+   * Returns a hash that is the same in every run, unlike an enum's. Hash tables then iterate in the
+   * same order, so a simulation can be replayed.
+   */
   @Override
   public int hashCode() {
     return 31 * (31 * object.hashCode() + name.hashCode()) + type.number();
   }
 
-  /** Written out, since each operation finds its CRDT by it: what a record makes of itself compares the object first, and takes longer. */
+  /**
+   * Implemented explicitly, because every operation looks up its CRDT by key. The generated method
+   * compares the object first, which is slower.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other

@@ -3,16 +3,16 @@ package io.miso.node.operation;
 import io.miso.node.identity.NodeClock;
 
 /**
- * Until when the caller of an operation waits for it. What has not begun by then is not done.
+ * The time until which a caller waits. An operation that has not started by then is not applied.
  *
- * @param steadyMs by the steady clock of the node
+ * @param steadyMs the time on the node's monotonic clock
  */
 public record Deadline(long steadyMs) {
 
-  /** Whoever calls waits for as long as it takes. */
+  /** No deadline. */
   public static final Deadline NONE = new Deadline(Long.MAX_VALUE);
 
-  /** So many milliseconds from now. */
+  /** Returns a deadline this many milliseconds from now. */
   public static Deadline after(long millis, NodeClock clock) {
     return new Deadline(clock.steadyMillis() + millis);
   }

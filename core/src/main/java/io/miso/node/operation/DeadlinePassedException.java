@@ -1,6 +1,6 @@
 package io.miso.node.operation;
 
-/** An operation was come to after the deadline of its call; nothing was applied. */
+/** Thrown if the deadline passed before the operation started. Nothing was applied. */
 public final class DeadlinePassedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -14,7 +14,10 @@ public final class KeyHash {
 
   private KeyHash() {}
 
-  /** Of each name its UTF-16 code units and their number, then the number of the type, all little-endian. A stream of the hasher would take 600 bytes for each key. */
+  /**
+   * Hashes each name's UTF-16 code units and length, then the type's number, all little-endian.
+   * Avoids the hasher's streaming API, which would allocate 600 bytes per key.
+   */
   public static long of(CrdtKey key) {
     String function = key.object().function();
     String object = key.object().objectId();
@@ -35,7 +38,9 @@ public final class KeyHash {
     bytes.putInt(name.length());
   }
 
-  /** The hash of a key and the digest of its state, to be summed. */
+  /**
+   * Hashes a key's hash together with its state's digest. Fingerprints are sums of these values.
+   */
   public static long with(long keyHash, long digest) {
     return XXH3.hashLongLongToLong(keyHash, digest);
   }

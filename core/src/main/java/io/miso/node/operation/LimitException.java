@@ -1,6 +1,6 @@
 package io.miso.node.operation;
 
-/** A limit of the settings is reached; its message says which. */
+/** Thrown if a configured limit is reached. The message names the limit. */
 public class LimitException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

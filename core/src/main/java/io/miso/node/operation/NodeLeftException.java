@@ -1,6 +1,9 @@
 package io.miso.node.operation;
 
-/** The node is leaving or has left, and does nothing more, or is another one now; ask another, or start it again. */
+/**
+ * Thrown if the node is shutting down, has stopped, or has taken a new id. Use another node, or
+ * restart this one.
+ */
 public final class NodeLeftException extends UnavailableException {
   private static final long serialVersionUID = 1;
 
@@ -12,7 +15,7 @@ public final class NodeLeftException extends UnavailableException {
     super(message);
   }
 
-  /** What was asked of it is asked of nobody any more. */
+  /** Returns the exception for a request that was abandoned because the node took a new id. */
   public static NodeLeftException startedOver() {
     return new NodeLeftException("this node rejoined the cluster under a new node id; try again");
   }

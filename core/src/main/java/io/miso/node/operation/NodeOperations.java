@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node does for its local functions. Thread-safe; nothing blocks. Stages complete exceptionally only by a bug or where the
- * node has left. Any call for a function registers or renews it on this node.
+ * The operations that a node offers to its local functions. Implementations are thread-safe and
+ * never block. Unless a method says otherwise, a stage fails only because of a bug or because the
+ * node has left. Any call for a function registers it on this node or renews its lease.
  */
 public interface NodeOperations {
 
@@ -25,12 +26,12 @@ public interface NodeOperations {
     return this;
   }
 
-  /** Applies a local update; acknowledged in memory, replicated within the interval. */
+  /** Applies a local update. It is acknowledged from memory and replicated within the interval. */
   default CompletionStage<Outcome> update(CrdtKey key, Update update) {
     return update(key, update, Deadline.NONE);
   }
 
-  /** As {@link #update(CrdtKey, Update)}, unless it is not begun by the deadline. */
+  /** Like {@link #update(CrdtKey, Update)}, but refused if it has not started by the deadline. */
   CompletionStage<Outcome> update(CrdtKey key, Update update, Deadline deadline);
 
   /**
@@ -44,28 +45,34 @@ public interface NodeOperations {
             : StepResult.of(((BatchOutcome.Refused) outcome).refused()));
   }
 
-  /** Adds to a counter, and answers its value. That is quicker than {@link #update}, which needs a state for each of the additions that wait. */
+  /**
+   * Adds to a counter and returns its value. That is faster than {@link #update}, which builds a
+   * state for each pending addition.
+   */
   default CompletionStage<StepResult> add(CrdtKey key, long amount) {
     Update update = new Update.CounterAdd(amount);
     return update(key, update)
         .thenApply(outcome -> StepResult.of(update, key.type().empty(), outcome));
   }
 
-  /** Reads the latest state that was acknowledged here; sees every write acknowledged to the caller before. */
+  /**
+   * Reads the latest state acknowledged on this node, including all the caller's acknowledged
+   * writes.
+   */
   default CompletionStage<Outcome> read(CrdtKey key) {
     return read(key, Deadline.NONE);
   }
 
-  /** As {@link #read(CrdtKey)}, unless it is not begun by the deadline. */
+  /** Like {@link #read(CrdtKey)}, but refused if it has not started by the deadline. */
   CompletionStage<Outcome> read(CrdtKey key, Deadline deadline);
 
-  /** As {@link #read(CrdtKey, Deadline)} where the answer is at hand; empty where somebody has to be asked for it. */
+  /** Like {@link #read(CrdtKey, Deadline)}, but returns empty if the read would have to wait. */
   Optional<Outcome> readNow(CrdtKey key);
 
   /**
-   * Performs operations of a session, none twice.
+   * Performs a session's operations, each at most once.
    *
-   * @return a result for each, once all are applied and seen by reads
+   * @return one result per step, once all are applied and visible to reads
    */
   CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps);
 
@@ -81,11 +88,12 @@ public interface NodeOperations {
   }
 
   /**
-   * Performs steps on CRDTs of one object: all, or none where one is refused. Another batch on the object sees all of it or nothing, single
-   * reads may see part. To nodes that run the function it goes in one frame, and a batch there sees all of it or nothing as well; where that
-   * frame is lost, or has no room for it, they may see part for a while.
+   * Performs steps on CRDTs of one object atomically. If one is refused, none is applied. Another
+   * batch on the object sees all changes or none, but single reads may see some. The changes go to
+   * each peer that runs the function in one frame, so a batch there also sees all or none. If that
+   * frame is lost or the changes do not fit into it, peers may temporarily see only some.
    *
-   * @param steps one at least; those on one CRDT are performed in order
+   * @param steps at least one; the steps on one CRDT are performed in order
    */
   CompletionStage<BatchOutcome> batch(ObjectKey object, List<BatchStep> steps);
 
@@ -129,56 +137,69 @@ public interface NodeOperations {
   @Nullable
   Object way(CrdtKey key);
 
-  /** A session has the results of one CRDT up to a number. */
+  /** Records that a session has received its results for one CRDT up to a number. */
   void confirmed(CrdtKey key, SessionId session, long number);
 
   /**
-   * A session has the response to a request.
+   * Records that a session has received the response to a request.
    *
-   * @param name of the CRDT with which it is recorded; empty stands for all of the object
+   * @param name the CRDT with which the response is stored; empty for all CRDTs of the object
    */
   void confirmed(ObjectKey object, String name, SessionRequest request);
 
-  /** A session is over: what is recorded of what it did goes. */
+  /** Discards the stored results of a session that has ended. */
   void sessionOver(String function, SessionId session);
 
-  /** All sessions but these are over. */
+  /** Discards the stored results of all sessions except the known ones. */
   void retainSessions(Predicate<SessionId> known);
 
-  /** Deletes what this node has seen under a name, of whatever type; true where any of it carried content. */
+  /**
+   * Deletes the writes that this node has seen under a name, of any type. Returns true if there was
+   * content.
+   */
   default CompletionStage<Boolean> delete(ObjectKey object, String name) {
     return delete(object, name, Deadline.NONE);
   }
 
-  /** As {@link #delete(ObjectKey, String)}; fails with {@link DeadlinePassedException} where it is not begun by the deadline. */
+  /**
+   * Like {@link #delete(ObjectKey, String)}, but fails with {@link DeadlinePassedException} if it
+   * has not started by the deadline.
+   */
   CompletionStage<Boolean> delete(ObjectKey object, String name, Deadline deadline);
 
-  /** Deletes every CRDT of an object; answers how many carried content. */
+  /** Deletes every CRDT of an object. Returns the number that had content. */
   default CompletionStage<Integer> deleteObject(ObjectKey object) {
     return deleteObject(object, Deadline.NONE);
   }
 
-  /** As {@link #deleteObject(ObjectKey)}; fails with {@link DeadlinePassedException} where it is not begun by the deadline. */
+  /**
+   * Like {@link #deleteObject(ObjectKey)}, but fails with {@link DeadlinePassedException} if it has
+   * not started by the deadline.
+   */
   CompletionStage<Integer> deleteObject(ObjectKey object, Deadline deadline);
 
   /**
-   * Deletes for a session; answers how many carried content.
+   * Deletes on behalf of a session. Returns the number of CRDTs that had content.
    *
-   * @param name under which all is deleted, of whatever type; empty stands for all of the object
-   * @param request recorded, so that nothing is deleted twice; null where nobody asks again
+   * @param name the name to delete, of any type; empty for all CRDTs of the object
+   * @param request stored so that a retry deletes nothing more; null if the request is never
+   *     retried
    */
   CompletionStage<Integer> delete(ObjectKey object, String name, @Nullable SessionRequest request);
 
   /**
-   * Sets when every CRDT of an object expires, but BoundedCounters; answers how many carried content. Fails with {@link DeadlinePassedException} where it is not begun by
-   * the deadline.
+   * Sets the expiry time of every CRDT of an object except BoundedCounters. Returns the number that
+   * had content. Fails with {@link DeadlinePassedException} if it has not started by the deadline.
    */
   CompletionStage<Integer> expireObject(ObjectKey object, Update.Expire end, Deadline deadline);
 
-  /** The CRDTs of an object that carry content, sorted by name. */
+  /** Returns the CRDTs of an object that have content, sorted by name. */
   CompletionStage<List<CrdtKey>> list(ObjectKey object);
 
-  /** The ids of a function's objects that have content on this node, each with the number of its CRDTs; asks no other node. */
+  /**
+   * Returns the ids of a function's objects that have content on this node, each with its number of
+   * CRDTs. Asks no peer.
+   */
   SortedMap<String, Integer> objects(String function);
 
   /**
@@ -193,54 +214,63 @@ public interface NodeOperations {
   }
 
   /**
-   * Watches CRDTs of an object: what there is once peers were asked about it, and then all that changes or comes into being.
+   * Watches CRDTs of an object. The watch delivers the current states after the initial fetch, and
+   * then every CRDT that changes or is created.
    *
-   * @param ready called from any thread where there is something to take, or the watch is over: once, until {@link Watched#take} found
-   *     nothing. It only sends a message
+   * @param ready called from any thread when an event is available or the watch has ended, and not
+   *     again until {@link Watched#take} has returned null; must only send a message
    */
   Watched watch(ObjectKey object, WatchedNames names, Runnable ready);
 
-  /** Waits until every node that runs the function has what this one held of the object when called; skips the interval. */
+  /**
+   * Waits until every node that runs the function has this node's current state of the object.
+   * Sends pending changes without waiting for the replication interval.
+   */
   CompletionStage<SyncResult> sync(ObjectKey object, Duration timeout);
 
   /**
-   * Waits until others have what this node holds of one CRDT now; skips the interval. Who has not answered when enough of the others
-   * have it is in no list of the result. Cancelling the stage's future ends the wait.
+   * Waits until peers have this node's current state of one CRDT. Sends pending changes without
+   * waiting for the replication interval. A peer that has not responded by the time that enough
+   * others have is in no list of the result. Cancelling the stage's future ends the wait.
    *
-   * @param nodes so many others are enough; 0 waits for all that run the function
+   * @param nodes the number of peers that must acknowledge; 0 means all that run the function
    */
   CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout);
 
   /**
-   * Sets how long changes wait before they are sent to peers: of all CRDTs of a function that have no interval of their own. What waits
-   * already goes at once. Fails with a limit's exception where too many functions have one.
+   * Sets the replication interval for a function's CRDTs that have none of their own. Pending
+   * changes are sent immediately. Fails with a {@link LimitException} if too many functions have an
+   * interval.
    *
-   * @param interval 0 to one hour; null for that of the node
+   * @param interval from 0 to one hour, or null for the node's interval
    */
   CompletionStage<Void> setReplicationInterval(String function, @Nullable Duration interval);
 
   /**
-   * As {@link #setReplicationInterval(String, Duration)}, of one CRDT.
+   * Like {@link #setReplicationInterval(String, Duration)}, for one CRDT.
    *
-   * @param interval 0 to one hour; null for that of the function
+   * @param interval from 0 to one hour, or null for the function's interval
    */
   CompletionStage<Void> setReplicationInterval(CrdtKey key, @Nullable Duration interval);
 
   /** Renews the lease of a function, as any call for it does. */
   void renew(String function);
 
-  /** Registers an instance; true where it was new. */
+  /** Registers an instance. Returns true if it is new. */
   CompletionStage<Boolean> register(String function, String pod, String nodeName, String nodeIp);
 
   /**
-   * Unregisters an instance; true where it was known. Where it was the last one, what is pending of the function goes out first, to peers
-   * that can be reached, for a bounded time.
+   * Unregisters an instance. Returns true if it was registered. For the last instance, the node
+   * first spends a bounded time sending the function's pending changes to reachable peers.
    */
   CompletionStage<Boolean> unregister(String function, String pod);
 
-  /** An instance is gone, as one of many short ones: its function counts as running here until the lease of its last call ends. */
+  /**
+   * Removes a short-lived instance. Its function counts as running here until the lease of its last
+   * call ends.
+   */
   void instanceGone(String function, String pod);
 
-  /** What this node is, whom it knows, what it holds and what it sent. */
+  /** Returns this node's identity, peers, data and traffic statistics. */
   CompletionStage<StatusResponse> status();
 }

@@ -34,7 +34,7 @@ public record ObjectKey(String function, String objectId) {
     return known;
   }
 
-  /** The named object, or the default one where the id is empty. */
+  /** Returns the named object, or the default object if the id is empty. */
   public static ObjectKey of(String function, String objectId) {
     return objectId.isEmpty() ? defaultOf(function) : new ObjectKey(function, objectId);
   }
@@ -77,7 +77,7 @@ public record ObjectKey(String function, String objectId) {
     return objectId.length() == DEFAULT_ID_CHARS && equals(defaultOf(function));
   }
 
-  /** For logs and messages: {@code function 'f', object 'o'}, without the id where it is the default one. */
+  /** Formats the key as {@code function 'f', object 'o'}, without the id of a default object. */
   @Override
   public String toString() {
     return "function '"

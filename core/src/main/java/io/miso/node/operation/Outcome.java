@@ -2,7 +2,7 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
 
-/** What became of an operation. Nothing was applied unless it is {@link Done}. */
+/** The outcome of an operation. Nothing was applied unless it is {@link Done}. */
 public sealed interface Outcome {
 
   /**
@@ -15,7 +15,8 @@ public sealed interface Outcome {
   /**
    * Not applied.
    *
-   * @param field the request field at fault, as in the wire contract, for example {@code value}; empty where there is none
+   * @param field the invalid request field, named as in the wire contract, for example
+   *     {@code value}; empty if there is none
    * @param message one sentence for the user
    */
   record Refused(Reason reason, String field, String message) implements Outcome {}
@@ -27,19 +28,19 @@ public sealed interface Outcome {
     WRONG_TYPE,
     /** A counter does not fit 64 bits. */
     OUT_OF_RANGE,
-    /** A BoundedCounter has not the rights on this node. */
+    /** This node lacks the rights in a BoundedCounter. */
     RIGHTS,
-    /** A limit of the settings is reached. */
+    /** A configured limit is reached. */
     LIMIT,
-    /** More waits for this CRDT than the settings allow; try again. */
+    /** Too many operations are waiting for this CRDT; try again. */
     BUSY,
-    /** The operation was come to after the deadline of its call. */
+    /** The deadline passed before the operation started. */
     LATE,
-    /** Whoever calls may not do that. */
+    /** The caller lacks the permission. */
     NOT_ALLOWED,
     /** The node is starting or leaving; try again. */
     UNAVAILABLE,
-    /** A fault of the node. */
+    /** An internal error of the node. */
     INTERNAL
   }
 }

@@ -2,21 +2,22 @@ package io.miso.node.operation;
 
 import java.nio.ByteBuffer;
 
-/** 128 bits that name a session and are never used again by another. */
+/** A session's id: 128 bits that no other session ever reuses. */
 public record SessionId(long high, long low) {
 
   /**
-   * The id of a session that belongs to somebody, which a node can tell that has forgotten the session.
+   * Returns an id that is bound to its owner, so a node can verify the owner even after it has
+   * discarded the session.
    *
-   * @param random each once
+   * @param random a value that is never reused
    */
   public static SessionId of(long random, String function, String owner) {
-    // Of the names none has a line feed.
+    // The names contain no line feed.
     String named = Long.toHexString(random) + "\n" + function + "\n" + owner;
     return new SessionId(random, ByteBuffer.wrap(ObjectKey.sha256(named)).getLong());
   }
 
-  /** Whether it was made for them. */
+  /** Returns whether this id was created for the function and owner. */
   public boolean isOf(String function, String owner) {
     return equals(of(high, function, owner));
   }

@@ -1,9 +1,9 @@
 package io.miso.node.operation;
 
 /**
- * What a client asked for that concerns more than one CRDT, so that it is not done twice.
+ * Identifies a request that affects more than one CRDT, so that it is not applied twice.
  *
- * @param number counted in the session
- * @param confirmed responses up to this number are needed no more
+ * @param number the request's number in the session
+ * @param confirmed the number up to which responses are no longer needed
  */
 public record SessionRequest(SessionId session, long number, long confirmed) {}

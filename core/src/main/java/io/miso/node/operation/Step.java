@@ -10,16 +10,16 @@ public sealed interface Step {
 
   /** Reads. */
   enum Look implements Step {
-    /** Answered with the whole state, which is immutable, for the asker to take from it what it wants. */
+    /** Returns the whole immutable state, from which the caller extracts its result. */
     LOOK,
-    /** Answered with what this node may subtract from a BoundedCounter without asking others. */
+    /** Returns how much this node may subtract from a BoundedCounter without asking its peers. */
     RIGHTS
   }
 
-  /** What was asked for cannot be done, whatever the state; it takes its place in the order all the same. */
+  /** A step that is refused regardless of the state. It still takes its position in the order. */
   record Impossible(Outcome.Refused refused) implements Step {}
 
-  /** Whether nothing is written. */
+  /** Returns whether all steps are reads. */
   static boolean areLooks(List<Step> steps) {
     for (Step step : steps) {
       if (!(step instanceof Look)) {

@@ -3,10 +3,11 @@ package io.miso.node.operation;
 import java.util.List;
 
 /**
- * Consecutive operations of a session on one CRDT. Those that were applied already are answered from the CRDT's record of the session.
+ * Consecutive operations of a session on one CRDT. An operation that was already applied returns
+ * the result stored with the CRDT.
  *
- * @param first the number of the first of them in the session and CRDT, counted from 1
- * @param confirmed results up to this number are needed no more
+ * @param first the number of the first step, counted from 1 per session and CRDT
+ * @param confirmed the number up to which results are no longer needed
  * @param steps at least one
  */
 public record Steps(SessionId session, long first, long confirmed, List<Step> steps) {
@@ -15,12 +16,12 @@ public record Steps(SessionId session, long first, long confirmed, List<Step> st
     steps = List.copyOf(steps);
   }
 
-  /** Whether the state of the CRDT answers all of them, whoever has it. */
+  /** Returns whether all steps only read the state, so any holder of the state can answer them. */
   public boolean askForTheState() {
     return steps.stream().allMatch(step -> step == Step.Look.LOOK);
   }
 
-  /** Whether nothing is written. */
+  /** Returns whether all steps are reads. */
   public boolean areLooks() {
     return Step.areLooks(steps);
   }

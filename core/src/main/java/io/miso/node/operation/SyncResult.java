@@ -4,16 +4,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Which nodes that run the function have what was held when {@code sync} or {@code deliver} was called.
+ * Reports which peers that run the function have the state that this node had when {@code sync} or
+ * {@code deliver} was called.
  *
- * @param missing are connected and did not acknowledge in time, have no room for it on their heap, or run a release that lacks one of its types
- * @param unreachable had no stream or were suspected when asked, or their stream broke before they acknowledged: nobody waits for them,
- *     nor for their return
+ * @param missing connected peers that did not acknowledge in time, have a full heap, or run a
+ *     release that lacks one of the types
+ * @param unreachable peers that were disconnected or suspected at the call, or whose stream broke
+ *     before they acknowledged; the call does not wait for them to return
  */
 public record SyncResult(
     List<NodeInfo> acknowledged, List<NodeInfo> missing, List<NodeInfo> unreachable) {
 
-  /** That a client may wait for other nodes. */
+  /** The longest time that a client may wait for peers. */
   public static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
 
   /**
@@ -24,7 +26,7 @@ public record SyncResult(
    */
   public record NodeInfo(String nodeId, String name, String address) {}
 
-  /** Every node that runs the function has it, or as many as were enough. */
+  /** Returns whether all peers that run the function, or the requested number, have the state. */
   public boolean complete() {
     return missing.isEmpty() && unreachable.isEmpty();
   }

@@ -1,6 +1,6 @@
 package io.miso.node.operation;
 
-/** The node cannot do it now; nothing was applied, or not all of it. */
+/** Thrown if the node cannot perform an operation now. It was applied partly or not at all. */
 public class UnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

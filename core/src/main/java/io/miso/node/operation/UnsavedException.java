@@ -1,6 +1,9 @@
 package io.miso.node.operation;
 
-/** Something is applied, and a crash may take it back, as the disk cannot be written: whether it counts is not known, and it must not be repeated. */
+/**
+ * Thrown if a change was applied but the disk cannot be written, so a crash may lose it. The
+ * outcome is unknown, and the caller must not repeat the change.
+ */
 public final class UnsavedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -5,44 +5,51 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch, as its one reader has it: which CRDTs changed since it took them last, and what each is when it is taken. What waits for the
- * reader is one mark for each CRDT, however often that changes. Only {@link #close} may be called by another thread.
+ * A watch, for a single reader. It tracks which CRDTs changed since the reader last took them, and
+ * reads each state when it is taken. It keeps one mark per CRDT, however often the CRDT changes.
+ * Only {@link #close} may be called by another thread.
  */
 public interface Watched extends AutoCloseable {
 
   /**
    * A CRDT that changed, and its latest state.
    *
-   * @param state null where it carries no content
-   * @param since what changed since this was called last, for a reader that follows the changes
+   * @param state null if the CRDT has no content
+   * @param since supplies the states for computing the changes since its previous call
    */
   record Seen(CrdtKey key, @Nullable Crdt<?> state, Supplier<Since> since) {
 
-    /** Where no state is kept to compare with: whoever follows the changes begins anew each time. */
+    /**
+     * Creates an event without a previous state, so a reader that follows changes starts afresh.
+     */
     public Seen(CrdtKey key, @Nullable Crdt<?> state) {
       this(key, state, () -> new Since(null, state == null ? key.type().empty() : state));
     }
   }
 
   /**
-   * The latest state, and the one to compare it with.
+   * The latest state, and the state to compare it with.
    *
-   * @param before null the first time, and where so many changes came that the state was not kept: then the reader begins anew
+   * @param before null the first time, or if too many changes arrived to keep the previous state;
+   *     the reader then starts afresh
    */
   record Since(@Nullable Crdt<?> before, Crdt<?> state) {}
 
   /**
-   * The next one that changed, or that there was when the watch began.
+   * Takes the next CRDT that changed or that existed when the watch started.
    *
-   * @return null where there is none: then the reader is told of the next one
+   * @return null if there is none; the reader is then notified of the next one
    */
   @Nullable
   Seen take();
 
-  /** Whether all that there was when the watch began has been taken. */
+  /** Returns whether all CRDTs that existed when the watch started have been taken. */
   boolean isComplete();
 
-  /** Why the watch is over; null while it goes on. The reader is told of it as of a change. */
+  /**
+   * Returns why the watch ended, or null while it is active. The reader is notified of the end as
+   * of a change.
+   */
   @Nullable
   Throwable failure();
 

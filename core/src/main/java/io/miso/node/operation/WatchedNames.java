@@ -2,7 +2,7 @@ package io.miso.node.operation;
 
 import io.miso.crdt.CrdtType;
 
-/** Which CRDTs of an object a watch is about. */
+/** The CRDTs of an object that a watch covers. */
 public sealed interface WatchedNames {
 
   /** All of them. */
@@ -11,15 +11,15 @@ public sealed interface WatchedNames {
   /** One of them. */
   record One(String name, CrdtType type) implements WatchedNames {}
 
-  /** Those whose names begin so. */
+  /** The CRDTs whose names start with the prefix. */
   record Prefix(String prefix) implements WatchedNames {}
 
-  /** The name that it is about; empty where there may be several. */
+  /** Returns the watched name, or empty if the watch can cover several. */
   default String oneName() {
     return this instanceof One one ? one.name() : "";
   }
 
-  /** Whether a CRDT of the object is one of those. */
+  /** Returns whether the watch covers a CRDT of the object. */
   default boolean contains(CrdtKey key) {
     if (this instanceof One one) {
       return TypeViews.reaches(one.type(), key.type()) && key.name().equals(one.name());

@@ -1,4 +1,7 @@
-/** Operations on CRDTs and their outcomes, whoever asks: gRPC endpoints or the embedded binding. In: keys, updates and questions. Out: outcomes and readings. */
+/**
+ * Operations on CRDTs and their outcomes, shared by the gRPC endpoints and the embedded binding.
+ * The inputs are keys, updates and queries. The outputs are outcomes and results.
+ */
 @NullMarked
 package io.miso.node.operation;
 

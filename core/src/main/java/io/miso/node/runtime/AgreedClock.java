@@ -12,19 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time of a node, which one wrong clock does not lead astray. It goes with the clock of the machine as long as that goes evenly. A clock that was set counts once another
- * node has that time too, or after an hour. Where most of the others have one time and this node another one, theirs counts. Thread-safe.
+ * A node's clock that tolerates one wrong machine clock. It follows the machine's clock while that
+ * advances steadily. After a jump, it accepts the new time once a peer has that time too, or after
+ * an hour. If most peers agree on a time that differs from this node's, it uses theirs.
+ * Thread-safe.
  */
 public final class AgreedClock implements NodeClock {
   private static final Logger LOG = LoggerFactory.getLogger(AgreedClock.class);
 
-  /** Somebody who is alone has nobody to ask. */
+  /** How long to wait for a peer to confirm a jump. A standalone node never gets a confirmation. */
   private static final long PATIENCE_MS = Duration.ofHours(1).toMillis();
 
-  /** What a node said longer ago does not count. */
+  /** The maximum age of a peer's reported time. */
   private static final long FRESH_MS = Duration.ofMinutes(10).toMillis();
 
-  /** Two times of one moment. */
+  /** The wall-clock time and the monotonic time of one instant. */
   private record Moment(long millis, long steadyMs) {
     private long at(long nowSteadyMs) {
       return millis + nowSteadyMs - steadyMs;
@@ -36,16 +38,22 @@ public final class AgreedClock implements NodeClock {
   private final Map<NodeId, Moment> others = new ConcurrentHashMap<>();
 
   /**
-   * What is known of the clock of the machine. Both change at once: what was added to a wrong clock is not to be added to one that was set right.
+   * The state of the machine's clock. Both components change together, because the offset for a
+   * wrong clock must not be applied after the clock is corrected.
    *
-   * @param right when the machine had the right time last
-   * @param aheadMs how far the others were ahead of that; 0 where they agree with it, or are too few
+   * @param right the last instant at which the machine's time was accepted
+   * @param aheadMs how far the peers were ahead of that time; 0 if they agree with it or are too
+   *     few
    */
   private record Agreed(Moment right, long aheadMs) {}
 
   private volatile Agreed agreed;
 
-  /** @param skew by which clocks may differ and count as equal */
+  /**
+   * Creates a clock.
+   *
+   * @param skew the largest difference at which two clocks count as equal
+   */
   public AgreedClock(NodeClock machine, Duration skew) {
     this.machine = machine;
     this.skewMs = skew.toMillis();
@@ -84,7 +92,7 @@ public final class AgreedClock implements NodeClock {
     return Math.abs(now.millis() - before.right().at(now.steadyMs())) <= skewMs;
   }
 
-  /** The time, where the clock of the machine may have been set. */
+  /** Returns the time after checking whether the machine's clock has jumped. */
   private synchronized long looked(Moment now) {
     Agreed before = agreed;
     if (isEven(before, now)) {
@@ -115,7 +123,7 @@ public final class AgreedClock implements NodeClock {
     long nowMs = millis();
     Agreed before = agreed;
     long aheadMs = aheadOf(new Moment(nowMs - before.aheadMs(), steadyMs));
-    // What differs by less is the way of the message.
+    // A smaller difference is attributed to network latency.
     if (Math.abs(aheadMs - before.aheadMs()) > skewMs) {
       LOG.warn(
           aheadMs == 0
@@ -126,7 +134,10 @@ public final class AgreedClock implements NodeClock {
     }
   }
 
-  /** How far the others are ahead of a time; 0 where one of them has it, or no two of most have one time. */
+  /**
+   * Returns how far the peers are ahead of a time. Returns 0 if any peer has that time, or if no
+   * majority of at least two peers agrees on another.
+   */
   private long aheadOf(Moment own) {
     List<Long> ahead = new ArrayList<>();
     for (Moment other : others.values()) {

@@ -1,9 +1,9 @@
 package io.miso.node.runtime;
 
 /**
- * Where a core is told something, which it handles later, one message after the other. Thread-safe.
+ * The mailbox of a {@link Core}, which handles the messages later, one at a time. Thread-safe.
  *
- * @param <M> what it is told
+ * @param <M> the type of its messages
  */
 @FunctionalInterface
 public interface Mailbox<M> {

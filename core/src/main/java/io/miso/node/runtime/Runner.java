@@ -4,19 +4,20 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * Who runs a core. Any thread may tell the core something; all else is for the core itself.
+ * Runs a {@link Core}. Any thread may send a message; only the core itself may call the other
+ * methods.
  *
- * @param <M> what the core is told
+ * @param <M> the type of the core's messages
  */
 public interface Runner<M> extends Mailbox<M> {
   /**
-   * Tells the core something later.
+   * Sends the core a message after a delay.
    *
-   * @param timer a later call for the same one takes the place of this
+   * @param timer the timer's key; a later call with the same key replaces this timer
    */
   void tellAfter(Object timer, Duration delay, M message);
 
-  /** Tells it the same again and again, each time so long after the time before. */
+  /** Sends the core a message repeatedly, with a fixed delay between messages. */
   void tellEvery(Object timer, Duration interval, M message);
 
   /** Like {@link #tellAfter}, whose message may come 20 ms late. This one is late by about a millisecond, and costs more. */
@@ -24,21 +25,21 @@ public interface Runner<M> extends Mailbox<M> {
     tellAfter(timer, delay, message);
   }
 
-  /** From now on nothing comes of the timer. */
+  /** Cancels a timer. None of its messages is handled afterwards. */
   void cancel(Object timer);
 
-  /** Starts another core, which may end, or fail, without this one. */
+  /** Starts another core, which may stop or fail independently of this one. */
   <N> Mailbox<N> start(String name, Function<Runner<N>, Core<N>> other);
 
-  /** Starts another core; where that fails, this one fails as well. */
+  /** Starts another core whose failure also fails this one. */
   <N> Mailbox<N> startVital(String name, Function<Runner<N>, Core<N>> other);
 
   /** Lets a core from {@link #startVital} stop without failing this one. */
   default void unwatch(Mailbox<?> vital) {}
 
-  /** Tells the core something once another one has ended, for whatever reason. */
+  /** Sends the core a message once another core has stopped, for any reason. */
   void whenOver(Mailbox<?> other, M message);
 
-  /** The core has nothing more to do after this message. */
+  /** Stops the core after the current message. */
   void stop();
 }

@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A CA for the nodes of one cluster, in a directory that stays off them: makes a directory for each node, which only has to be copied. The JDK's keytool does the signing.
+ * The CA of one cluster, in a directory that is kept off the nodes. It creates a ready-to-copy
+ * security directory for each node. The JDK's keytool signs the certificates.
  */
 public final class Authority {
   private static final String KEY = "ca.key";
@@ -49,10 +50,11 @@ public final class Authority {
   }
 
   /**
-   * Makes a new one.
+   * Creates a CA.
    *
-   * @param cluster what its certificates say that nodes belong to: lower-case letters, digits, dots, hyphens and underscores
-   * @throws FileAlreadyExistsException where the directory has one
+   * @param cluster the cluster name in its certificates: lower-case letters, digits, dots, hyphens
+   *     and underscores
+   * @throws FileAlreadyExistsException if the directory already has a CA
    */
   public static Authority create(Path directory, String cluster) throws IOException {
 
@@ -94,17 +96,17 @@ public final class Authority {
     return new Authority(directory);
   }
 
-  /** The one that a directory has. */
+  /** Opens the CA in a directory. */
   public static Authority of(Path directory) {
     return new Authority(directory);
   }
 
   /**
-   * Makes the directory with which a node proves that it belongs to the cluster.
+   * Creates the security directory with which a node proves that it belongs to the cluster.
    *
-   * @param node a label, for logs and to revoke it by
-   * @return that directory, beside the CA
-   * @throws FileAlreadyExistsException where there is one of that name
+   * @param node a label that identifies the node in logs and for revocation
+   * @return the new directory, inside the CA's directory
+   * @throws FileAlreadyExistsException if a directory with that name exists
    */
   public Path node(String node) throws IOException {
 
@@ -158,12 +160,12 @@ public final class Authority {
   }
 
   /**
-   * Writes the token of a function.
+   * Returns a new token for a function.
    *
-   * @param function whose objects it may read and change
-   * @param reads other functions whose objects it may read; {@code *} for all
-   * @param writes the same, to read and to change
-   * @param ends null where it never does
+   * @param function the function whose objects the holder may read and write
+   * @param reads other functions whose objects the holder may read; {@code *} for all
+   * @param writes other functions whose objects the holder may read and write
+   * @param ends the expiry time, or null for none
    */
   public String function(
       String function, List<String> reads, List<String> writes, @Nullable Instant ends)
@@ -184,7 +186,7 @@ public final class Authority {
     }
   }
 
-  /** By which a token can be revoked. */
+  /** Returns the id by which a token can be revoked. */
   public static String id(String token) {
     String claims = new String(
         Base64.getUrlDecoder().decode(token.split("\\.", -1)[1]), StandardCharsets.UTF_8);
@@ -194,7 +196,7 @@ public final class Authority {
         : "";
   }
 
-  /** Writes a new file that its owner alone can read. */
+  /** Writes a new file that only its owner can read. */
   public static void write(Path file, String secret) throws IOException {
     PrivateFile.create(file, secret);
   }
@@ -231,7 +233,7 @@ public final class Authority {
     PrivateFile.create(file, PemFile.write("PRIVATE KEY", key.getEncoded()));
   }
 
-  /** The keytool of this Java, with a key store for one use. */
+  /** The running JDK's keytool, with a temporary key store. */
   private static final class KeyTool implements AutoCloseable {
     private final String password;
     private final Path home;

@@ -6,15 +6,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who calls at the port for functions, as its token says.
+ * The identity and permissions of a client of the function port, according to its token.
  *
- * @param name its function, or what an operator is called; for logs and for its own objects
- * @param reads functions whose objects it may read besides; {@link #ALL} for all
- * @param writes the same, to read and to change
- * @param token by which the token can be revoked; empty where it has none
- * @param signedBy the key that its token counts by; null where it has no token in that form
- * @param ends when its token does
- * @param fault why it is nobody, in words for whoever calls; empty where it is somebody
+ * @param name the client's function or the operator's name; used in logs and to find its own
+ *     objects
+ * @param reads other functions whose objects it may read; {@link #ALL} for all
+ * @param writes other functions whose objects it may read and write
+ * @param token the id by which the token can be revoked, or empty
+ * @param signedBy the key that verified the token, or null if there is no signed token
+ * @param ends the token's expiry time
+ * @param fault the message for the client if authentication failed, and otherwise empty
  */
 public record Caller(
     String name,
@@ -26,14 +27,14 @@ public record Caller(
     String fault) {
   static final String ALL = "*";
 
-  /** May do everything: an operator, or anybody where nobody has to prove anything. */
+  /** A caller with all permissions: an operator, or any client if authentication is off. */
   public static final Caller OPERATOR =
       new Caller("operator", Set.of(), Set.of(ALL), "", null, Instant.MAX, "");
 
-  /** Of whom nothing is known. */
+  /** An unauthenticated caller. */
   public static final Caller UNKNOWN = nobody("the caller is not authenticated");
 
-  /** Somebody who proves nothing. */
+  /** Returns a caller whose authentication failed. */
   static Caller nobody(String fault) {
     return new Caller("", Set.of(), Set.of(), "", null, Instant.MAX, fault);
   }
@@ -42,18 +43,18 @@ public record Caller(
     return !fault.isEmpty();
   }
 
-  /** Whether it may do all that concerns the node as a whole. */
+  /** Returns whether the caller may perform node-wide operations. */
   public boolean isOperator() {
     return writes.contains(ALL);
   }
 
-  /** Whether it may change objects of a function, and read them. */
+  /** Returns whether the caller may read and write a function's objects. */
   public boolean mayWrite(String function) {
     return !isNobody()
         && (name.equals(function) || writes.contains(function) || writes.contains(ALL));
   }
 
-  /** Whether it may read objects of a function. */
+  /** Returns whether the caller may read a function's objects. */
   public boolean mayRead(String function) {
     return mayWrite(function) || reads.contains(function) || reads.contains(ALL);
   }

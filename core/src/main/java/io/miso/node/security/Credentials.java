@@ -161,7 +161,7 @@ record Credentials(
     return Set.copyOf(keys);
   }
 
-  /** The private key of one of these public ones. */
+  /** Reads a private key that matches one of the public keys. */
   static PrivateKey key(Path file, Set<PublicKey> published) {
     String text = PemFile.text(file);
     requireSecrecy(file);
@@ -179,7 +179,7 @@ record Credentials(
           return key;
         }
       } catch (GeneralSecurityException e) {
-        // A key of another kind is none of this one.
+        // A key of another algorithm does not match.
       }
     }
     throw new InvalidSettingsException(file + " does not match "
@@ -213,7 +213,7 @@ record Credentials(
             file + " is readable by all users of this machine: run 'chmod 600 " + file + "'");
       }
     } catch (UnsupportedOperationException e) {
-      // Elsewhere than on Unix a file has no such permissions.
+      // Only POSIX file systems have these permissions.
     } catch (IOException e) {
       throw new InvalidSettingsException("cannot read the permissions of " + file + ": " + e, e);
     }

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who may do what at the port for functions: finds out who calls, and decides. While functions without tokens are served too, it tells of those that would be refused, and refuses nobody.
- * Thread-safe.
+ * Authenticates and authorizes clients of the function port. While functions without tokens are
+ * still served, it refuses no client and only reports those that it would refuse. Thread-safe.
  */
 public final class Guard {
   private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
@@ -28,18 +28,18 @@ public final class Guard {
   private static final int MOST_TOLD = 100;
   private static final Duration LATELY = Duration.ofMinutes(10);
 
-  /** What somebody wants to do. */
+  /** A kind of access. */
   enum Right {
     READ,
     WRITE,
-    /** What concerns the node as a whole. */
+    /** Node-wide operations. */
     OPERATE
   }
 
-  /** What would have been refused. */
+  /** A request that was served, but would have been refused. */
   private record Tolerated(String refusal, Instant last) {}
 
-  /** Tokens by which somebody called, since checking a signature takes as long as many operations. */
+  /** A cache of verified tokens, because verifying a signature costs as much as many operations. */
   private record Known(Credentials credentials, Map<String, Caller> callers) {}
 
   private final @Nullable SecurityFiles files;
@@ -58,36 +58,37 @@ public final class Guard {
     this.clock = clock;
   }
 
-  /** Where everybody may do everything, and nobody is asked who it is. */
+  /** Returns a guard that allows everything without authentication. */
   public static Guard open() {
     return new Guard(null, false, "", InstantSource.system());
   }
 
   /**
-   * Where functions have tokens.
+   * Returns a guard that checks tokens.
    *
-   * @param refuses whether those without are refused, not only told of
-   * @param operatorToken with which whoever can read the node's files may do everything; empty where there is none
+   * @param refuses whether unauthorized clients are refused rather than only reported
+   * @param operatorToken a token with all permissions, for users who can read the node's files;
+   *     empty for none
    */
   public static Guard of(
       SecurityFiles files, boolean refuses, String operatorToken, InstantSource clock) {
     return new Guard(files, refuses, operatorToken, clock);
   }
 
-  /** Whether it looks at who calls. */
+  /** Returns whether callers are authenticated. */
   public boolean isOn() {
     return files != null;
   }
 
-  /** The function that somebody has a token of; empty where nobody knows. */
+  /** Returns the function that the caller's token names, or empty if it is unknown. */
   public String provenName(Caller caller) {
     return isOn() ? caller.name() : "";
   }
 
   /**
-   * Who calls.
+   * Authenticates a caller.
    *
-   * @param authorization the header of that name; empty where there is none
+   * @param authorization the {@code authorization} header, or empty
    */
   public Caller caller(String authorization) {
     SecurityFiles present = files;
@@ -98,7 +99,7 @@ public final class Guard {
     // Keyed by the whole header: HTTP/2 repeats the same string, whose hash code is cached.
     Caller before = now.callers().get(authorization);
     if (before != null) {
-      // It counted by the same reading of the files; nothing but its end can have come since.
+      // Verified against the same credentials, so only its expiry needs checking.
       @Nullable
       String refusal = clock.instant().isBefore(before.ends()) ? null : refusal(now, before);
       return refusal == null ? before : Caller.nobody(refusal);
@@ -131,7 +132,9 @@ public final class Guard {
     return caller(BEARER + token);
   }
 
-  /** That of a program, or the password that somebody typed into a browser; empty where there is none. */
+  /**
+   * Extracts a bearer token, or a browser's basic-auth password. Returns empty if there is none.
+   */
   private static String token(String authorization) {
     if (authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
       try {
@@ -148,17 +151,20 @@ public final class Guard {
         : "";
   }
 
-  /** Why somebody may not have a session for a function; null where it may. */
+  /** Returns why the caller may not open a session for a function, or null if it may. */
   public @Nullable String mayUse(Caller caller, String function) {
     return refusal(caller, Right.READ, function);
   }
 
-  /** Whether somebody may change objects of a function. */
+  /** Returns whether the caller may write a function's objects. */
   public boolean mayChange(Caller caller, String function) {
     return !refuses || caller.mayWrite(function);
   }
 
-  /** As {@link #mayUse}, of somebody who was let in: its token may have ended, or been revoked. */
+  /**
+   * Like {@link #mayUse}, for an admitted caller whose token may since have expired or been
+   * revoked.
+   */
   public @Nullable String leave(Caller caller, String function) {
     SecurityFiles present = files;
     @Nullable
@@ -172,7 +178,7 @@ public final class Guard {
   }
 
   @SuppressWarnings(
-      "ReferenceEquality") // of the same reading; to compare all files takes longer than a call
+      "ReferenceEquality") // identity suffices; comparing all files costs more than a call
   private Known known(Credentials latest) {
     Known before = known;
     if (before != null && before.credentials() == latest) {
@@ -184,9 +190,10 @@ public final class Guard {
   }
 
   /**
-   * Lets somebody in who has to be somebody.
+   * Requires an authenticated caller.
    *
-   * @throws NotAllowedException where it is nobody, and is refused
+   * @throws NotAllowedException if the caller is unauthenticated and this guard refuses such
+   *     callers
    */
   public void admit(Caller caller) {
     if (refuses && caller.isNobody()) {
@@ -196,17 +203,20 @@ public final class Guard {
     }
   }
 
-  /** Why somebody may not do what concerns the node as a whole; empty where it may. */
+  /** Returns why the caller may not perform node-wide operations, or empty if it may. */
   public Optional<String> refusalOfOperator(Caller caller) {
     return Optional.ofNullable(refusal(caller, Right.OPERATE, ""));
   }
 
-  /** What a node does, for somebody who calls: no more than it may. */
+  /** Returns the node's operations, restricted to the caller's permissions. */
   public NodeOperations guarded(NodeOperations node, Supplier<Caller> caller) {
     return files == null ? node : new GuardedOperations(node, this, caller);
   }
 
-  /** Functions that were served lately although nobody proved that it may, sorted, each with what was wrong last. */
+  /**
+   * Returns the functions that were recently served without authorization, sorted, each with the
+   * latest reason why it would have been refused.
+   */
   public Map<String, String> tolerated() {
     Instant since = clock.instant().minus(LATELY);
     tolerated.values().removeIf(each -> each.last().isBefore(since));
@@ -216,10 +226,10 @@ public final class Guard {
   }
 
   /**
-   * Whether somebody may do something.
+   * Authorizes an access.
    *
-   * @param function whose objects it is about; empty where it is about none
-   * @return why it may not; null where it may
+   * @param function the function whose objects are accessed, or empty for none
+   * @return the reason for the refusal, or null if the access is allowed
    */
   @Nullable
   String refusal(Caller caller, Right right, String function) {

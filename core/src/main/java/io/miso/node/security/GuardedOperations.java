@@ -38,16 +38,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a node does for somebody, who may not do all of it. All that is asked at the port for functions passes here. */
+/**
+ * Checks the caller's permissions before each node operation. All requests to the function port
+ * pass through this class.
+ */
 final class GuardedOperations implements NodeOperations {
   private final NodeOperations node;
   private final Guard guard;
   private final Supplier<Caller> caller;
 
   /**
-   * The operations of a node.
+   * Wraps a node's operations.
    *
-   * @param caller whoever asks at the moment
+   * @param caller supplies the current caller
    */
   GuardedOperations(NodeOperations node, Guard guard, Supplier<Caller> caller) {
     this.node = node;
@@ -65,7 +68,7 @@ final class GuardedOperations implements NodeOperations {
     return refusal == null ? null : new Refused(Reason.NOT_ALLOWED, "", refusal);
   }
 
-  /** Done where it may be. */
+  /** Runs the action if the caller has the right. */
   private <T> CompletionStage<T> allowed(
       Right right, String function, Supplier<CompletionStage<T>> action) {
     @Nullable String refusal = guard.refusal(caller.get(), right, function);
@@ -101,7 +104,7 @@ final class GuardedOperations implements NodeOperations {
     return refused == null ? node.readNow(key) : Optional.of(refused);
   }
 
-  /** A change that is refused takes its place in the order of the session all the same. */
+  /** A refused write still takes its position in the session's order. */
   @Override
   public CompletionStage<List<StepResult>> perform(CrdtKey key, Steps steps) {
     @Nullable Refused refused = refused(steps.areLooks() ? Right.READ : Right.WRITE, key.object());

@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A certificate in a file, for people.
+ * A certificate in a file, described for display.
  *
  * @param name its URIs and DNS names, separated by commas
- * @param serial as the file {@code revoked} takes it
+ * @param serial its serial number, in the format of the {@code revoked} file
  */
 public record KnownCertificate(
     Path file, String subject, String name, String serial, Instant ends) {
 
-  /** Those in a file, or in all files of a directory and of those in it whose name ends in {@code .crt}. */
+  /**
+   * Returns the certificates in a file, or in the {@code .crt} files of a directory and its
+   * immediate subdirectories.
+   */
   public static List<KnownCertificate> below(Path path) throws IOException {
     List<KnownCertificate> found = new ArrayList<>();
     for (Path file : files(path)) {

@@ -16,9 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a token is to say, see {@link TokenRule}.
+ * The claims of a token to be signed; see {@link TokenRule}.
  *
- * @param ends null where it never does
+ * @param ends the expiry time, or null for none
  */
 record NewToken(
     String cluster,

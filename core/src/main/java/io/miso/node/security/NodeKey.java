@@ -10,8 +10,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the node's certificate to everybody. That of the JDK shows none to whom does not name its CA, who could then say no more than that there was
- * none.
+ * A key manager that always presents the node's certificate. The JDK's presents none to a peer that
+ * does not list its CA, and that peer could then only report a missing certificate.
  */
 final class NodeKey extends X509ExtendedKeyManager {
   private static final String ALIAS = "node";

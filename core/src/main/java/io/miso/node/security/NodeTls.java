@@ -18,10 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS between nodes. Each connection has a context of its own: none is resumed, as that would not ask again who it is. Thread-safe.
+ * TLS between nodes. Each connection has its own context, because a resumed TLS session would skip
+ * authentication. Thread-safe.
  */
 public final class NodeTls {
-  /** Of every version: older ones show certificates to whoever listens. */
+  /** The only enabled version. Older ones expose certificates to eavesdroppers. */
   public static final String VERSION = "TLSv1.3";
 
   /** The response header in which the peer port reports its cluster name, URL-encoded. */
@@ -38,7 +39,7 @@ public final class NodeTls {
     this.clock = clock;
   }
 
-  /** For a connection that somebody opens. */
+  /** Returns the engine for an incoming connection. */
   public SSLEngine ofCaller() {
     SSLEngine engine = context().createSSLEngine();
     engine.setUseClientMode(false);
@@ -47,17 +48,17 @@ public final class NodeTls {
     return engine;
   }
 
-  /** What a connection to another node shows there. */
+  /** Returns the key manager for outgoing connections. */
   public X509ExtendedKeyManager keys() {
     return new NodeKey(files.credentials());
   }
 
-  /** Whom a connection to another node takes for one. */
+  /** Returns the trust manager for outgoing connections. */
   public X509ExtendedTrustManager trust() {
     return trust(files.credentials());
   }
 
-  /** Whether who opened a connection still counts as a node. */
+  /** Returns whether the client of an open connection is still trusted as a node. */
   public boolean isNode(SSLSession session) {
     try {
       X509Certificate[] shown = Arrays.stream(session.getPeerCertificates())
@@ -70,7 +71,7 @@ public final class NodeTls {
     }
   }
 
-  /** To try who is at an address. */
+  /** Returns a socket factory for probing an address. */
   public SSLSocketFactory sockets() {
     return context().getSocketFactory();
   }

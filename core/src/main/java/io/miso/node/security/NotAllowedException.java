@@ -1,6 +1,6 @@
 package io.miso.node.security;
 
-/** Whoever called may not do that. */
+/** Thrown if the caller lacks the permission for an operation. */
 public class NotAllowedException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private final boolean isNobody;
@@ -10,9 +10,9 @@ public class NotAllowedException extends RuntimeException {
   }
 
   /**
-   * A refusal.
+   * Creates a refusal.
    *
-   * @param isNobody whether whoever called did not prove who it is
+   * @param isNobody whether the caller is unauthenticated
    */
   public NotAllowedException(String message, boolean isNobody) {
     super(message, null, false, false);

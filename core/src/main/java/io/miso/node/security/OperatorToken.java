@@ -10,7 +10,10 @@ import java.util.HexFormat;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** With which whoever can read the data of a node may do everything there: it lies beside them. */
+/**
+ * A token with all permissions on a node. It is stored in the data directory, so it is available to
+ * users who can read the data anyway.
+ */
 public final class OperatorToken {
   public static final String FILE = "operator.token";
   private static final Logger LOG = LoggerFactory.getLogger(OperatorToken.class);
@@ -19,14 +22,14 @@ public final class OperatorToken {
 
   private OperatorToken() {}
 
-  /** That of a data directory, which gets one where it has none; empty where it cannot be written. */
+  /** Returns a data directory's token, creating it if necessary. Returns empty if that fails. */
   public static String in(Path directory) {
     Path file = directory.resolve(FILE);
     try {
       if (!Files.exists(file) || Files.size(file) == 0) {
         byte[] random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
-        // Never half there, wherever the power goes.
+        // Written atomically, so that a power failure leaves no partial token.
         Path whole = directory.resolve(FILE + ".new");
         Files.deleteIfExists(whole);
         PrivateFile.create(whole, HexFormat.of().formatHex(random) + "\n");

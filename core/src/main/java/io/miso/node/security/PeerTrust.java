@@ -10,16 +10,20 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** {@link PeerRule} for a handshake. Being of the extended kind it has no host names checked. */
+/**
+ * Applies {@link PeerRule} in a TLS handshake. Because this is an extended trust manager, the JDK
+ * does not check host names.
+ */
 final class PeerTrust extends X509ExtendedTrustManager {
   private final Credentials credentials;
   private final InstantSource clock;
   private final Consumer<String> refusals;
 
   /**
-   * What a handshake asks.
+   * Creates a trust manager.
    *
-   * @param refusals is told why somebody who dialled is refused, which no other place learns
+   * @param refusals receives the reason for rejecting an incoming connection, which is not
+   *     available elsewhere
    */
   PeerTrust(Credentials credentials, InstantSource clock, Consumer<String> refusals) {
     this.credentials = credentials;

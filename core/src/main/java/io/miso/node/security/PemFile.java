@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Certificates and keys as OpenSSL, cert-manager, this program and text editors write them. */
 final class PemFile {
-  /** A file with every public CA of the world has a quarter of it. */
+  /** Four times the size of a bundle of all public CAs. */
   private static final int MOST_BYTES = 1 << 20;
 
   private static final Pattern PART =
@@ -22,9 +22,9 @@ final class PemFile {
   private PemFile() {}
 
   /**
-   * The text of a file, whatever encoding an editor saved it in.
+   * Reads a text file in any encoding that an editor may have used.
    *
-   * @throws InvalidSettingsException where it cannot be read
+   * @throws InvalidSettingsException if the file cannot be read
    */
   static String text(Path file) {
     try {
@@ -37,7 +37,7 @@ final class PemFile {
     }
   }
 
-  /** What stands under a label, in order; text around it does not matter. */
+  /** Returns the decoded blocks with a label, in order. Text outside the blocks is ignored. */
   static List<byte[]> parts(Path file, String text, String label) {
     List<byte[]> parts = new ArrayList<>();
     Matcher matcher = PART.matcher(text);
@@ -53,7 +53,7 @@ final class PemFile {
     return parts;
   }
 
-  /** As other programs read it. */
+  /** Encodes a block in the standard PEM format. */
   static String write(String label, byte[] content) {
     return "-----BEGIN " + label + "-----\n"
         + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content)

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Files that nobody else may read, not for a moment. */
+/** Creates files that only their owner can read, from the moment of creation. */
 final class PrivateFile {
   private PrivateFile() {}
 

@@ -22,8 +22,9 @@ public final class SecurityFiles {
   /**
    * Reads a directory.
    *
-   * @param wantsTokens whether functions need them
-   * @throws InvalidSettingsException with the file that is missing or does not fit, and what to do
+   * @param wantsTokens whether functions need tokens
+   * @throws InvalidSettingsException if a file is missing or does not match the others; the message
+   *     names the file and the remedy
    */
   public SecurityFiles(Path directory, boolean wantsTokens, InstantSource clock) {
     this.directory = directory;
@@ -37,9 +38,9 @@ public final class SecurityFiles {
   }
 
   /**
-   * Reads the directory again. What cannot be used is an error in the log, and what was read before stays.
+   * Reloads the directory. If the files are unusable, logs an error and keeps the previous ones.
    *
-   * @return whether other nodes may have to prove anew who they are
+   * @return whether peers may need to authenticate again
    */
   public boolean reread() {
     Credentials before = credentials;
@@ -75,7 +76,9 @@ public final class SecurityFiles {
     return credentials.firstToExpire().getNotAfter().toInstant();
   }
 
-  /** To be called once a day: a certificate that nobody replaces ends the exchange with other nodes. */
+  /**
+   * Logs if the certificate has expired or will soon, since that stops replication. Called daily.
+   */
   public void warnOfEnd() {
     X509Certificate first = credentials.firstToExpire();
     Instant began = first.getNotBefore().toInstant();

@@ -28,7 +28,7 @@ final class TokenRule {
   /** Issuers often set {@code nbf} to their current time, and their clock may be ahead. */
   private static final Duration NOT_BEFORE_LEEWAY = Duration.ofMinutes(1);
 
-  /** Why a token does not count. */
+  /** The reason why a token is invalid. */
   private static final class Fault extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -43,7 +43,7 @@ final class TokenRule {
     this.own = own;
   }
 
-  /** Who has a token; nobody where it does not count. */
+  /** Returns the holder of a token, or an unauthenticated caller if the token is invalid. */
   Caller caller(String token, Instant now) {
     try {
       Caller caller = read(token, now);
@@ -54,7 +54,7 @@ final class TokenRule {
     }
   }
 
-  /** Why a token that counted does so no more; null where it does. */
+  /** Returns why a previously valid token is now invalid, or null if it is still valid. */
   @Nullable
   String refusal(Caller caller, Instant now) {
     if (!now.isBefore(caller.ends())) {
@@ -111,7 +111,7 @@ final class TokenRule {
           return key;
         }
       } catch (GeneralSecurityException e) {
-        // A signature of another form is none of this key.
+        // A malformed signature does not match this key.
       }
     }
     throw new Fault("the token is not signed by a key in " + Credentials.TOKEN_KEYS);
@@ -154,7 +154,7 @@ final class TokenRule {
     throw new Fault("the token's " + member + " must be a string");
   }
 
-  /** One text, or several in an array. */
+  /** Reads a claim that is a string or an array of strings. */
   private static Set<String> texts(ObjectValue of, String member) throws Fault {
     @Nullable Value value = of.members().get(member);
     if (value == null) {

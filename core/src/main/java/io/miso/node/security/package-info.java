@@ -1,3 +1,7 @@
-/** Who may do what: certificates of nodes and tokens of functions, from one directory of files. In: those files, and what callers show. Out: what is granted, or why not. */
+/**
+ * Authentication and authorization: node certificates and function tokens, configured by one
+ * directory of files. Its inputs are those files and the callers' credentials. Its output is a
+ * permission or the reason for a refusal.
+ */
 @org.jspecify.annotations.NullMarked
 package io.miso.node.security;

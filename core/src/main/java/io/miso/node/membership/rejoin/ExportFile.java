@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * States for people and for programs: JSON lines, one CRDT each, with its value, its expiry times and its state as the {@code CrdtState} of {@code
- * state.proto}. Readable for its owner alone; it has its name once all of it is on disk.
+ * Writes states as JSON lines, readable by people and programs. Each line has one CRDT's value, its
+ * expiry times, and its state as a {@code CrdtState} of {@code state.proto}. Only the owner can
+ * read the file, and it gets its final name once it is completely on disk.
  */
 public final class ExportFile {
   private static final JsonFactory JSON = new JsonFactory();
@@ -39,16 +40,16 @@ public final class ExportFile {
 
   private ExportFile() {}
 
-  /** The file of one event: named after the node, by the id under which it held the states, and the time. */
+  /** Returns the path of an export, named after the node id that held the states and the time. */
   public static Path in(Path directory, NodeId node, long atMs) {
     String name = "miso-export-" + node.hex() + "-" + TIME.format(Instant.ofEpochMilli(atMs));
     return directory.resolve(name + ".jsonl");
   }
 
   /**
-   * Writes the states, or nothing under that name.
+   * Writes the states atomically: after a failure, no file has that name.
    *
-   * @throws IOException where the directory cannot be made or the file not be written
+   * @throws IOException if the directory cannot be created or the file cannot be written
    */
   public static void write(Path file, Map<CrdtKey, Crdt<?>> states) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
@@ -63,7 +64,7 @@ public final class ExportFile {
       throw e;
     }
     if (POSIX) {
-      // The name is in the directory, which goes to disk by itself.
+      // The rename is durable only once the directory is synced.
       try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
         names.force(true);
       }

@@ -5,17 +5,27 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.util.concurrent.CompletionStage;
 
-/** A node as it is, under whatever id: all that the return of what it held under another one needs of it. Thread-safe. */
+/**
+ * The node under its current id, as needed to recover the states of a previous identity.
+ * Implementations are thread-safe.
+ */
 public interface Present {
-  /** Whether this node has looked for others and has heard of some: before that nobody can be asked. */
+  /**
+   * Returns whether this node has run discovery and knows a peer. Until then it can ask no peer.
+   */
   boolean hearsOthers();
 
-  /** Asks all holders of an object and joins what they have; answers how many of them could not be reached. */
+  /**
+   * Fetches an object from all its holders and joins their states. Returns the number of
+   * unreachable holders.
+   */
   CompletionStage<Integer> ask(ObjectKey object);
 
-  /** Whether there is something of a CRDT here that came from another node. */
+  /** Returns whether the local replica of a CRDT includes state from another node. */
   boolean hasFromOthers(CrdtKey key);
 
-  /** Joins a state and has the others told of it; the action, which must only send a message, runs once it is joined. */
+  /**
+   * Joins a state and replicates it. The action runs after the join and must only send a message.
+   */
   void join(CrdtKey key, Crdt<?> state, Runnable joined);
 }

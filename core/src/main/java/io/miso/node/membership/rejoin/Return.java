@@ -10,38 +10,39 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * What becomes of the states that a forgotten node held: pure. The holders of each object are asked; what one of them has is joined, what
- * nobody has is exported, since it may have been deleted. What a deletion left and nobody has is of no use any more.
+ * Decides what happens to the states of a node that was removed from the cluster. Performs no I/O.
+ * It asks the holders of each object. A CRDT that a holder has is joined. A CRDT that none has is
+ * exported, because it may have been deleted. A tombstone that none has is dropped.
  */
 public final class Return {
 
-  /** What follows from an input; called while it is handled, in order. */
+  /** The actions that the owner performs, called in order while an input is handled. */
   public interface Effects {
 
-    /** Asks all holders of an object; ends with {@link #answered}. */
+    /** Asks all holders of an object, then calls {@link #answered}. */
     void ask(ObjectKey object);
 
-    /** Joins a state to what the node has now; ends with {@link #joined}. */
+    /** Joins a state into the node's current state, then calls {@link #joined}. */
     void join(CrdtKey key, Crdt<?> state);
 
-    /** Writes a file; ends with {@link #exported} or {@link #notExported}. */
+    /** Writes a file, then calls {@link #exported} or {@link #notExported}. */
     void export(Map<CrdtKey, Crdt<?>> states);
 
-    /** Has {@link #again} called later. */
+    /** Schedules a call of {@link #again}. */
     void tryLater();
 
-    /** Nothing is left to do. */
+    /** Reports that the recovery is complete. */
     void over(Outcome outcome);
   }
 
   /**
-   * What became of the states.
+   * The result of a recovery.
    *
-   * @param unreached the most holders of one object that could not be asked
+   * @param unreached the largest number of unreachable holders of any one object
    */
   public record Outcome(int joined, int exported, int unreached) {}
 
-  /** Objects that are asked for at the same time: more would hold up what functions wait for. */
+  /** The maximum number of concurrent fetches. More would delay the functions' own requests. */
   private static final int AT_ONCE = 8;
 
   private final Effects effects;
@@ -60,16 +61,16 @@ public final class Return {
         waiting.computeIfAbsent(key.object(), object -> new LinkedHashMap<>()).put(key, state));
   }
 
-  /** Holders can be asked from now on. */
+  /** Starts asking the holders. */
   public void begin() {
     next();
   }
 
   /**
-   * The holders of an object answered, and what they sent is joined.
+   * Continues after the holders of an object have responded and their states are joined.
    *
-   * @param notReached how many of them could not be asked
-   * @param othersHave whether there is something of a CRDT here that came from another node
+   * @param notReached the number of unreachable holders
+   * @param othersHave whether the local replica of a CRDT includes state from another node
    */
   public void answered(ObjectKey object, int notReached, Predicate<CrdtKey> othersHave) {
     Map<CrdtKey, Crdt<?>> states = asked.remove(object);
@@ -88,7 +89,7 @@ public final class Return {
     next();
   }
 
-  /** A state is joined. */
+  /** Records that a state was joined. */
   public void joined(CrdtKey key) {
     if (joining.remove(key) != null) {
       joined++;
@@ -100,7 +101,7 @@ public final class Return {
     end();
   }
 
-  /** The file could not be written. What it was to hold stays here. */
+  /** Keeps the states and schedules a retry, because the file could not be written. */
   public void notExported() {
     exporting = false;
     effects.tryLater();
@@ -110,7 +111,7 @@ public final class Return {
     next();
   }
 
-  /** The node leaves: what nobody was asked about, or is not known to be joined, is exported as well. */
+  /** Exports every state that is not yet known to be joined, because the node is leaving. */
   public void leaving() {
     waiting.values().forEach(states -> states.forEach(this::leave));
     waiting.clear();

@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
 
 /** Recovers the states of a previous identity. They may not fit into memory, so it runs one {@link Return} per part, each with its own export file. It blocks on the disk. */
 public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effects {
-  /** What a failed one waits before it begins anew, at least and at most. */
+  /** The interval of the check for peers, and the minimum backoff after a failure. */
   public static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
   public static final Duration EXPORT_AGAIN = Duration.ofSeconds(30);
 
-  /** Large states take their time; nobody waits for this. */
+  /** Generous, because large states take time and no caller waits for this. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
   private static final int MAX_PART_STATES = 20_000;
@@ -108,10 +108,11 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
   }
 
   /**
-   * Gives back what a node held under an id that the others forgot. After a failure it all begins anew: to join twice changes nothing.
+   * Creates the state machine that recovers the states held under a removed node id. After a
+   * failure it restarts from the beginning, which is safe because joins are idempotent.
    *
-   * @param held grouped by object
-   * @param directory for the file, if one is needed
+   * @param held the states, grouped by object
+   * @param directory the directory for export files
    */
   public static Function<Runner<Consumer<ReturnCore>>, Core<Consumer<ReturnCore>>> of(
       NodeId heldAs,
@@ -128,7 +129,7 @@ public final class ReturnCore implements Core<Consumer<ReturnCore>>, Return.Effe
     message.accept(this);
   }
 
-  /** The node leaves: what is left to do is to be done at once. */
+  /** Finishes immediately, because the node is leaving. */
   public void leave() {
     runner.cancel(LOOK);
     leaving = true;

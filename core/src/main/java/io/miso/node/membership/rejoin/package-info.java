@@ -1,7 +1,7 @@
 /**
- * What becomes of the states of a node that the others forgot: joined where others have them, exported where nobody does
- * (docs/adr/0015-forgotten-nodes.md).
- * In: what it held, and what peers have. Out: states to join, and a file.
+ * Recovers the states of a node that was removed from the cluster
+ * (docs/adr/0015-forgotten-nodes.md). A state is joined if a peer has the CRDT, and otherwise
+ * exported to a file.
  */
 @NullMarked
 package io.miso.node.membership.rejoin;
