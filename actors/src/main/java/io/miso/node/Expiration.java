@@ -19,13 +19,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets when the CRDTs of an object expire, once peers were asked what they have of them. The deadline counts until it begins, so that it is done as a whole or not at
- * all.
+ * Sets the expiry time of an object's CRDTs after their initial fetch. The deadline applies only
+ * until the change starts, so a deadline never leaves it half done.
  */
 record Expiration(
     Life life, ObjectKey object, Update.Expire end, Deadline deadline, LongAdder operations) {
 
-  /** Answers how many carried content, BoundedCounters left out. */
+  /** Returns the number of CRDTs that had content, excluding BoundedCounters. */
   CompletionStage<Integer> ofAll(@Nullable RestoreMode mode) {
     Engine engine = life.objects();
     return engine

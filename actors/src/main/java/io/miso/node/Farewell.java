@@ -14,12 +14,12 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What peers get from a node that leaves. */
+/** The steps in which a leaving node hands its changes and rights to its peers. */
 final class Farewell {
-  /** Operators know nodes. */
+  /** Uses the logger of the node, which operators know. */
   private static final Logger log = LoggerFactory.getLogger("io.miso.node.MisoNode");
 
-  /** A peer that takes rights does so in two commits; one of an earlier release never does. */
+  /** A peer needs two commits to accept rights. A peer of an earlier release never accepts them. */
   private static final Duration RIGHTS_TIMEOUT = Duration.ofSeconds(1);
 
   private final Lives lives;
@@ -30,7 +30,10 @@ final class Farewell {
     this.operations = operations;
   }
 
-  /** Whoever takes the rights in bounded counters has to know of them, so these go first: a peer may be too far behind to get all the rest in time. */
+  /**
+   * Sends the pending changes. Bounded counters go first, because a peer must have them to take
+   * their rights, and may be too far behind to receive everything else in time.
+   */
   CompletionStage<Void> drained() {
     Life life = lives.current();
     return operations
@@ -54,20 +57,20 @@ final class Farewell {
         });
   }
 
-  /** Peers are told that this node goes. */
+  /** Notifies the peers that this node is leaving. */
   CompletionStage<Done> said() {
     CompletableFuture<Done> said = new CompletableFuture<>();
     lives.current().nodes().tell(nodes -> nodes.leave(() -> said.complete(Done.getInstance())));
     return said;
   }
 
-  /** Done after a time. */
+  /** Returns a stage that completes after a delay. */
   static CompletionStage<Done> after(Duration time) {
     return new CompletableFuture<Done>()
         .completeOnTimeout(Done.getInstance(), time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Completes with the stage, whatever becomes of it, or when the time is over. */
+  /** Returns a stage that completes when the given one succeeds, fails or times out. */
   static CompletionStage<Done> within(String what, Duration timeout, CompletionStage<?> stage) {
     return stage
         .thenApply(done -> Done.getInstance())

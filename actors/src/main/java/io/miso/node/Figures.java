@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What a node is and holds at one moment, for {@link NodeMetrics}.
+ * A snapshot of a node's status and contents, for {@link NodeMetrics}.
  *
- * @param crdts with content, by type
- * @param commits since the start; none where the node keeps nothing
- * @param diskBytes in the files of the node's directory
+ * @param crdts the number of CRDTs with content, by type
+ * @param commits the commits since the start; none if the node has no storage
+ * @param diskBytes the total size of the files in the data directory
  */
 record Figures(
     StatusResponse status,
@@ -53,7 +53,7 @@ record Figures(
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(Files::isRegularFile).mapToLong(Figures::bytesOf).sum();
     } catch (IOException | UncheckedIOException e) {
-      return 0; // it is gone, as when the node has left
+      return 0; // deleted meanwhile, as after the node has stopped
     }
   }
 

@@ -20,14 +20,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node that takes over from this one: whether there is one, and the way of callers to it (docs/adr/0024-taking-over.md). */
+/**
+ * Detects a successor that wants this node's data directory, and forwards clients to it
+ * (docs/adr/0024-taking-over.md).
+ */
 final class HandOver {
-  /** Operators know nodes. */
+  /** Uses the logger of the node, which operators know. */
   private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.MisoNode");
 
   private static final int CONNECT_MS = 500;
 
-  /** More than Kubernetes takes to lead callers elsewhere once a pod has to end. */
+  /** Longer than Kubernetes needs to route clients away from a terminating pod. */
   private static final long LAST_CALLERS_MS = 3000;
 
   private final NodeSystem system;
@@ -38,10 +41,10 @@ final class HandOver {
   private volatile boolean passesOn;
 
   /**
-   * Nobody takes over yet.
+   * Creates the state before any handover.
    *
-   * @param place where callers come
-   * @param connections bounds those that are passed on
+   * @param place the address that clients connect to
+   * @param connections limits the forwarded connections
    */
   HandOver(
       NodeSystem system,
@@ -55,7 +58,7 @@ final class HandOver {
     this.connections = connections;
   }
 
-  /** Where a node will serve that asks for the data. */
+  /** Returns the address of a node that has requested the data directory. */
   Optional<Address> wantedBy() {
     try {
       return turns.isEmpty() ? Optional.empty() : turns.get().wantedBy();
@@ -65,7 +68,7 @@ final class HandOver {
     }
   }
 
-  /** Whether nobody has the data, nor asks for it. */
+  /** Returns whether no process owns or has requested the data directory. */
   boolean isDirectoryFree() {
     try {
       return turns.isPresent() && turns.get().isFree();
@@ -79,16 +82,16 @@ final class HandOver {
     return begun;
   }
 
-  /** Whether callers who come here reach the other node. */
+  /** Returns whether clients that connect here are forwarded to the successor. */
   boolean passesOn() {
     return passesOn;
   }
 
   /**
-   * Connections that come from now on are for the other node; those that are open stay. Never fails: where the other one cannot be reached from
-   * here, callers have to find it by themselves.
+   * Starts forwarding new connections to the successor. Open connections stay. The stage never
+   * fails: if the successor is unreachable from here, clients must find it themselves.
    *
-   * @param unbind frees the place
+   * @param unbind releases this node's port
    */
   CompletionStage<Void> begin(Address successor, Supplier<? extends CompletionStage<?>> unbind) {
     begun = true;
@@ -147,7 +150,10 @@ final class HandOver {
     }
   }
 
-  /** Completes when callers come here no more: who sends them needs a moment to learn that this process ends. */
+  /**
+   * Completes once clients have stopped connecting here. The load balancer needs a moment to learn
+   * that this process is stopping.
+   */
   CompletionStage<Void> lastCallers() {
     return passesOn && !isDirectoryFree()
         ? new CompletableFuture<Void>()

@@ -3,14 +3,14 @@ package io.miso.node;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.settings.NodeSettings;
 
-/** A node in this process, as functions need it that are to use it: one of a simulated cluster, for example. */
+/** An in-process node that functions can use, such as a node of a simulated cluster. */
 public interface LocalNode {
 
-  /** What the node does for functions. */
+  /** Returns the operations that the node offers to functions. */
   NodeOperations forFunctions();
 
   NodeSettings settings();
 
-  /** The address others reach it at. */
+  /** Returns the host at which peers reach the node. */
   String host();
 }

@@ -53,7 +53,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Operations of local functions, straight to the actors they concern. */
+/** Passes the operations of local functions directly to the responsible actors. */
 public final class LocalOperations implements NodeOperations {
   private final Lives lives;
   private final StatusReport status;
@@ -210,7 +210,7 @@ public final class LocalOperations implements NodeOperations {
     return reply;
   }
 
-  /** Has it told of operations from now on; null ends that. */
+  /** Sets the observer of operations, or removes it if null. */
   void observe(ObservedOperations.@Nullable Observer observer) {
     switches.observed = observer == null ? null : new ObservedOperations(observer);
   }
@@ -291,7 +291,9 @@ public final class LocalOperations implements NodeOperations {
     lives.objects().sessionOver(session);
   }
 
-  /** From now on operations are refused, so that nothing is acknowledged that nobody would be told of. */
+  /**
+   * Refuses all further operations, so that no write is acknowledged that would not be replicated.
+   */
   public void leave() {
     switches.leaving = true;
   }
@@ -492,26 +494,29 @@ public final class LocalOperations implements NodeOperations {
     return CompletableFuture.failedStage(new NodeLeftException());
   }
 
-  /** Batches that have no answer yet. They take longer on their way than single operations, so a node that leaves waits for them. Thread-safe. */
+  /**
+   * The batches in flight. They take longer than single operations, so a leaving node waits for
+   * them. Thread-safe.
+   */
   static final class BatchCalls {
     private final AtomicLong begun = new AtomicLong();
     private final Map<Long, CompletableFuture<?>> underWay = new ConcurrentHashMap<>();
 
-    /** One more, which is answered so. */
-    @SuppressWarnings("FutureReturnValueIgnored") // forgetting it does not fail
+    /** Tracks a batch until its reply completes. */
+    @SuppressWarnings("FutureReturnValueIgnored") // removing it does not fail
     void begin(CompletableFuture<?> reply) {
       long number = begun.incrementAndGet();
       underWay.put(number, reply);
       reply.whenComplete((outcome, failure) -> underWay.remove(number));
     }
 
-    /** Completes once those are answered that were begun before. */
+    /** Completes once all batches that are now in flight have completed. */
     CompletionStage<Void> settled() {
       return CompletableFuture.allOf(underWay.values().toArray(CompletableFuture[]::new))
           .handle((done, failure) -> null);
     }
 
-    /** The node is no more, and answers nothing. */
+    /** Fails the remaining batches, because the node has stopped. */
     void stopped() {
       underWay.values().forEach(reply -> reply.completeExceptionally(new NodeLeftException()));
     }

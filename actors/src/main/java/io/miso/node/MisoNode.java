@@ -49,10 +49,12 @@ public final class MisoNode implements AutoCloseable {
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
-  /** For answers to leave that the server took: it ends connections without them. */
+  /** Time for the server to send queued responses, which it drops when it closes a connection. */
   private static final Duration LAST_ANSWERS = Duration.ofMillis(200);
 
-  /** Callers wait for what is under way here before they are answered elsewhere. */
+  /**
+   * Short, because clients wait for their calls in flight here before they can continue elsewhere.
+   */
   private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(5);
@@ -282,42 +284,47 @@ public final class MisoNode implements AutoCloseable {
     return system.system();
   }
 
-  /** For {@link NodeMetrics}: has it told of operations; null ends that. */
+  /** Sets or removes (null) the observer of operations, for {@link NodeMetrics}. */
   void observe(ObservedOperations.@Nullable Observer observer) {
     operations.observe(observer);
   }
 
-  /** For {@link NodeMetrics}: has it told of what peers do; null ends that. */
+  /** Sets or removes (null) the observer of peer events, for {@link NodeMetrics}. */
   void observe(PeerEvents.@Nullable Observer observer) {
     lives.events().tell(observer);
   }
 
-  /** For {@link NodeTracing}: has it told of gRPC calls; null ends that. */
+  /** Sets or removes (null) the observer of gRPC calls, for {@link NodeTracing}. */
   void observe(@Nullable CallObserver observer) {
     services.tell(observer);
   }
 
-  /** For {@link NodeTracing}: has it told of batches; null ends that. */
+  /** Sets or removes (null) the observer of replication batches, for {@link NodeTracing}. */
   void observe(PeerEvents.@Nullable BatchObserver observer) {
     lives.events().tellOfBatches(observer);
   }
 
-  /** For {@link NodeMetrics}: has something done again and again until the node leaves. */
+  /** Runs a task periodically until the node stops, for {@link NodeMetrics}. */
   Cancellable everyWhileItRuns(Duration interval, Runnable task) {
     return system.untilCancelled(interval, task);
   }
 
-  /** For {@link NodeMetrics} and {@link NodeTracing}: done before anybody hears that the node has stopped, at once where it has. */
+  /**
+   * Runs a task before {@link #whenStopped} completes, or immediately if the node has stopped. For
+   * {@link NodeMetrics} and {@link NodeTracing}.
+   */
   void atItsEnd(Runnable task) {
     var unused = ended.thenRun(task);
   }
 
-  /** For {@link NodeMetrics}: what the node is and holds now. Fails once it leaves. */
+  /**
+   * Returns the node's current figures, for {@link NodeMetrics}. Fails once the node is leaving.
+   */
   CompletionStage<Figures> figures() {
     NodeAssembly present = lives.node();
     return operations
         .status()
-        // Looks at every CRDT and at the disk, which is nothing for the actor that answers.
+        // Scans every CRDT and the disk, which must not run on the responding actor.
         .thenApplyAsync(status -> Figures.of(
             status,
             present.crdts(),
@@ -416,8 +423,10 @@ public final class MisoNode implements AutoCloseable {
   }
 
   /**
-   * Functions with a session have their answers before anything is refused: they wait for whoever serves here next, and none of their calls fails where that is
-   * soon. Four seconds at most, mostly far less, and five more where the others forgot this node: the phases of a shutdown have five each.
+   * Leaves the cluster. Sessions get their outstanding responses before anything is refused. Their
+   * clients then wait for the next node at this address, and no call fails if it starts soon. This
+   * takes at most four seconds, usually far less, plus five if the node was removed from the
+   * cluster. Each phase of a coordinated shutdown allows five.
    */
   private CompletionStage<Done> leave() {
     if (leaving.compareAndSet(false, true)) {
@@ -479,7 +488,10 @@ public final class MisoNode implements AutoCloseable {
     stopped.complete(Done.getInstance());
   }
 
-  /** Where nobody told them to, what is left of the node goes after them; with their system nothing is left. */
+  /**
+   * Stops the rest of the node if its actors stopped unexpectedly. If the whole actor system is
+   * terminating, nothing else is left to stop.
+   */
   private void actorsStopped() {
     if (stopping.get() || handOver.hasBegun()) {
       return;

@@ -70,7 +70,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts a node: binds its port first, since peers are told of it, then its actors, then opens the services. */
+/**
+ * Starts a node. It binds the port first, because the port is announced to peers, then starts the
+ * actors, and then opens the services.
+ */
 final class NodeLauncher {
   private static final Logger LOG = LoggerFactory.getLogger(MisoNode.class);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
@@ -99,10 +102,10 @@ final class NodeLauncher {
   }
 
   /**
-   * Starts a node in a system, of which nothing is left where it cannot start.
+   * Starts a node in an actor system. If the start fails, all its resources are released.
    *
-   * @param early is given the actor system first, and how a server for probes treats connections
-   * @param withheld is run where another node has the data and does not hand them over
+   * @param early first receives the actor system and the settings for a server for probes
+   * @param withheld runs if another node owns the data directory and does not hand it over
    */
   static MisoNode start(
       NodeSettings settings,
@@ -233,7 +236,7 @@ final class NodeLauncher {
     return settings.advertisedHost().isEmpty() ? settings.grpcHost() : settings.advertisedHost();
   }
 
-  /** Where other processes of this machine reach the port, in other containers too. */
+  /** Returns the address at which other processes and containers on this machine reach the port. */
   private Address reachedAt(int port) {
     try {
       boolean isEverywhere = InetAddress.getByName(host()).isAnyLocalAddress();
@@ -363,7 +366,9 @@ final class NodeLauncher {
         transport, system.streams(), settings.replication().maxFrameBytes(), limits, isEncrypted);
   }
 
-  /** Who comes while the actors start waits for them: a peer that was refused would take this node for one that is not there. */
+  /**
+   * Holds requests until the actors have started. A rejected peer would consider this node absent.
+   */
   private CompletionStage<HttpResponse> handle(HttpRequest request) throws Exception {
     NodeServices ready = services.getNow(null);
     return ready == null
@@ -396,7 +401,7 @@ final class NodeLauncher {
     return finders;
   }
 
-  /** An address to bind, and what sets it. */
+  /** An address to bind, with the names of the settings that configure it. */
   private record Place(String host, int port, String portSetting, String hostSetting) {
 
     String describe(Throwable cause) {

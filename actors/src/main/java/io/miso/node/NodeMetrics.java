@@ -38,14 +38,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures a node for a registry of Micrometer ({@code io.micrometer:micrometer-core}, 1.15 or newer), which only who uses this class needs on the class
- * path: {@code new NodeMetrics(node).bindTo(registry)}. What clients do adds no series without end: names of functions, objects and CRDTs are in none.
- * Thread-safe.
+ * Publishes a node's metrics to a Micrometer registry:
+ * {@code new NodeMetrics(node).bindTo(registry)}. Only users of this class need
+ * {@code io.micrometer:micrometer-core} (1.15 or newer) on the class path. Clients cannot create an
+ * unbounded number of series, because the names of functions, objects and CRDTs are not used as
+ * tags, except for a few damaged CRDTs. This class is thread-safe.
  */
 public final class NodeMetrics implements MeterBinder, AutoCloseable {
   private static final Duration REFRESH = Duration.ofSeconds(10);
 
-  /** Of which there are series of their own. */
+  /** The maximum number of peers that get their own series. */
   private static final int MOST_PEERS = 100;
 
   private static final Duration[] LATENCIES = {
@@ -81,9 +83,10 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   }
 
   /**
-   * Measures the node from now on, until this is closed or the node has stopped.
+   * Starts measuring the node, until this object is closed or the node stops.
    *
-   * @throws IllegalStateException where it was called before; several registries go into one {@code CompositeMeterRegistry}
+   * @throws IllegalStateException if it was called before; to use several registries, combine them
+   *     in a {@code CompositeMeterRegistry}
    */
   @Override
   public void bindTo(MeterRegistry into) {
@@ -101,12 +104,15 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     node.atItsEnd(this::close);
   }
 
-  /** Looks at the node anew, which otherwise happens every ten seconds; done when the registry has what was seen. */
+  /**
+   * Refreshes the node's figures, which otherwise happens every ten seconds. The stage completes
+   * when the registry has the new values.
+   */
   public CompletionStage<Void> refresh() {
     return node.figures().thenAccept(this::show);
   }
 
-  /** Measures no more, and takes its meters out of the registry. */
+  /** Stops measuring, and removes the meters from the registry. */
   @Override
   public void close() {
     refreshing.cancel();
@@ -164,7 +170,8 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
               .count());
     }
     for (Limit limit : Limit.values()) {
-      // From the start, since what Prometheus sees for the first time is no increase to it.
+      // Registered up front, because Prometheus does not count a series' first sample as an
+      // increase.
       fixed.add(FunctionCounter.builder(
               "miso.refusals", this, metrics -> metrics.refusedBy(limit.setting()))
           .description("Requests rejected because a configured limit was reached")
@@ -284,7 +291,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     return value.name().toLowerCase(Locale.ROOT);
   }
 
-  /** What is exchanged with one other node. */
+  /** The meters of replication with one peer. */
   private static final class OfPeer {
     private final List<Meter> meters = new ArrayList<>();
     private volatile PeerStatus latest;
@@ -366,7 +373,10 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     }
   }
 
-  /** What other nodes did, over all of them: with buckets for each there would be too many series. */
+  /**
+   * The meters of peer events, aggregated over all peers. Buckets per peer would be too many
+   * series.
+   */
   private static final class Peers implements PeerEvents.Observer {
     private static final Duration[] LAGS = Stream.of(
             50, 100, 200, 300, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000, 600_000)
@@ -377,7 +387,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     private final Map<Restored, Counter> restores = new EnumMap<>(Restored.class);
     private @Nullable Timer lag;
 
-    /** Before anything is told. */
+    /** Registers the meters. Must be called before the first event. */
     void bindTo(MeterRegistry into) {
       Timer timer = Timer.builder("miso.replication.lag")
           .description("Time from a local change to its acknowledgement by a peer")
@@ -408,17 +418,19 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     }
   }
 
-  /** Counted and timed as they end. */
+  /** Counts and times operations when they complete. */
   private final class Operations implements ObservedOperations.Observer {
     private static final int MANY_A_SECOND = 1_000;
 
-    /** Of so many one. */
+    /** Under load, one in this many operations is timed. */
     private static final int TIMED_WHEN_BUSY = 8;
 
     private final Map<CrdtType, OfKind> changes = new EnumMap<>(CrdtType.class);
     private final Map<CrdtType, OfKind> reads = new EnumMap<>(CrdtType.class);
 
-    /** A timer costs a node with many operations more than all else that is measured. */
+    /**
+     * True under load, when timing every operation would cost more than all other metrics together.
+     */
     private volatile boolean isBusy;
 
     private long lookedAt;
@@ -436,7 +448,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
       return isBusy && ThreadLocalRandom.current().nextInt(TIMED_WHEN_BUSY) > 0 ? UNTIMED : now();
     }
 
-    /** To be called again and again: looks how many operations there are. */
+    /** Updates {@link #isBusy} from the operation rate. Must be called periodically. */
     void look() {
       long now = now();
       long passedMs = TimeUnit.NANOSECONDS.toMillis(now - lookedAt);
@@ -485,7 +497,9 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
       return kinds().flatMap(OfKind::meters).toList();
     }
 
-    /** Changes of a type, or reads. Its meters are in the registry once there is something to say. */
+    /**
+     * The meters for the writes or the reads of one type. They are registered at their first use.
+     */
     private final class OfKind {
       private final Tags tags;
       private final Map<String, Counter> counters = new ConcurrentHashMap<>();
@@ -500,7 +514,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         return known != null ? known : counters.computeIfAbsent(result, this::newCounter);
       }
 
-      /** The registry has one of a name and its tags, whoever asks first. */
+      /** Needs no lock, because the registry returns the same timer for the same name and tags. */
       Timer timer() {
         @Nullable Timer known = timer;
         if (known == null) {

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who is served by a node: what its security directory says, or everybody where it has none. */
+/**
+ * A node's access control, configured by its security directory. Without one, all clients are
+ * served.
+ */
 final class NodeSecurity {
   private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.MisoNode");
 
@@ -32,7 +35,7 @@ final class NodeSecurity {
   private final @Nullable NodeTls tls;
   private final boolean isExposed;
 
-  /** @throws io.miso.node.settings.InvalidSettingsException where the directory cannot be used */
+  /** @throws io.miso.node.settings.InvalidSettingsException if the directory is unusable */
   NodeSecurity(NodeSettings settings) {
     this.settings = settings;
     clock = () -> Instant.ofEpochMilli(NodeClock.system().millis());
@@ -44,13 +47,13 @@ final class NodeSecurity {
     tls = files == null ? null : new NodeTls(files, clock);
   }
 
-  /** Null where nodes prove nothing. */
+  /** Returns null if nodes do not use certificates. */
   @Nullable
   NodeTls tls() {
     return tls;
   }
 
-  /** Once the node has its data directory. */
+  /** Creates the guard. The node must already own its data directory. */
   Guard guard() {
     return files == null
         ? Guard.open()
@@ -76,7 +79,10 @@ final class NodeSecurity {
     }
   }
 
-  /** Whether other machines may reach this node, which asks nobody who it is, and nobody said that this is wanted. */
+  /**
+   * Returns whether other machines may reach this node without authentication, although the
+   * operator has not opted in to that.
+   */
   private static boolean isExposed(NodeSettings settings) {
     if (settings.security().isOn() || settings.security().isOpenOnPurpose()) {
       return false;

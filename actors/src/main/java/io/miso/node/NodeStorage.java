@@ -12,7 +12,7 @@ import io.miso.surroundings.HostName;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Opens what a node kept, in the directory of its settings. */
+/** Opens a node's storage in the configured data directory. */
 final class NodeStorage {
   private NodeStorage() {}
 
@@ -21,18 +21,19 @@ final class NodeStorage {
   }
 
   /**
-   * A storage.
+   * An opened storage.
    *
-   * @param wasHandedOver whether another node had the directory until now
+   * @param wasHandedOver whether another node owned the directory until now
    */
   record Opened(Storage storage, boolean wasHandedOver) {}
 
   /**
-   * The storage; empty where the node keeps nothing. Blocks while another node is asked for the directory.
+   * Opens the storage, or returns empty in storage mode {@code none}. Blocks while it waits for a
+   * handover.
    *
-   * @param address where this node will serve
-   * @param withheld is run where the other one does not give it
-   * @throws NodeStartException with a line that says what to do
+   * @param address the address at which this node will serve
+   * @param withheld runs if the current owner does not hand the directory over
+   * @throws NodeStartException with a message that says what to do
    */
   static Optional<Opened> open(
       NodeSettings.Storage settings, Address address, NodeClock clock, Runnable withheld) {

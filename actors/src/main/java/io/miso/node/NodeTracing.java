@@ -21,20 +21,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes spans of OpenTelemetry ({@code io.opentelemetry:opentelemetry-api}, which only who uses this class needs on the class path) of what a
- * node does: one for each gRPC call with one answer, in the trace of its caller, and one for each batch of states, from when it is sent until another
- * node has answered it. Thread-safe.
+ * Creates OpenTelemetry spans for a node: one for each unary gRPC call, in the caller's trace, and
+ * one for each replication batch, from sending it until the peer responds. Only users of this class
+ * need {@code io.opentelemetry:opentelemetry-api} on the class path. This class is thread-safe.
  */
 public final class NodeTracing implements AutoCloseable {
   private static final String SCOPE = "io.miso.node";
 
-  /** By which a server says that the fault is not the caller's, in the conventions of OpenTelemetry. */
+  /** The status codes that OpenTelemetry's conventions count as server errors. */
   private static final Set<String> FAULTS = Set.of(
       "UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS");
 
   private final MisoNode node;
 
-  /** From now on, until this is closed or the node has stopped. */
+  /** Starts tracing, until this object is closed or the node stops. */
   public NodeTracing(MisoNode node, OpenTelemetry telemetry) {
     this.node = node;
     Tracer tracer = telemetry.getTracer(SCOPE);
@@ -43,7 +43,7 @@ public final class NodeTracing implements AutoCloseable {
     node.atItsEnd(this::close);
   }
 
-  /** Makes no more spans. */
+  /** Stops tracing. */
   @Override
   public void close() {
     node.observe((CallObserver) null);
@@ -53,7 +53,7 @@ public final class NodeTracing implements AutoCloseable {
   private record Calls(Tracer tracer, TextMapPropagator propagator) implements CallObserver {
     private static final TextMapGetter<Function<String, @Nullable String>> HEADERS =
         new TextMapGetter<>() {
-          /** Has to be there in older releases. */
+          /** Required by older releases of OpenTelemetry. */
           @Override
           @SuppressWarnings("deprecation")
           public Iterable<String> keys(Function<String, @Nullable String> headers) {

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells an {@link Observer} of the operations of a node. Thread-safe. */
+/** Reports a node's operations to an {@link Observer}. Thread-safe. */
 final class ObservedOperations {
   private static final Logger LOG = LoggerFactory.getLogger(ObservedOperations.class);
   private static final String DONE = "done";
 
-  /** A registry that fails does so for each operation, which is worth one line. */
+  /** A failing registry fails for every operation, so the failure is logged only once. */
   private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
 
   private final Observer observer;
@@ -28,7 +28,7 @@ final class ObservedOperations {
     this.observer = observer;
   }
 
-  /** A state was at hand. */
+  /** Reports a read that was served immediately. */
   void read(CrdtKey key) {
     observer.ended(key.type(), false, DONE, 1);
   }
@@ -126,24 +126,28 @@ final class ObservedOperations {
     }
   }
 
-  /** Told how operations on CRDTs ended, by whichever thread ended them: it has to be quick. */
+  /**
+   * Receives the outcomes of operations. It runs on the thread that completes them, so it must be
+   * quick.
+   */
   interface Observer {
 
-    /** When an operation began that is not timed. */
+    /** The start time of an operation that is not timed. */
     long UNTIMED = Long.MIN_VALUE;
 
-    /** An operation begins now, in nanoseconds of a clock that nobody sets; or {@link #UNTIMED}. */
+    /** Returns the start time of an operation in monotonic nanoseconds, or {@link #UNTIMED}. */
     long begins();
 
     /**
-     * So many ended alike, or none.
+     * Counts operations with the same outcome. Their number may be 0.
      *
-     * @param result {@code done}, or why they were refused
+     * @param result {@code done}, or the reason for the refusal
      */
     void ended(CrdtType type, boolean isChange, String result, int operations);
 
     /**
-     * What was asked for together is answered now. What this node answers on the spot is not timed.
+     * Times a request, which may have several operations. Reads that are served immediately are not
+     * timed.
      *
      * @param began see {@link #begins}; never {@link #UNTIMED}
      */

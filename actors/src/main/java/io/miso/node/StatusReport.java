@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Puts together what a node is, whom it knows, what it holds and what it sent. */
+/** Builds the node's status: its identity, peers, data and traffic. */
 public final class StatusReport {
   private final Lives lives;
   private final String address;

@@ -26,8 +26,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor of a {@link Core}: its mailbox, its timers, and its children. Akka's own timers have each actor make a logger, by a walk through the stack, when the first
- * one runs out: for the actor of a CRDT, which often lives for some seconds, that is more than all else it does.
+ * The actor that runs a {@link Core}, with its mailbox, timers and children. It avoids Akka's own
+ * timers, which create a logger by a stack walk when an actor's first timer fires. For the actor of
+ * a CRDT, which often lives only for seconds, that would cost more than all its other work.
  */
 public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<M> {
 
@@ -41,7 +42,10 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     }
   }
 
-  /** A timer, and what the actor is sent when it runs out: what was replaced or cancelled by then means nothing. */
+  /**
+   * A timer, which is also the message sent when it fires. It is ignored if it has been replaced or
+   * cancelled by then.
+   */
   private static final class Timer<M> {
     private final Object name;
     private final M message;
@@ -61,7 +65,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
   private final ActorContext<M> context;
   private final ActorMailbox<M> self;
 
-  /** By their names; null where there is none, as with most. */
+  /** The timers by name. Null if there are none, as for most actors. */
   private @Nullable Map<Object, Timer<M>> timers;
 
   private final Core<M> core;
@@ -85,7 +89,7 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     return Behaviors.setup(context -> new CoreActor<>(context, start, stopped));
   }
 
-  /** Starts the actor of a core, without which the one that starts it cannot go on. */
+  /** Starts the actor of a core whose failure also fails the parent. */
   public static <M> Mailbox<M> startVital(
       ActorContext<?> parent, String name, Function<Runner<M>, Core<M>> start) {
     return startVital(parent, name, start, DispatcherSelector.sameAsParent());
@@ -102,14 +106,14 @@ public final class CoreActor<M> extends ExtensibleBehavior<M> implements Runner<
     return new ActorMailbox<>(actor, stopped);
   }
 
-  /** Stops an actor that the parent started, and can go on without from now on. */
+  /** Stops a child actor without failing the parent. */
   public static void stop(ActorContext<?> parent, Mailbox<?> started) {
     ActorRef<?> actor = ((ActorMailbox<?>) started).actor();
     parent.unwatch(actor);
     parent.stop(actor);
   }
 
-  /** That of an actor. */
+  /** Wraps an actor as a mailbox. */
   public static <M> Mailbox<M> mailbox(ActorRef<M> actor) {
     return new ActorMailbox<>(actor, new AtomicBoolean());
   }

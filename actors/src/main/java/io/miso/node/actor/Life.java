@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A node under one id: its parts, and its actors for objects, for peers, and for the discovery of functions and nodes. */
+/**
+ * A node under one id: its components, and its actors for objects, peers, function discovery and
+ * node discovery.
+ */
 public record Life(
     NodeAssembly node,
     Engine objects,
@@ -37,7 +40,8 @@ public record Life(
   /**
    * Starts the actors and watches them.
    *
-   * @param suffix of their names, since those of the life before may not have stopped yet
+   * @param suffix appended to their names, because the previous identity's actors may still be
+   *     running
    * @param forgotten see {@link FunctionsCore.Listeners}
    */
   static Life begin(

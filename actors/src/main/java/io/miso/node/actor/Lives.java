@@ -26,8 +26,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life that a node leads now, for everybody who outlives it: it begins another one where the others forgot it. Who asks here for a part need not know that. Whoever has looked one up
- * may use it for a while longer. Thread-safe.
+ * Gives long-lived components access to the node's current {@link Life}, which is replaced if the
+ * node is removed from the cluster and rejoins under a new id. Callers need not know about that,
+ * and may keep using a part for a short time after they have looked it up. Thread-safe.
  */
 public final class Lives implements Present {
   private final ActorRef<NodeGuardian.Command> guardian;
@@ -83,14 +84,20 @@ public final class Lives implements Present {
     return current.peers();
   }
 
-  /** Who watches the life before is told to watch anew: the new one holds nothing yet, and its CRDTs are others. */
+  /**
+   * Switches to a new identity and ends the old one's watches, so that clients watch again. The new
+   * identity has no data yet, and has its own replicas.
+   */
   void next(Life life) {
     Life before = current;
     current = life;
     before.node().crdts().endWatches();
   }
 
-  /** Has what a forgotten node held, and is neither joined nor exported yet, exported; completes when it is. */
+  /**
+   * Exports the states of previous identities that are neither joined nor exported yet. The stage
+   * completes when that is done.
+   */
   public CompletionStage<Void> leave() {
     CompletableFuture<Void> exported = new CompletableFuture<>();
     guardian.tell(new NodeGuardian.Leave(exported));
@@ -107,7 +114,7 @@ public final class Lives implements Present {
     return over;
   }
 
-  /** The guardian has stopped, after all others. */
+  /** Records that the guardian, and so every other actor, has stopped. */
   void end() {
     over.complete(null);
   }
@@ -131,7 +138,10 @@ public final class Lives implements Present {
     return handle == null ? table().isEvicted(key) : handle.published().joinedVersion() > 0;
   }
 
-  /** Where the function runs here, or is kept, the others find what they lack when they compare; else nobody would. */
+  /**
+   * If the function runs or is kept here, anti-entropy brings the state to the peers. Otherwise it
+   * has to be sent explicitly.
+   */
   @Override
   public void join(CrdtKey key, Crdt<?> state, Runnable joined) {
     Life life = current;

@@ -31,14 +31,16 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * The parts of a node that its actors share, made once before they start; anew where the node takes another id. Time, randomness, the network
- * and the ways to find peers come from outside, so that the simulator runs the same node.
+ * The components that a node's actors share. They are created before the actors start, and again if
+ * the node takes a new id. The clock, randomness, transport and finders are injected, so that the
+ * simulator runs the same node.
  *
- * @param kept who the node is, and what it has from before
- * @param finding makes the ways to find peers, some of which tell the id
- * @param before what ran here under the id before this one, or what is held here from an earlier start
- * @param limits count on where the node takes another id
- * @param heap never full where nobody watches the heap
+ * @param kept the node's identity and stored data
+ * @param finding creates the finders, some of which announce the node id
+ * @param before the functions that ran under the previous id, or that are held from an earlier
+ *     start
+ * @param limits the refusal counts, which continue under a new id
+ * @param heap never reports full unless the heap is monitored
  */
 public record NodeAssembly(
     StoredNode kept,
@@ -62,9 +64,9 @@ public record NodeAssembly(
     PeerEvents events) {
 
   /**
-   * A node that keeps nothing, or starts from what it kept.
+   * Creates the components of a node, with or without storage.
    *
-   * @param limits that have been counted since before
+   * @param limits the refusal counts, which may already be in use
    */
   public static NodeAssembly of(
       StoredNode kept,
@@ -102,9 +104,10 @@ public record NodeAssembly(
   }
 
   /**
-   * The same node under a fresh id: it holds nothing and knows nobody. Leases and intervals go on.
+   * Returns the components of the same node under a fresh id, without data or known peers. Leases
+   * and replication intervals carry over.
    *
-   * @param row what runs here
+   * @param row the functions that run here
    */
   NodeAssembly startedOver(FunctionRow row) {
     NodeId fresh = new NodeId(random.nextLong(), random.nextLong());
@@ -168,7 +171,10 @@ public record NodeAssembly(
     return kept.durability();
   }
 
-  /** What a node holds that starts: its first row says so, or others would take it for one that has nothing. */
+  /**
+   * Returns the functions that a starting node holds. Its first membership record must list them,
+   * or peers would assume that it has no data.
+   */
   private static FunctionRow held(StoredNode kept) {
     FunctionRow.Builder row = FunctionRow.newBuilder();
     kept.copies()

@@ -34,12 +34,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The guardian of a node: starts its actors, and starts them over under another id where the others
- * forgot this one (docs/adr/0015-forgotten-nodes.md). The failure of one of them ends the node.
+ * The guardian of a node. It starts the node's actors, and restarts them under a new id if the node
+ * is removed from the cluster (docs/adr/0015-forgotten-nodes.md). The failure of any of them stops
+ * the node.
  */
 public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
-  /** What the actor is told. */
+  /** The guardian's messages. */
   sealed interface Command {}
 
   /** See {@link Lives#leave}. */
@@ -52,15 +53,15 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       FunctionRow ran, CompletableFuture<Mailbox<Consumer<FunctionsCore>>> successor)
       implements Command {}
 
-  /** Nobody uses a life any more that is over. */
+  /** Sent once a previous identity is no longer in use. */
   private record Quiet(Life life) implements Command {}
 
   private record Returned(ActorRef<Consumer<ReturnCore>> actor, NodeId heldAs) implements Command {}
 
-  /** Longer than anybody holds on to a life between looking it up and telling it something. */
+  /** Longer than any caller keeps a {@link Life} between looking it up and sending it a message. */
   private static final Duration QUIET_AFTER = Duration.ofSeconds(10);
 
-  /** Operators know nodes, not their guardians. */
+  /** Uses the logger of the node, which operators know. */
   private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.MisoNode");
 
   private final TimerScheduler<Command> timers;
@@ -127,7 +128,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     return this;
   }
 
-  /** The operations of functions go to the new life at once; what was on its way to the old one is still answered, and counts. */
+  /**
+   * Switches to a new identity. New operations go to it immediately. Operations in flight to the
+   * old one still complete, and their writes are recovered.
+   */
   private Behavior<Command> onForgotten(Forgotten message) {
     if (leaving != null) {
       return this;
@@ -184,7 +188,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     return successor;
   }
 
-  /** The states are immutable, so what was published last is all that was acknowledged. */
+  /** Recovers an old identity's data. Its last published states include all acknowledged writes. */
   private void giveBack(Life old) {
     if (!ending.remove(old)) {
       return;

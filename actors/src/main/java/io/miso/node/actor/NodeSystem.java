@@ -24,14 +24,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * What a node has of an actor system: one guardian, streams, timers and threads, all of which end with it. The system may be its user's, who
- * configures nothing for it, keeps his settings, and has it go on after the node.
+ * A node's resources in an actor system: one guardian, streams, timers and threads, which all stop
+ * with the node. The system may belong to the application. It then needs no configuration for the
+ * node, keeps its settings, and outlives the node.
  */
 public final class NodeSystem {
   private static final String DISPATCHER = "miso.dispatcher";
   private static final AtomicInteger NODES = new AtomicInteger();
 
-  /** Several nodes may live in one system, at a time and one after another. */
+  /** Unique, because one system may host several nodes, concurrently or in sequence. */
   private final String name = "miso-" + NODES.incrementAndGet();
 
   private final ActorSystem<?> system;
@@ -45,7 +46,7 @@ public final class NodeSystem {
     this.streams = streams(system);
   }
 
-  /** A new system, which ends with the node. */
+  /** Creates a new actor system, which terminates with the node. */
   public static NodeSystem own() {
     Config config = ConfigFactory.defaultOverrides()
         .withFallback(ConfigFactory.parseResources("miso-system.conf"))
@@ -53,12 +54,12 @@ public final class NodeSystem {
     return new NodeSystem(ActorSystem.create(Behaviors.empty(), "miso", config), true);
   }
 
-  /** A part of somebody's system. */
+  /** Uses an application's actor system. */
   public static NodeSystem in(ClassicActorSystemProvider host) {
     return new NodeSystem(Adapter.toTyped(host.classicSystem()), false);
   }
 
-  /** No attribute reaches the streams of Akka HTTP, so their threads can be named here alone. */
+  /** Attributes do not reach Akka HTTP's streams, so their dispatcher can be set only here. */
   @SuppressWarnings("deprecation")
   private static Materializer streams(ActorSystem<?> system) {
     ActorMaterializerSettings settings =
@@ -74,7 +75,9 @@ public final class NodeSystem {
     return streams;
   }
 
-  /** Of the node's server alone. Those of the user's servers are no concern of it. */
+  /**
+   * Returns the settings of the node's server, which are independent of the application's servers.
+   */
   public Config serverSettings() {
     return ConfigFactory.defaultOverrides()
         .withFallback(ConfigFactory.parseResources("miso-server.conf"))
@@ -90,7 +93,7 @@ public final class NodeSystem {
     var unused = untilCancelled(interval, task);
   }
 
-  /** As {@link #every}, for what may end before the node does. */
+  /** Like {@link #every}, for a task that may be cancelled before the node stops. */
   public Cancellable untilCancelled(Duration interval, Runnable task) {
     Cancellable repeated = system
         .scheduler()
@@ -100,7 +103,10 @@ public final class NodeSystem {
     return repeated;
   }
 
-  /** Has a node in somebody's system leave when that one is shut down: what its user's services still answer comes first. */
+  /**
+   * Makes a node in an application's system leave when that system shuts down, after the
+   * application's services have completed their requests.
+   */
   public void leavesWithHost(
       Supplier<CompletionStage<Done>> leave, Supplier<CompletionStage<Done>> stop) {
     if (!own) {
@@ -112,12 +118,12 @@ public final class NodeSystem {
     }
   }
 
-  /** Whether the system ends, and the node with it. */
+  /** Returns whether the actor system is shutting down. */
   public boolean isEnding() {
     return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
   }
 
-  /** After the actors: ends what is left. */
+  /** Releases the remaining resources, after the actors have stopped. */
   public CompletionStage<Done> end() {
     scheduled.forEach(Cancellable::cancel);
     if (!own) {

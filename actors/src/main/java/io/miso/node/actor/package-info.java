@@ -1,6 +1,6 @@
 /**
- * The actor system of a node, and what runs in it from the start of the node to its end: cores in their actors, and the guardian that begins anew
- * where others forgot the node. In: messages and timers. Out: what the cores decide.
+ * A node's actor system and its life cycle: the actors that run the state machines, and the
+ * guardian that restarts them under a new id if the node is removed from the cluster.
  */
 @NullMarked
 package io.miso.node.actor;

@@ -11,11 +11,12 @@ import java.util.function.Function;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * A failure detector of Akka on time that is handed in; Akka Remote itself is never started.
+ * One of Akka's failure detectors, driven by an injected time. Akka Remote itself is never started.
  *
- * <p>The phi-accrual detector is that of Hayashibara, Defago, Yared and Katayama, "The phi accrual failure detector" (2004): the longer a
- * silence is in terms of the mean and the deviation of the intervals seen, the larger phi. It does not learn from an interval that it would
- * have suspected, so that a cut does not make it patient.
+ * <p>The phi-accrual detector is that of Hayashibara, Defago, Yared and Katayama, "The phi accrual
+ * failure detector" (2004): phi grows with the length of a silence, relative to the mean and the
+ * deviation of the observed intervals. It does not learn from an interval that it would have
+ * suspected, so a partition does not make it more tolerant.
  */
 public final class AkkaDetector implements Liveness.Detector {
   private final GivenTime time = new GivenTime();
@@ -26,7 +27,7 @@ public final class AkkaDetector implements Liveness.Detector {
     this.detector = detector.apply(time);
   }
 
-  /** With the detector that the settings name. */
+  /** Returns a liveness tracker with the configured detector. */
   public static Liveness liveness(Peers settings) {
     return new Liveness(() -> of(settings), settings.acceptablePause());
   }
@@ -58,7 +59,10 @@ public final class AkkaDetector implements Liveness.Detector {
     detector.heartbeat();
   }
 
-  /** Akka's detector counts from the last heartbeat; the silence counts from the last frame, which came then or later. */
+  /**
+   * Akka's detector measures from the last heartbeat, whereas the silence is measured from the last
+   * frame of any kind, which may be later.
+   */
   @Override
   public boolean suspects(long silentMs) {
     time.ms = lastHeartbeatMs + silentMs;
@@ -69,7 +73,7 @@ public final class AkkaDetector implements Liveness.Detector {
     return scala.jdk.javaapi.DurationConverters.toScala(duration);
   }
 
-  /** Scala asks for the unboxed value. */
+  /** Implements the specialized method too, because Scala calls it for the unboxed value. */
   private static final class GivenTime extends FailureDetector.Clock {
     private long ms;
 

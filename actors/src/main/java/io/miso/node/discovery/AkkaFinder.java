@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Nodes through a method of Akka Discovery: {@code akka-dns}, {@code kubernetes-api}, or any other. */
+/**
+ * Finds nodes with an Akka Discovery method, such as {@code akka-dns} or {@code kubernetes-api}.
+ */
 public final class AkkaFinder implements PeerFinder {
   private final DiscoveryMethod method;
   private final ServiceDiscovery discovery;
@@ -25,10 +27,10 @@ public final class AkkaFinder implements PeerFinder {
   private final int portOfOthers;
 
   /**
-   * A finder for one method.
+   * Creates a finder for one method.
    *
-   * @param ownPort what a target without a port is taken to listen on, unless the settings say another one
-   * @throws InvalidSettingsException where Akka cannot make the method
+   * @param ownPort the port assumed for a target without one, unless the settings specify another
+   * @throws InvalidSettingsException if Akka cannot create the method
    */
   public AkkaFinder(
       ActorSystem<?> system, DiscoveryMethod method, NodeSettings.Discovery settings, int ownPort) {
@@ -60,7 +62,7 @@ public final class AkkaFinder implements PeerFinder {
 
   private Candidate candidate(ServiceDiscovery.ResolvedTarget target) {
     int port = target.getPort().map(found -> ((Number) found).intValue()).orElse(portOfOthers);
-    // Several addresses may stand behind one host name, and it is all of them that are wanted.
+    // Prefers the address, because one host name may resolve to several nodes.
     String host = target.getAddress().map(InetAddress::getHostAddress).orElse(target.host());
     return new Candidate(Optional.empty(), List.of(new Seed(host, port)));
   }

@@ -13,8 +13,10 @@ import scala.concurrent.Future;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * The method {@code kubernetes-api} of Akka Discovery, with the token that is valid. Kubernetes replaces the token of a pod every hour or so, and
- * Akka's class reads it once, with the certificates: so a new one is made where the token has changed. Made by Akka, from its name in the settings.
+ * Akka Discovery's {@code kubernetes-api} method, with support for token rotation. Kubernetes
+ * replaces a pod's token about every hour, but Akka's class reads the token and certificates only
+ * once, so this class creates a new instance when the token changes. Akka instantiates it by its
+ * configured name.
  */
 public final class KubernetesDiscovery extends ServiceDiscovery {
   private static final Logger log = LoggerFactory.getLogger(KubernetesDiscovery.class);
@@ -32,7 +34,7 @@ public final class KubernetesDiscovery extends ServiceDiscovery {
     this.current = new KubernetesApiServiceDiscovery(system);
   }
 
-  /** Named by its class where a system has other settings than those of a node. */
+  /** Recognizes Akka's own class, which is loaded if the actor system lacks the node's settings. */
   static boolean isReplacementFor(ServiceDiscovery discovery) {
     return discovery
         .getClass()
@@ -54,7 +56,7 @@ public final class KubernetesDiscovery extends ServiceDiscovery {
     return current;
   }
 
-  /** A small file in memory, so that reading it holds up nobody. */
+  /** Reads the token. The file is small and in memory, so this does not block noticeably. */
   private String read(String before) {
     try {
       return Files.readString(tokenPath);

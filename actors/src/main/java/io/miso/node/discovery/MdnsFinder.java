@@ -69,7 +69,7 @@ public final class MdnsFinder implements PeerFinder {
     return mdns.firstLook().thenApply(over -> candidates(mdns.found()));
   }
 
-  /** Also told what is known by now. */
+  /** Also delivers the peers found so far. */
   @Override
   public void listen(Consumer<List<Candidate>> listener) {
     this.listener = listener;

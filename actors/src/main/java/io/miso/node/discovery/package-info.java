@@ -1,4 +1,7 @@
-/** The ways to find other nodes, by mDNS or Akka Discovery, and to tell when one is silent. In: settings, and heartbeats. Out: addresses to dial, and whom to suspect. */
+/**
+ * Peer discovery by mDNS or Akka Discovery, and failure detection. The inputs are settings and
+ * heartbeats. The outputs are addresses to dial and suspected peers.
+ */
 @NullMarked
 package io.miso.node.discovery;
 

@@ -4,14 +4,17 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Told of gRPC calls with one answer as they come and end, by whichever thread does that: it has to be quick. */
+/**
+ * Observes the start and end of unary gRPC calls. It runs on the call's threads, so it must be
+ * quick.
+ */
 public interface CallObserver {
   /**
-   * A call has come.
+   * Reports the start of a call.
    *
-   * @param method {@code package.Service/Method}, as the caller wrote it
-   * @param headers what a header of the call says, by its name in small letters; null where there is none
-   * @return told once, with the name of its status, when it has ended
+   * @param method {@code package.Service/Method}, as the client sent it
+   * @param headers returns a header's value by its lower-case name, or null if it is absent
+   * @return a callback that receives the name of the status, once, when the call ends
    */
   Consumer<String> began(String method, Function<String, @Nullable String> headers);
 }

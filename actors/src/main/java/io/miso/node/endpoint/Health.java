@@ -12,11 +12,14 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether a node serves, for those who ask and those who watch; all its services together. It does once it is ready, and until it leaves. */
+/**
+ * The node's health, for checks and watches. All services share one status: serving from when the
+ * node is ready until it leaves.
+ */
 final class Health {
   private static final Logger LOG = LoggerFactory.getLogger(Health.class);
 
-  /** A node changes twice at most while it is watched. */
+  /** The queue size. The status changes at most twice during a watch. */
   private static final int CHANGES = 4;
 
   private final Set<BoundedSourceQueue<HealthCheckResponse>> watchers = new LinkedHashSet<>();
@@ -29,7 +32,7 @@ final class Health {
     }
   }
 
-  /** Watchers are told, and their streams end, so that connections can be closed. */
+  /** Notifies the watchers and ends their streams, so that their connections can be closed. */
   synchronized void leave() {
     left = true;
     change(ServingStatus.NOT_SERVING);
@@ -41,7 +44,7 @@ final class Health {
     return response(status);
   }
 
-  /** What it is now, and each change until the node leaves. */
+  /** Returns the current status, followed by each change until the node leaves. */
   Source<HealthCheckResponse, NotUsed> watch() {
     return Source.<HealthCheckResponse>queue(CHANGES)
         .mapMaterializedValue(this::watched)
@@ -69,7 +72,7 @@ final class Health {
     watchers.remove(watcher);
   }
 
-  /** A queue whose watcher has just gone throws when it is completed. */
+  /** Completing a queue throws if its watcher has just disconnected. */
   private static void end(BoundedSourceQueue<HealthCheckResponse> watcher) {
     try {
       watcher.complete();

@@ -23,9 +23,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The standard health service. Nothing generates it for Akka gRPC, so it does by hand what generated services do.
+ * The standard gRPC health service. It is written by hand, because no Akka gRPC handler is
+ * generated for it.
  *
- * @param services that the node has, by their full names
+ * @param services the full names of the node's services
  */
 record HealthEndpoint(Health health, Set<String> services, Materializer materializer)
     implements Function<HttpRequest, CompletionStage<HttpResponse>> {
@@ -81,7 +82,10 @@ record HealthEndpoint(Health health, Set<String> services, Materializer material
     return health.now();
   }
 
-  /** Of a service that is not there the protocol wants the stream to go on, since it may come later. */
+  /**
+   * The protocol requires the stream for an unknown service to stay open, since it may appear
+   * later.
+   */
   private Source<HealthCheckResponse, NotUsed> watch(String service) {
     return isKnown(service)
         ? health.watch()

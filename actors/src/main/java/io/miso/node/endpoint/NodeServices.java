@@ -40,18 +40,20 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Every service of a node as one HTTP handler, found by the first segment of the path. */
+/**
+ * Combines all services of a node into one HTTP handler, which routes by the first path segment.
+ */
 public final class NodeServices implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private static final long serialVersionUID = 1;
 
-  /** Decoded as they come. */
+  /** Services whose requests are decoded as they stream in. */
   private static final Set<String> STREAMED = Set.of(
       SessionService.name,
       ReplicationService.name,
       ReflectionEndpoint.V1,
       ReflectionEndpoint.V1_ALPHA);
 
-  /** Whatever is asked of them. */
+  /** Services whose responses are always small. */
   private static final Set<String> SMALL_REPLIES = Set.of(
       PNCounterService.name, GCounterService.name, EWFlagService.name, StatefulObjectService.name);
 
@@ -109,32 +111,35 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     }
     Function<HttpRequest, CompletionStage<HttpResponse>> bounded =
         SMALL_REPLIES.contains(service) ? handler : calls.bounded(handler);
-    // Whether a node serves is told to everybody.
+    // Health checks need no token.
     return service.equals(HealthEndpoint.NAME) ? calls.open(bounded) : calls.guarded(bounded);
   }
 
-  /** From now on the health service says that the node serves. */
+  /** Makes the health service report that the node is serving. */
   public void ready() {
     health.ready();
   }
 
-  /** From now on the health service says that the node serves no more, and no session begins. */
+  /** Makes the health service report that the node is not serving, and refuses new sessions. */
   public void leave() {
     health.leave();
     sessions.leave();
   }
 
-  /** Tells somebody of each call with one answer, in place of whom was told before; null tells nobody. */
+  /** Sets the observer of unary calls, or removes it if null. */
   public void tell(@Nullable CallObserver observer) {
     observed.tell(observer);
   }
 
-  /** How many sessions there are. */
+  /** Returns the number of sessions. */
   public int sessions() {
     return sessions.count();
   }
 
-  /** The node goes on in another process: streams that have no end by themselves end as soon as they have told what is under way. */
+  /**
+   * Ends the long-lived streams once their calls in flight are answered, because the node continues
+   * in another process.
+   */
   public CompletionStage<Void> moveOut() {
     health.leave();
     return sessions.moveOut();
@@ -171,7 +176,8 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
   }
 
   /**
-   * The first of exactly two segments of the path as it was parsed; to ask for its text is to encode the whole path, on every request.
+   * Returns the first of exactly two path segments. It uses the parsed path, because the string
+   * form would be encoded again for every request.
    */
   private static String service(HttpRequest request) {
     Uri.Path path = ((akka.http.scaladsl.model.HttpRequest) request).uri().path();

@@ -18,18 +18,20 @@ import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Tells a {@link CallObserver}, where there is one, of calls. Thread-safe. */
+/** Reports calls to a {@link CallObserver}, if there is one. Thread-safe. */
 final class ObservedCalls {
   private static final String STATUS = "grpc-status";
 
   private volatile @Nullable CallObserver observer;
 
-  /** Takes the place of whom was told before; null tells nobody. */
+  /** Sets the observer, or removes it if null. */
   void tell(@Nullable CallObserver told) {
     observer = told;
   }
 
-  /** A call has come; its response has to go through what is returned, unless that is null. */
+  /**
+   * Reports the start of a call. Its response must pass through the result, unless that is null.
+   */
   @Nullable
   UnaryOperator<HttpResponse> began(HttpRequest request) {
     @Nullable CallObserver told = observer;
@@ -42,7 +44,7 @@ final class ObservedCalls {
     return response -> ending(response, ended);
   }
 
-  /** Where the status is depends on who made the response. */
+  /** The status may be in the headers, the trailer or the last chunk, depending on the handler. */
   private static HttpResponse ending(HttpResponse response, Consumer<String> ended) {
     if (((akka.http.scaladsl.model.HttpResponse) response).entity() instanceof Chunked body) {
       return atTheEnd(response, body, ended);

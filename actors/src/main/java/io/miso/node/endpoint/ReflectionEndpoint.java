@@ -15,14 +15,17 @@ import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Server reflection by Akka gRPC, which knows version v1alpha. Version v1 has the same messages under another name, so it is served as well. */
+/**
+ * Server reflection by Akka gRPC, which implements version v1alpha. Version v1 has the same
+ * messages under another name, so it is served too.
+ */
 record ReflectionEndpoint(
     Function<HttpRequest, CompletionStage<HttpResponse>> alpha, ConnectionGuard connections)
     implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   static final String V1 = "grpc.reflection.v1.ServerReflection";
   static final String V1_ALPHA = "grpc.reflection.v1alpha.ServerReflection";
 
-  /** Of all questions of one stream; each is a name or two. */
+  /** The total size of one stream's requests, each of which has only a name or two. */
   private static final long MOST_BYTES = 1 << 20;
 
   /** The heap that the stages of one reflection stream take. */
@@ -58,7 +61,7 @@ record ReflectionEndpoint(
             .asScala()));
   }
 
-  /** A stream that goes beyond is ended with a status. */
+  /** Fails a stream that exceeds the limit, with a status. */
   private static RequestEntity limited(HttpRequest request) {
     AtomicLong left = new AtomicLong(MOST_BYTES);
     return HttpEntities.createChunked(

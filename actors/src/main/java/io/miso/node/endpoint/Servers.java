@@ -12,7 +12,7 @@ import io.miso.node.transport.OpenConnections;
 import java.util.List;
 import java.util.Map;
 
-/** How the HTTP servers of a node treat connections. */
+/** The connection settings of a node's HTTP servers. */
 public final class Servers {
   private static final String SERVER = "akka.http.server.";
 
@@ -34,7 +34,7 @@ public final class Servers {
   }
 
   /**
-   * Of the gRPC server.
+   * Returns the settings of the gRPC server.
    *
    * @param others the settings that do not depend on the node's
    */
@@ -57,7 +57,7 @@ public final class Servers {
         guard);
   }
 
-  /** Of a server beside it, for probes. */
+  /** Returns the settings of the management server, which answers probes. */
   public static ServerSettings management(
       Connections settings, Config others, Descriptors descriptors, LimitCounts refusals) {
     return bounded(
@@ -65,7 +65,7 @@ public final class Servers {
         OpenConnections.ofManagement(settings.management(), descriptors, refusals));
   }
 
-  /** Akka's own limit would be reached without a word. */
+  /** Disables Akka's own connection limit, which would be reached silently. */
   private static ServerSettings bounded(ServerSettings settings, Inet.SocketOption... options) {
     return settings.withMaxConnections(Integer.MAX_VALUE).withSocketOptions(List.of(options));
   }

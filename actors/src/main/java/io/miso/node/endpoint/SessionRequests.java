@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Requests that open a session: no frame larger than the node says it accepts. */
+/** Handles requests that open a session, and rejects frames above the node's announced limit. */
 record SessionRequests(
     Sessions sessions,
     Calls calls,
@@ -65,7 +65,10 @@ record SessionRequests(
     DirectServer direct,
     Supplier<SocketLoop> loops)
     implements Function<HttpRequest, CompletionStage<HttpResponse>> {
-  /** Of messages in each other: the deepest value inside of the deepest map needs some 120, and protobuf reads 100 unless it is told otherwise. */
+  /**
+   * The maximum nesting of messages. The deepest value in the deepest map needs about 120 levels,
+   * and protobuf's default is 100.
+   */
   static final int MAX_DEPTH = 256;
 
   private static final ProtobufSerializer<ClientFrame> FRAMES =
@@ -85,7 +88,10 @@ record SessionRequests(
     Optional<Redirect> offer(Hello hello);
   }
 
-  /** Sessions are long, so that each has a handler of its own, which knows what is wrong with its bytes. */
+  /**
+   * Creates a handler per session, which tracks the errors in its bytes. Sessions are long-lived,
+   * so that is cheap.
+   */
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) throws Exception {
     CompletableFuture<SessionFault> fault = new CompletableFuture<>();
@@ -117,7 +123,7 @@ record SessionRequests(
         channel -> new DirectSession(channel, sessions, caller, maxFrameBytes, limits));
   }
 
-  /** As the generated handler does, but for how deep frames are read. */
+  /** Like the generated handler, but with a higher recursion limit for frames. */
   private CompletionStage<HttpResponse> opened(HttpRequest request, SessionService service) {
     return Statuses.negotiated(
         request,
@@ -132,7 +138,10 @@ record SessionRequests(
                 Statuses::handler)));
   }
 
-  /** Nothing is passed on from a fault on. To fail would be to reset the stream before its status is read. */
+  /**
+   * Drops all bytes after a fault. Throwing would reset the stream before the client reads the
+   * status.
+   */
   private static ByteString checked(
       ByteString bytes, FrameLimit limit, CompletableFuture<SessionFault> fault) {
     if (!fault.isDone()) {
@@ -146,14 +155,14 @@ record SessionRequests(
   }
 
   /**
-   * The shell of a {@link SessionStream}: takes the next frame of the client only while there is room, and writes what is ready whenever the
-   * network takes some.
+   * Runs a {@link SessionStream} as an Akka stream stage. It pulls the client's next frame only
+   * while the session has capacity, and pushes ready frames whenever the network has demand.
    */
   static final class SessionStage extends GraphStage<FlowShape<ClientFrame, ServerFrame>> {
 
     private static final Logger log = LoggerFactory.getLogger(SessionStage.class);
 
-    /** For the status to be read by a client that is still sending, before its stream is cut. */
+    /** Time for a client that is still sending to read the status before its stream is reset. */
     private static final Duration LINGER = Duration.ofSeconds(1);
 
     private final Inlet<ClientFrame> in = Inlet.create("session.in");
@@ -164,10 +173,10 @@ record SessionRequests(
     private final Redirects redirects;
 
     /**
-     * A stage for one stream.
+     * Creates a stage for one stream.
      *
-     * @param caller who opened it
-     * @param bytesFault completes where the client's bytes are none of a session
+     * @param caller the client that opened it
+     * @param bytesFault completes if the client's bytes are not valid session frames
      */
     SessionStage(
         Sessions sessions,
@@ -191,7 +200,9 @@ record SessionRequests(
     }
 
     private final class Logic extends TimerGraphStageLogic {
-      /** In the order in which they came: callbacks of a stage overtake each other. */
+      /**
+       * Preserves the order of tasks, because a stage's async callbacks can overtake each other.
+       */
       private final Queue<Runnable> turns = new ConcurrentLinkedQueue<>();
 
       private final AtomicBoolean woken = new AtomicBoolean();
@@ -213,7 +224,10 @@ record SessionRequests(
             }
           }
 
-          /** The client is told what is wrong with its bytes. Of a stream that broke nobody can be told, and it is no fault. */
+          /**
+           * Reports malformed bytes to the client. A broken stream is not an error, and cannot be
+           * reported.
+           */
           @Override
           public void onUpstreamFailure(Throwable failure) {
             if (failure instanceof IOException) {
@@ -319,7 +333,10 @@ record SessionRequests(
         }
       }
 
-      /** To cut what the client sends at the same time as the answer is to lose the answer, which says why. */
+      /**
+       * Fails the output but keeps reading. Closing the input at the same time would lose the
+       * response, which has the reason.
+       */
       private void end(SessionFault fault) {
         ended = true;
         stream.closed();

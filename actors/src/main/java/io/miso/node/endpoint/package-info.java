@@ -1,6 +1,7 @@
 /**
- * The port of a node: which service a request is for, and how connections are treated. Streams of sessions, health and reflection are answered here, calls with
- * one answer in {@code service} after {@code call} has checked them.
+ * A node's gRPC port: request routing and connection handling. This package serves the session,
+ * health and reflection streams. Unary calls are checked in {@code call} and served in
+ * {@code service}.
  */
 @NullMarked
 package io.miso.node.endpoint;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The TXT record of a node (RFC 6763, section 6): its keys, and what this node puts there. */
+/** The TXT record of a node (RFC 6763, section 6): its keys, and this node's values. */
 final class Announcement {
   static final String TEXT_VERSION = "txtvers";
   static final String CLUSTER = "cluster";
@@ -46,7 +46,10 @@ final class Announcement {
     return text;
   }
 
-  /** In place of the address records, where these are wrong: JmDNS announces the address of the interface alone. */
+  /**
+   * Returns the addresses that override the address records, because JmDNS announces only the
+   * interface's address.
+   */
   private static List<InetAddress> addresses(MdnsSettings settings, InetAddress link) {
     if (!settings.advertised().isEmpty()) {
       return settings.advertised();

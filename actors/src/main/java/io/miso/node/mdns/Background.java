@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One daemon thread that goes on whatever its tasks throw. */
+/** One daemon thread that survives exceptions in its tasks. */
 final class Background {
   private static final Logger LOG = LoggerFactory.getLogger(Background.class);
 
@@ -19,13 +19,13 @@ final class Background {
     var unused = executor.schedule(() -> run(task), wait.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The pause lies between the end of one run and the start of the next. */
+  /** Runs a task repeatedly, with a fixed delay between runs. */
   void every(Duration pause, Runnable task) {
     var unused = executor.scheduleWithFixedDelay(
         () -> run(task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Interrupts what runs and drops what waits. */
+  /** Interrupts the running task and drops the queued ones. */
   void stop() {
     executor.shutdownNow();
   }

@@ -4,10 +4,10 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * A peer that mDNS shows now.
+ * A peer that is currently visible by mDNS.
  *
  * @param nodeId 32 lower-case hex digits
- * @param addresses where to dial, best first, at least one
+ * @param addresses at least one address to dial, best first
  */
 public record Found(String nodeId, List<InetAddress> addresses, int port) {
   public Found {

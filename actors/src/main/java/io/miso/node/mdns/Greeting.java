@@ -11,9 +11,10 @@ import javax.jmdns.impl.constants.DNSRecordClass;
 import javax.jmdns.impl.constants.DNSRecordType;
 
 /**
- * What a node sends at once, where JmDNS by itself takes its time: it first asks after 225 ms, and announces and answers only after four
- * to five seconds of probing. Probing finds out whether somebody else has the names; ours contain the random node id and so
- * are known to be unique, which is when RFC 6762, section 8.1, lets a host announce without it.
+ * The packets that a node sends immediately, to avoid JmDNS's startup delay. JmDNS sends its first
+ * query after 225 ms, and announces and responds only after four to five seconds of probing for
+ * name conflicts. MISO's names contain the random node id and so are known to be unique, in which
+ * case RFC 6762, section 8.1, allows announcing without probing.
  */
 final class Greeting {
   private static final int GOODBYE = 0;
@@ -26,7 +27,9 @@ final class Greeting {
     this.own = own;
   }
 
-  /** Asks who is there. Known answers are left out: this node may have missed a part of them. */
+  /**
+   * Queries for nodes. Known answers are omitted, because this node may have missed parts of them.
+   */
   void ask() throws IOException {
     DNSOutgoing query = new DNSOutgoing(DNSConstants.FLAGS_QR_QUERY);
     query.addQuestion(DNSQuestion.newQuestion(
@@ -34,12 +37,12 @@ final class Greeting {
     jmdns.send(query);
   }
 
-  /** Says all that others need to dial this node. */
+  /** Announces all records that peers need to dial this node. */
   void announce() throws IOException {
     sendRecords(DNSConstants.DNS_TTL);
   }
 
-  /** Takes back what was announced. */
+  /** Withdraws the announced records. */
   void leave() throws IOException {
     sendRecords(GOODBYE);
   }

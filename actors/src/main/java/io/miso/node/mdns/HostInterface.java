@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A network interface of this host, as it was when it was looked at. */
+/** A snapshot of a network interface of this host. */
 record HostInterface(
     String name,
     boolean up,
@@ -20,7 +20,7 @@ record HostInterface(
     addresses = List.copyOf(addresses);
   }
 
-  /** Those that can be read now; an interface that vanishes meanwhile is left out. */
+  /** Returns the current interfaces, omitting any that disappears while it is read. */
   static List<HostInterface> all() {
     List<HostInterface> all = new ArrayList<>();
     try {

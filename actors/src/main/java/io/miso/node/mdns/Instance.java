@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A resolved DNS-SD instance as the network shows it, not judged yet.
+ * A resolved DNS-SD instance, not yet validated.
  *
  * @param text the TXT record
- * @param addresses of its A and AAAA records
+ * @param addresses the addresses in its A and AAAA records
  * @param loopback whether it was seen on the loopback interface
  */
 record Instance(Map<String, String> text, List<InetAddress> addresses, int port, boolean loopback) {

@@ -24,7 +24,7 @@ final class IpLiteral {
     }
   }
 
-  /** Without the scope, which means something on this host alone. */
+  /** Formats an address without its scope, which is meaningful only on this host. */
   static String format(InetAddress address) {
     String text = address.getHostAddress();
     int scope = text.indexOf('%');

@@ -23,16 +23,18 @@ import javax.jmdns.impl.constants.DNSConstants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One JmDNS on one link: announces the node there and collects what others announce. Used by one thread. */
+/**
+ * One JmDNS instance on one link. It announces the node and collects the announcements of others.
+ * Used by one thread.
+ */
 final class JmdnsLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JmdnsLink.class);
   private static final String TTL = "net.dns.ttl";
 
   static {
-    // JmDNS keeps and announces records for an hour unless told otherwise before its first use: a
-    // killed node
-    // would stand for that long. RFC 6762, section 10, recommends 120 seconds, and JmDNS renews at
-    // half of it.
+    // JmDNS's TTL is an hour unless it is set before the first use, so a killed node would stay
+    // listed that long. RFC 6762, section 10, recommends 120 seconds, and JmDNS renews at half of
+    // it.
     if (System.getProperty(TTL) == null) {
       System.setProperty(TTL, "120");
     }
@@ -52,9 +54,9 @@ final class JmdnsLink implements AutoCloseable {
   }
 
   /**
-   * Opens the sockets; JmDNS's probing and announcing go on behind, for about five seconds.
+   * Opens the sockets. JmDNS probes and announces in the background for about five seconds.
    *
-   * @param onChange told, by a thread of JmDNS, that a look may show something else
+   * @param onChange called on a JmDNS thread when the result of {@link #look} may have changed
    */
   static JmdnsLink open(Link link, MdnsSettings settings, Runnable onChange) throws IOException {
     String type = settings.type().qualified();
@@ -82,7 +84,10 @@ final class JmdnsLink implements AutoCloseable {
     return opened;
   }
 
-  /** Sends an empty query. JmDNS would learn by itself that it cannot send, but again and again and with stack traces. */
+  /**
+   * Sends an empty query. JmDNS would detect a send failure itself, but would repeatedly log stack
+   * traces.
+   */
   private static void requireMulticast(Link link) throws IOException {
     NetworkInterface nif = NetworkInterface.getByName(link.interfaceName());
     if (nif == null) {
@@ -99,7 +104,7 @@ final class JmdnsLink implements AutoCloseable {
     }
   }
 
-  /** With a name in place the address is never looked up in reverse, which JmDNS would do and wait for. */
+  /** Attaches a host name to the address, so that JmDNS does not block on a reverse lookup. */
   private static InetAddress named(InetAddress address, String host) throws UnknownHostException {
     if (address instanceof Inet6Address six) {
       NetworkInterface scope = six.getScopedInterface();
@@ -111,8 +116,8 @@ final class JmdnsLink implements AutoCloseable {
   }
 
   /**
-   * What is resolved now. Drops what has expired or said goodbye, which JmDNS by itself does every ten seconds. Waits
-   * a fifth of a second while nothing at all is known.
+   * Returns the resolved instances. Also drops expired and withdrawn ones, which JmDNS itself does
+   * only every ten seconds. Waits 200 ms if no instance is known.
    */
   List<Instance> look() {
     return Stream.of(jmdns.list(type, 1))
@@ -121,7 +126,7 @@ final class JmdnsLink implements AutoCloseable {
         .toList();
   }
 
-  /** Asks, and says that this node is there. JmDNS does both later, see {@link Greeting}. */
+  /** Queries and announces immediately. JmDNS does both later; see {@link Greeting}. */
   void greet() {
     sending(() -> {
       greeting.ask();
@@ -129,17 +134,20 @@ final class JmdnsLink implements AutoCloseable {
     });
   }
 
-  /** Asks again: JmDNS itself asks three times when it starts, and then only for records about to expire. */
+  /**
+   * Repeats the query. JmDNS itself queries three times at startup, and then only for records that
+   * are about to expire.
+   */
   void ask() {
     sending(greeting::ask);
   }
 
-  /** Says goodbye, at once; what {@link #close} sends later makes up for a loss. */
+  /** Sends a goodbye immediately. If it is lost, {@link #close} repeats it later. */
   void sayGoodbye() {
     sending(greeting::leave);
   }
 
-  /** JmDNS notices by itself that it cannot send, which {@link #staysBroken} shows. */
+  /** Only logs a failure, because JmDNS detects it too and {@link #staysBroken} reports it. */
   private void sending(Sending sending) {
     try {
       sending.send();
@@ -148,7 +156,10 @@ final class JmdnsLink implements AutoCloseable {
     }
   }
 
-  /** Whether it was out of order now and the last time: JmDNS gives up after some failures to send. */
+  /**
+   * Returns whether the link was broken at both this check and the previous one. JmDNS gives up
+   * after several send failures.
+   */
   boolean staysBroken() {
     boolean before = seenBroken;
     seenBroken = cancelled() || jmdns.isClosing() || jmdns.isClosed();
@@ -189,7 +200,7 @@ final class JmdnsLink implements AutoCloseable {
     return addresses;
   }
 
-  /** A link-local address says nothing without the interface it was heard on. */
+  /** Adds the scope to a link-local address, which is meaningless without its interface. */
   private InetAddress scoped(Inet6Address six) {
     try {
       NetworkInterface here = NetworkInterface.getByName(link.interfaceName());

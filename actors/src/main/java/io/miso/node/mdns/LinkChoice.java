@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where to speak mDNS: on the interfaces through which the gRPC server can be reached.
+ * The links on which mDNS runs: the interfaces through which the gRPC server is reachable.
  *
  * @param links one for each interface and address family
- * @param remark what the operator should know: why there are none, or not all
+ * @param remark a note for the operator on why some or all interfaces are not used
  */
 record LinkChoice(List<Link> links, Optional<String> remark) {
   /** A host of many containers has hundreds of interfaces, and each link costs four threads. */
   static final int MAX_LINKS = 16;
 
-  /** An interface and the address on it that is announced there; in the order in which to dial. */
+  /** An interface and the address announced on it. Links sort in dialling order. */
   record Link(String interfaceName, InetAddress address) implements Comparable<Link> {
     private static final Comparator<Link> ORDER = Comparator.<Link, Boolean>comparing(
             link -> link.address.isLinkLocalAddress())
@@ -48,7 +48,9 @@ record LinkChoice(List<Link> links, Optional<String> remark) {
     return bind.isLoopbackAddress() ? onLoopback(bind, interfaces) : onOne(bind, interfaces);
   }
 
-  /** A server on either wildcard answers IPv4 and IPv6: Java's server sockets are dual. */
+  /**
+   * A server bound to either wildcard accepts IPv4 and IPv6, because Java's sockets are dual-stack.
+   */
   private static LinkChoice everywhere(List<HostInterface> interfaces) {
     List<Link> links = new ArrayList<>();
     for (HostInterface each : interfaces) {
@@ -69,7 +71,10 @@ record LinkChoice(List<Link> links, Optional<String> remark) {
                 + MAX_LINKS));
   }
 
-  /** All of 127.0.0.0/8 is local but the interface has one address, and sockets are told interfaces by address. */
+  /**
+   * All of 127.0.0.0/8 is local, but the interface has one address, and sockets select interfaces
+   * by address.
+   */
   private static LinkChoice onLoopback(InetAddress bind, List<HostInterface> interfaces) {
     return interfaces.stream()
         .filter(each -> each.up() && each.loopback())

@@ -26,16 +26,16 @@ public final class MdnsExtension implements Extension {
     this.system = system;
   }
 
-  /** That of a typed or classic actor system. */
+  /** Returns the extension of a typed or classic actor system. */
   public static MdnsExtension get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
   /**
-   * Starts one and makes its peers the answer to Akka Discovery look-ups of its service name. It says goodbye when the
-   * actor system shuts down, or earlier when it is closed.
+   * Starts an announcer, whose peers become the result of Akka Discovery lookups for its service
+   * name. It sends a goodbye when it is closed or the actor system shuts down.
    *
-   * @param listener told the whole set of peers after each change, by the thread that browses
+   * @param listener receives the whole set of peers after each change, on the browsing thread
    */
   public MdnsNode start(MdnsSettings settings, Consumer<Set<Found>> listener) {
     MdnsNode node = MdnsNode.start(settings, listener);

@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces this node by mDNS/DNS-SD and browses for its peers, on the interfaces that its gRPC server is bound to.
+ * Announces this node by mDNS/DNS-SD and browses for its peers, on the interfaces that its gRPC
+ * server is bound to.
  *
- * <p>All network work is done by daemon threads of its own; interfaces that come and go are followed. An interface that
- * cannot do it costs one log line. A node sees those that run, and those that start together see each other, within a part
- * of a second.
+ * <p>All network I/O runs on its own daemon threads. It follows interfaces as they come and go, and
+ * logs an unusable interface once. A node finds its peers within a fraction of a second, whether
+ * they are running or also starting.
  */
 public final class MdnsNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MdnsNode.class);
@@ -33,7 +34,10 @@ public final class MdnsNode implements AutoCloseable {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration INTERFACES_INTERVAL = Duration.ofSeconds(10);
 
-  /** When an opened link says again that it is there: a datagram may be lost, and others may open theirs a moment later. */
+  /**
+   * When a new link repeats its announcement. A datagram may be lost, and peers may open their
+   * links slightly later.
+   */
   private static final List<Duration> GREETINGS_AGAIN =
       List.of(Duration.ofMillis(250), Duration.ofSeconds(1), Duration.ofSeconds(3));
 
@@ -60,15 +64,15 @@ public final class MdnsNode implements AutoCloseable {
     this.listener = listener;
   }
 
-  /** Starts in the background; returns at once and never throws for the environment's sake. */
+  /** Starts in the background. Returns immediately, and never throws because of the network. */
   public static MdnsNode start(MdnsSettings settings) {
     return start(settings, peers -> {});
   }
 
   /**
-   * As {@link #start(MdnsSettings)}.
+   * Like {@link #start(MdnsSettings)}, with a listener.
    *
-   * @param listener told the whole set of peers after each change, by the thread that browses
+   * @param listener receives the whole set of peers after each change, on the browsing thread
    */
   public static MdnsNode start(MdnsSettings settings, Consumer<Set<Found>> listener) {
     MdnsNode node = new MdnsNode(settings, listener);
@@ -76,17 +80,22 @@ public final class MdnsNode implements AutoCloseable {
     return node;
   }
 
-  /** The peers seen now, without this node and without those of other clusters. */
+  /** Returns the visible peers, excluding this node and nodes of other clusters. */
   public Set<Found> found() {
     return leaving.get() ? Set.of() : found;
   }
 
-  /** Completes after the first query window, or when mDNS cannot work here at all; never exceptionally. */
+  /**
+   * Returns a stage that completes after the first query window, or as soon as mDNS turns out to be
+   * unusable. It never fails.
+   */
   public CompletionStage<Void> firstLook() {
     return firstLook.minimalCompletionStage();
   }
 
-  /** Says goodbye and stops. Blocks for two seconds at most; what remains then ends by itself. */
+  /**
+   * Sends a goodbye and stops. Blocks for at most two seconds; the rest finishes in the background.
+   */
   @Override
   public void close() {
     leave();
@@ -102,8 +111,8 @@ public final class MdnsNode implements AutoCloseable {
   }
 
   /**
-   * The same without blocking. Completes when the goodbye is sent; repeating it and closing the links goes on behind, for two
-   * seconds.
+   * Like {@link #close}, without blocking. The stage completes when the goodbye is sent. Repeating
+   * it and closing the links takes two more seconds in the background.
    */
   public CompletionStage<Void> leave() {
     if (leaving.compareAndSet(false, true)) {
@@ -135,7 +144,7 @@ public final class MdnsNode implements AutoCloseable {
     }
   }
 
-  /** Ever more seldom, as RFC 6762, section 5.2, asks for. */
+  /** Repeats the query at increasing intervals, as RFC 6762, section 5.2, requires. */
   private void queryAgain(Duration wait) {
     Duration doubled = wait.multipliedBy(2);
     Duration next = doubled.compareTo(MAX_QUERY_INTERVAL) < 0 ? doubled : MAX_QUERY_INTERVAL;
@@ -145,7 +154,7 @@ public final class MdnsNode implements AutoCloseable {
     });
   }
 
-  /** One look for all changes that come until it begins. */
+  /** Schedules one poll for all changes that arrive before it starts. */
   private void lookSoon() {
     if (lookIsDue.compareAndSet(false, true)) {
       background.after(Duration.ZERO, this::look);
@@ -220,7 +229,7 @@ public final class MdnsNode implements AutoCloseable {
     }
   }
 
-  /** Closing waits for goodbyes to be sent, so that each has a thread. */
+  /** Closes each link on its own thread, because closing waits for the goodbyes to be sent. */
   private Optional<Thread> remove(Link link) {
     JmdnsLink removed = links.remove(link);
     if (removed == null) {

@@ -7,17 +7,19 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What a node says about itself by mDNS, and where.
+ * The data that a node announces by mDNS, and the interfaces that it uses.
  *
  * @param serviceName {@code X.local} for the DNS-SD type {@code _X._tcp.local}
  * @param nodeId 32 lower-case hex digits
- * @param nodeName label for people who look at the network with other tools; cut where it is long
- * @param cluster nodes of other clusters are not found; at most 200 bytes of UTF-8
- * @param protocolVersion for people and later versions; the handshake decides
- * @param bind the address the gRPC server is bound to: it decides which interfaces are used
- * @param port the port it listens on, 1 to 65535
- * @param advertised addresses that peers shall dial, at most four; empty where those of the interfaces will do
- * @param resolveTimeout how long the first look waits for answers
+ * @param nodeName a label for people who browse the network with other tools; truncated if it is
+ *     long
+ * @param cluster at most 200 bytes of UTF-8; nodes of other clusters are ignored
+ * @param protocolVersion informational; the handshake decides on compatibility
+ * @param bind the address that the gRPC server is bound to, which selects the interfaces
+ * @param port the server's port, 1 to 65535
+ * @param advertised at most four addresses for peers to dial; empty to use the interfaces'
+ *     addresses
+ * @param resolveTimeout how long the first poll waits for responses
  */
 public record MdnsSettings(
     String serviceName,
@@ -34,7 +36,9 @@ public record MdnsSettings(
   private static final int CLUSTER_BYTES = 200;
 
   /**
-   * @throws IllegalArgumentException where a value cannot be announced
+   * Validates the settings.
+   *
+   * @throws IllegalArgumentException if a value cannot be announced
    */
   public MdnsSettings {
     ServiceType.of(serviceName);

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Which instances on the network are peers: other nodes of the same cluster. */
+/** Selects the instances that are peers: other nodes of the same cluster. */
 final class PeerFilter {
-  /** More than any full mesh; what a hostile neighbour can make a node remember. */
+  /** More than any full mesh. Bounds the memory that a hostile neighbour can make a node use. */
   static final int MAX_PEERS = 1000;
 
   private static final int MAX_ADDRESSES = 16;
@@ -29,7 +29,9 @@ final class PeerFilter {
     this.ownNodeId = ownNodeId;
   }
 
-  /** Empty where the instance is this node, of another cluster, or says too little to dial it. */
+  /**
+   * Returns empty if the instance is this node, belongs to another cluster, or cannot be dialled.
+   */
   Optional<Found> peer(Instance instance) {
     Map<String, String> text = instance.text();
     String nodeId = text.getOrDefault(Announcement.NODE_ID, "");
@@ -46,7 +48,9 @@ final class PeerFilter {
         : Optional.of(new Found(nodeId, addresses, instance.port()));
   }
 
-  /** One peer per node id and port, though several interfaces may have shown it; in the order of node ids. */
+  /**
+   * Merges the sightings from all interfaces into one peer per node id and port, sorted by node id.
+   */
   static Set<Found> merged(Collection<Found> sightings) {
     SortedMap<String, Found> peers = new TreeMap<>();
     for (Found sighting : sightings) {
@@ -73,7 +77,7 @@ final class PeerFilter {
     return usable.isEmpty() ? usable(instance.addresses().stream(), instance.loopback()) : usable;
   }
 
-  /** A loopback address told by another host would lead back to this one. */
+  /** A loopback address announced by another host would lead back to this host. */
   private static List<InetAddress> usable(Stream<InetAddress> addresses, boolean loopback) {
     return addresses
         .filter(Predicate.not(InetAddress::isAnyLocalAddress))

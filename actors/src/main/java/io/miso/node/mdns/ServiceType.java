@@ -11,9 +11,9 @@ record ServiceType(String label) {
       Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9-]{0,60}[A-Za-z0-9])?");
 
   /**
-   * The type that a configured name stands for: {@code X.local}, {@code X} and {@code _X._tcp.local} are one.
+   * Parses a configured name. {@code X.local}, {@code X} and {@code _X._tcp.local} are equivalent.
    *
-   * @throws IllegalArgumentException where X is not one DNS label of letters, digits and hyphens
+   * @throws IllegalArgumentException if X is not one DNS label of letters, digits and hyphens
    */
   static ServiceType of(String serviceName) {
     Matcher name = NAME.matcher(serviceName.strip());
@@ -30,7 +30,7 @@ record ServiceType(String label) {
     return new ServiceType(label);
   }
 
-  /** Fully qualified, with the final dot. */
+  /** Returns the fully qualified name, with the trailing dot. */
   String qualified() {
     return "_" + label + "._tcp.local.";
   }

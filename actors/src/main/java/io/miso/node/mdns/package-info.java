@@ -1,7 +1,7 @@
 /**
- * Peers find each other by mDNS and DNS-SD: {@link io.miso.node.mdns.MdnsNode} announces this node and browses for
- * others, {@link io.miso.node.mdns.MdnsServiceDiscovery} shows the result as an Akka Discovery method (ADR 0006).
- * In: announcements of others. Out: their addresses.
+ * Peer discovery by mDNS and DNS-SD (ADR 0006). {@link io.miso.node.mdns.MdnsNode} announces this
+ * node and browses for others. {@link io.miso.node.mdns.MdnsServiceDiscovery} exposes their
+ * addresses as an Akka Discovery method.
  */
 @NullMarked
 package io.miso.node.mdns;

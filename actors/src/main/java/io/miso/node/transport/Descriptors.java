@@ -11,23 +11,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file descriptors of the process. Once none is left nothing can be accepted, and Akka tries on at full speed without a word. So connections
- * leave some free, and a few are held to be let go where something else took the rest: then whoever comes can be refused. Thread-safe.
+ * Monitors the process's file descriptors. If none is left, no connection can be accepted, and Akka
+ * silently retries in a busy loop. Connections therefore leave some descriptors free. A few more
+ * are held in reserve and released if other code uses up the rest, so that new connections can
+ * still be accepted and rejected. Thread-safe.
  */
 public final class Descriptors {
 
-  /** What the operating system says of the process. */
+  /** The process's descriptor usage, as reported by the operating system. */
   interface Usage {
     long most();
 
-    /** At least {@link #most} where none is left to look with. */
+    /** Returns at least {@link #most} if no descriptor is left to count them with. */
     long open();
   }
 
   private static final Logger log = LoggerFactory.getLogger(Descriptors.class);
   private static final int HELD = 4;
 
-  /** Whatever is asked to be left free, connections get most of a small number. */
+  /** At most one in this many descriptors stays free, so connections get most of a low limit. */
   private static final int LARGEST_SHARE = 8;
 
   private static final long LOOK_INTERVAL_MS = 1000;
@@ -42,9 +44,9 @@ public final class Descriptors {
   private boolean isClosed;
 
   /**
-   * Those of this process.
+   * Monitors the current process.
    *
-   * @param free so many are left to what is no connection of a client
+   * @param free the number of descriptors to leave for uses other than client connections
    */
   public static Descriptors ofProcess(int free, NodeClock clock) {
     return new Descriptors(
@@ -62,7 +64,7 @@ public final class Descriptors {
     look();
   }
 
-  /** Whether one more connection would take what others need. */
+  /** Returns whether one more connection would take a descriptor that should stay free. */
   public synchronized boolean areShort() {
     takenSince++;
     if (areShort || takenSince > free / 4 || clock.steadyMillis() - lookedMs >= LOOK_INTERVAL_MS) {
@@ -71,7 +73,7 @@ public final class Descriptors {
     return areShort;
   }
 
-  /** Has to be called every second or so. */
+  /** Refreshes the usage. Must be called about once per second. */
   public synchronized void look() {
     lookedMs = clock.steadyMillis();
     takenSince = 0;
@@ -95,7 +97,7 @@ public final class Descriptors {
     }
   }
 
-  /** Nothing is held any more. */
+  /** Releases the reserved descriptors. */
   public synchronized void close() {
     isClosed = true;
     letGo();

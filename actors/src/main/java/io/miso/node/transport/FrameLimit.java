@@ -5,8 +5,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Looks at the bytes of one stream as they come, before anybody gathers them to frames: Akka gRPC would gather a frame of two gigabytes,
- * and expand a compressed one to any size.
+ * Checks a stream's bytes as they arrive, before they are assembled into frames. Akka gRPC would
+ * buffer a frame of two gigabytes, and decompress one to any size.
  */
 public final class FrameLimit {
   private static final int HEADER_BYTES = 5;
@@ -19,10 +19,10 @@ public final class FrameLimit {
   private long length;
 
   /**
-   * Bytes to come.
+   * Creates the check for one stream.
    *
-   * @param refusedBy counts what is refused, and names the setting
-   * @param faults from what is wrong, for example "sent a frame of 9 bytes"
+   * @param refusedBy counts a rejection and names the setting
+   * @param faults creates the exception from a description, for example "sent a frame of 9 bytes"
    */
   public FrameLimit(
       long maxFrameBytes, Supplier<String> refusedBy, Function<String, RuntimeException> faults) {
@@ -32,9 +32,9 @@ public final class FrameLimit {
   }
 
   /**
-   * Passes bytes on.
+   * Checks bytes and returns them.
    *
-   * @throws RuntimeException a fault, where a frame begins in them that is too large or compressed
+   * @throws RuntimeException if they start a frame that is too large or compressed
    */
   public ByteString checked(ByteString bytes) {
     int at = 0;

@@ -26,12 +26,13 @@ final class FrameQueue implements PeerStream {
   private static final Logger log = LoggerFactory.getLogger(FrameQueue.class);
 
   /**
-   * Batches are bounded by their window. What comes in bursts is questions: a function that begins a thousand names at once has a peer asked about each. What waits is
-   * bounded by its bytes as well.
+   * The maximum number of frames. Batches are bounded by their window, but fetch requests come in
+   * bursts: a function that uses a thousand new names at once asks a peer about each. The queue is
+   * also bounded in bytes.
    */
   static final int CAPACITY = 10_000;
 
-  /** For the last frames to leave before the receiving half is cut as well. */
+  /** Time for the last frames to be sent before the receiving half is closed too. */
   private static final Duration LINGER = Duration.ofSeconds(1);
 
   private final Materializer materializer;
@@ -47,9 +48,9 @@ final class FrameQueue implements PeerStream {
   private volatile boolean isEncrypted;
 
   /**
-   * An empty queue.
+   * Creates an empty queue.
    *
-   * @param maxWaitingBytes of frames that the network has not taken; one frame may be larger
+   * @param maxWaitingBytes the limit for queued bytes; a single frame may exceed it
    */
   FrameQueue(Materializer materializer, String remote, long maxWaitingBytes) {
     this.materializer = materializer;
@@ -74,7 +75,7 @@ final class FrameQueue implements PeerStream {
     return frames;
   }
 
-  /** The other side proved who it is. */
+  /** Marks the stream as encrypted and its peer as authenticated. */
   void encrypted() {
     isEncrypted = true;
   }
@@ -99,7 +100,7 @@ final class FrameQueue implements PeerStream {
     }
   }
 
-  /** Why the stream was closed, where the peer is to blame. */
+  /** Returns why the stream was closed if the peer was at fault, and otherwise null. */
   @Nullable
   PeerFaultException fault() {
     return fault;
@@ -134,7 +135,10 @@ final class FrameQueue implements PeerStream {
     receiving.thenAccept(UniqueKillSwitch::shutdown);
   }
 
-  /** A queue whose stream the other side has ended throws when it is finished; whoever closes a stream must not die of that. */
+  /**
+   * Completing a queue throws if the peer has already closed the stream, which must not fail the
+   * caller.
+   */
   private void finish(Runnable end) {
     if (completed.compareAndSet(false, true)) {
       try {

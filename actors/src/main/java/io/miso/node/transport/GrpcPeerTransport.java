@@ -57,15 +57,15 @@ public final class GrpcPeerTransport implements PeerTransport {
   /** Null if all streams stay on gRPC. */
   private volatile @Nullable DirectPeers direct;
 
-  /** Streams of a node that takes everybody for another one. */
+  /** Creates a transport that does not authenticate peers. */
   public GrpcPeerTransport(Materializer materializer, NodeSettings settings) {
     this(materializer, settings, null);
   }
 
   /**
-   * Streams of one node.
+   * Creates the transport of one node.
    *
-   * @param tls null where nobody has to prove who it is
+   * @param tls null if peers are not authenticated
    */
   public GrpcPeerTransport(
       Materializer materializer, NodeSettings settings, @Nullable NodeTls tls) {
@@ -82,7 +82,7 @@ public final class GrpcPeerTransport implements PeerTransport {
     direct = connections;
   }
 
-  /** The server listens. */
+  /** Sets the port once the server is listening. */
   public void bound(int port) {
     boundPort.complete(port);
   }
@@ -116,10 +116,11 @@ public final class GrpcPeerTransport implements PeerTransport {
   }
 
   /**
-   * A peer opened a stream. One that comes before node discovery runs waits for it: refused, the peer would wait for longer.
+   * Accepts a peer's stream. A stream that arrives before node discovery has started waits for it,
+   * because a rejection would delay the peer for longer.
    *
-   * @param remote the address it comes from
-   * @param isEncrypted whether it proved who it is
+   * @param remote the peer's address
+   * @param isEncrypted whether the peer has authenticated
    */
   Source<PeerFrame, NotUsed> exchange(
       Source<PeerFrame, NotUsed> in, String remote, boolean isEncrypted) {
@@ -150,7 +151,7 @@ public final class GrpcPeerTransport implements PeerTransport {
     return new FrameQueue(materializer, remote, FrameQueue.maxBytes(settings.replication()));
   }
 
-  /** Ends all streams whose other side proved who it is, so that it does so again. */
+  /** Closes all authenticated streams, so that their peers must authenticate again. */
   public void askAnew() {
     encrypted.forEach(FrameQueue::close);
   }
@@ -224,8 +225,8 @@ public final class GrpcPeerTransport implements PeerTransport {
       encrypted.add(queue);
       queue.encrypted();
     }
-    // The switch comes after the handling: a stream ends even where a frame is never said to be
-    // handled.
+    // The kill switch follows the handler, so the stream ends even if a frame's handling never
+    // completes.
     Pair<UniqueKillSwitch, CompletionStage<Done>> running = in.mapAsync(
             1, frame -> handler.onFrame(frame).thenApply(done -> Done.getInstance()))
         .viaMat(KillSwitches.single(), Keep.right())
@@ -234,8 +235,8 @@ public final class GrpcPeerTransport implements PeerTransport {
     queue.closesWith(running.first());
     return running.second().whenComplete((done, error) -> {
       encrypted.remove(queue);
-      // First of all: a peer whose end is not told counts as connected until it was silent for
-      // long.
+      // Notify the handler first. Otherwise the peer counts as connected until the failure detector
+      // suspects it.
       PeerFaultException fault = queue.fault();
       handler.onClosed(fault == null ? PeerFaults.in(error) : fault);
       queue.close();
@@ -248,7 +249,7 @@ public final class GrpcPeerTransport implements PeerTransport {
     return GrpcClientSettings.connectToServiceAt(
             address.host(), address.port(), materializer.system())
         .withTls(door.isEncrypted())
-        // A stream lasts, whatever calls of others in this system may take.
+        // A peer stream is long-lived, whatever default deadline this actor system has.
         .withDeadline(Duration.Inf())
         .withChannelBuilderOverrides(builder ->
             // Akka gRPC's own builder has no authority with this grpc-java.

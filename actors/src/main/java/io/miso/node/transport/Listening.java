@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The ports of a node.
  *
- * @param peers where nodes have certificates; otherwise they come to the port for functions
+ * @param peers the peer port if nodes have certificates; otherwise peers use the function port
  */
 public record Listening(
     ServerBinding functions,
@@ -28,17 +28,17 @@ public record Listening(
         .toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Where functions come. */
+  /** Returns the address that functions connect to. */
   public InetSocketAddress address() {
     return functions.localAddress();
   }
 
-  /** Where nodes come. */
+  /** Returns the port that peers connect to. */
   public int peerPort() {
     return peers.orElse(functions).localAddress().getPort();
   }
 
-  /** Takes no more connections; those that are open stay. */
+  /** Stops accepting connections. Open ones stay open. */
   public CompletionStage<Done> unbind() {
     direct.unbind();
     return peers.isEmpty()

@@ -13,13 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of one port. Akka HTTP only stops accepting at a limit of its own, so that one more hangs without a word; here it comes by as a
- * socket option, before anything is read of it. Thread-safe.
+ * Limits the connections of one port. At its own limit, Akka HTTP just stops accepting, so the next
+ * connection hangs silently. This class sees each connection as a socket option, before anything is
+ * read from it. Thread-safe.
  */
 public final class OpenConnections extends Inet.AbstractSocketOption {
   private static final Logger log = LoggerFactory.getLogger(OpenConnections.class);
 
-  /** Closed ones are looked for once there are so many more. */
+  /** The margin by which the set may grow before closed sockets are removed from it. */
   private static final int FEW = 64;
 
   private final Limit limit;
@@ -40,18 +41,26 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
     this.refusals = refusals;
   }
 
-  /** Of the gRPC port, where connections are long and have calls under way: one more is refused. */
+  /**
+   * Returns the limit for the gRPC port. It rejects the newest connection, because existing ones
+   * are long-lived and have calls in flight.
+   */
   public static OpenConnections ofGrpc(int most, Descriptors descriptors, LimitCounts refusals) {
     return new OpenConnections(Limit.CONNECTIONS, most, false, descriptors, refusals);
   }
 
-  /** Of the management port, whose requests take a moment: the oldest connection ends for one more, so that probes are answered. */
+  /**
+   * Returns the limit for the management port, whose requests are short. It closes the oldest
+   * connection for each new one, so that probes are always answered.
+   */
   public static OpenConnections ofManagement(
       int most, Descriptors descriptors, LimitCounts refusals) {
     return new OpenConnections(Limit.MANAGEMENT_CONNECTIONS, most, true, descriptors, refusals);
   }
 
-  /** A connection was accepted. Whoever throws here ends the accepting of others. */
+  /**
+   * Handles an accepted connection. An exception here would stop the port from accepting others.
+   */
   @Override
   public void afterConnect(Socket socket) {
     try {
@@ -94,7 +103,9 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
     }
   }
 
-  /** Without input the server closes it, and nothing is done of what the client has sent already. */
+  /**
+   * Shuts down the input, so the server closes the connection and executes none of its requests.
+   */
   private void refuse(Socket socket, Limit reached) throws IOException {
     String why = "connection limit reached: the node is rejecting new connections "
         + refusals.refusedBy(reached);
@@ -106,7 +117,7 @@ public final class OpenConnections extends Inet.AbstractSocketOption {
     }
   }
 
-  /** Once until far fewer are open. That descriptors are short is said by those who count them. */
+  /** Logs once until far fewer connections are open. {@link Descriptors} logs its own shortage. */
   private void say(Limit reached, String what) {
     if (reached == limit && !wasSaid) {
       wasSaid = true;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Takes connections at a place that a node has left, and passes them on, byte for byte, to where it is now. */
+/**
+ * Accepts connections at the address that a node has left, and forwards their bytes to its new
+ * address.
+ */
 public final class PassingOn {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
   private static final int BACKLOG = 100;
@@ -18,11 +21,11 @@ public final class PassingOn {
   private PassingOn() {}
 
   /**
-   * Begins; it ends with the actor system.
+   * Starts forwarding, until the actor system terminates.
    *
-   * @param from the place that was left
-   * @param connections bounds them
-   * @return fails where the place is taken
+   * @param from the node's previous address
+   * @param connections limits the forwarded connections
+   * @return a stage that fails if the address is in use
    */
   public static CompletionStage<?> start(
       InetSocketAddress from,

@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The port for nodes with certificates: whatever functions may ask is asked elsewhere. Each stream is looked at anew: its connection may be older than what is known of its certificate.
+ * The port for peers with certificates, which serves only replication. Each stream is authenticated
+ * again, because its certificate may have been revoked or may have expired since the connection
+ * opened.
  */
 public final class PeerDoor implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private static final long serialVersionUID = 1;

@@ -19,20 +19,21 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /**
- * How another node is reached where this one has certificates. What names a node may be older than its certificate, and lead to the port for functions: then the port for nodes of the same
- * machine is tried, which is the same on all machines unless somebody changed it. Thread-safe; blocks.
+ * Finds the port and protocol for dialling a peer if this node uses certificates. A peer's address
+ * may predate its certificate and name its function port. The peer port on the same host is then
+ * tried, which has the same number on all machines unless it was changed. Thread-safe; blocks.
  */
 final class PeerDoors {
   private static final int CONNECT_MS = 5_000;
 
-  // Of HTTP/2 (RFC 9113): a client's preface with settings, none of them other than usual.
+  // An HTTP/2 client preface (RFC 9113) with an empty SETTINGS frame.
   private static final int FRAME_HEADER = 9;
   private static final int FRAME_TYPE = 3;
   private static final int SETTINGS = 4;
   private static final byte[] GREETING =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);
 
-  /** Where a node is dialled, and how. */
+  /** The address to dial, and whether to use TLS. */
   record Door(Seed address, boolean isEncrypted) {}
 
   private final NodeTls tls;
@@ -44,11 +45,11 @@ final class PeerDoors {
   }
 
   /**
-   * Finds the way to whoever is at an address, in an order in which nobody who speaks plainly is greeted in TLS, which fills logs there, unless nodes should be at
-   * that port.
+   * Probes an address. The order avoids TLS handshakes on plaintext ports, which would fill that
+   * node's log, except on the port where peers are expected.
    *
-   * @param own the address of this node, seen from there
-   * @throws IOException where nobody answers, or not as a node of this cluster does
+   * @param own this node's address, as seen from the peer
+   * @throws IOException if nothing responds, or the response is not from a node of this cluster
    */
   Door find(Seed address, Seed own) throws IOException {
     boolean isForNodes = address.port() == own.port();
@@ -70,7 +71,7 @@ final class PeerDoors {
             + "or set MISO_OPEN_TO=peers to connect to nodes without certificates");
   }
 
-  /** Whether somebody answers HTTP/2 that is not encrypted: with settings, as its first frame has to be. */
+  /** Returns whether the address responds to plaintext HTTP/2 with the mandatory SETTINGS frame. */
   private static boolean speaksPlainly(Seed address) throws IOException {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
@@ -93,7 +94,7 @@ final class PeerDoors {
     }
   }
 
-  /** False where somebody answers in plain text. A certificate that is refused is an exception. */
+  /** Returns false if the address responds in plaintext. Throws if a certificate is rejected. */
   private boolean speaksTls(Seed address) throws IOException {
     try (Socket plain = new Socket(Proxy.NO_PROXY)) {
       plain.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MS);
@@ -114,7 +115,7 @@ final class PeerDoors {
     }
   }
 
-  /** An alert, and a certificate that this node refuses, come from somebody who speaks TLS. */
+  /** A TLS alert or a rejected certificate shows that the other side does use TLS. */
   private static boolean isPlain(SSLException failure) {
     return failure.getCause() instanceof EOFException
         || Optional.ofNullable(failure.getMessage())

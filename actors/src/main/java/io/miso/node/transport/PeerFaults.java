@@ -6,13 +6,13 @@ import io.grpc.StatusRuntimeException;
 import io.miso.node.replication.stream.PeerFaultException;
 import org.jspecify.annotations.Nullable;
 
-/** Which ends of streams are the fault of the peer, not of the network. */
+/** Distinguishes stream failures caused by the peer from those caused by the network. */
 final class PeerFaults {
   private static final int DEEPEST_CAUSE = 20;
 
   private PeerFaults() {}
 
-  /** The fault of the peer that led to the failure, or the failure itself. */
+  /** Returns the peer's fault among the causes of a failure, or otherwise the failure itself. */
   static @Nullable Throwable in(@Nullable Throwable failure) {
     Throwable each = failure;
     for (int depth = 0; each != null && depth < DEEPEST_CAUSE; depth++) {

@@ -18,7 +18,7 @@ import io.miso.surroundings.Address;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Requests of peers that open a stream: who they are, and no frame larger than this node accepts. */
+/** Handles peers' requests to open a stream, and rejects frames above this node's limit. */
 public final class PeerRequests implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private static final long serialVersionUID = 1;
 
@@ -28,7 +28,7 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
   private final transient LimitCounts limits;
   private final boolean isEncrypted;
 
-  /** Of whoever comes. */
+  /** Creates the handler for unauthenticated peers. */
   public PeerRequests(
       GrpcPeerTransport transport,
       Materializer materializer,
@@ -38,9 +38,9 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
   }
 
   /**
-   * Requests to one port.
+   * Creates the handler for one port.
    *
-   * @param isEncrypted whether who comes there proved who it is
+   * @param isEncrypted whether the port authenticates its peers
    */
   public PeerRequests(
       GrpcPeerTransport transport,
@@ -55,7 +55,10 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
     this.limits = limits;
   }
 
-  /** A stream is rare, so that each has a handler of its own, which knows whose it is. */
+  /**
+   * Creates a handler per stream, which knows its peer's address. Streams are rare, so that is
+   * cheap.
+   */
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) throws Exception {
     String remote = request

@@ -1,4 +1,7 @@
-/** Streams between nodes over Akka gRPC. In: addresses to dial, and frames. Out: frames of peers, and the end of a stream. */
+/**
+ * Streams between nodes over Akka gRPC. The inputs are addresses to dial and frames to send. The
+ * outputs are the peers' frames and the ends of streams.
+ */
 @NullMarked
 package io.miso.node.transport;
 

@@ -5,26 +5,28 @@ import io.miso.node.operation.Deadline;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The deadline of the call that this thread handles, from its header {@code grpc-timeout}. Requests are whole before their handler sees them, so it calls the
- * service at once and on the same thread; generated services tell of headers only by way of copying all of them.
+ * The deadline of the call that this thread handles, from its {@code grpc-timeout} header. A
+ * thread-local works because a request is complete before its handler sees it, so the handler calls
+ * the service immediately on the same thread. Generated services can expose headers only by copying
+ * all of them.
  */
 public final class CallDeadline {
   static final String HEADER = "grpc-timeout";
 
-  /** Of the number, as gRPC has it. */
+  /** The length of the number, according to the gRPC specification. */
   private static final int MOST_DIGITS = 8;
 
   private static final ThreadLocal<Deadline> CURRENT = new ThreadLocal<>();
 
   private CallDeadline() {}
 
-  /** Of the call that is handled on this thread; none where it has none. */
+  /** Returns the deadline of this thread's call, or {@link Deadline#NONE}. */
   public static Deadline current() {
     Deadline current = CURRENT.get();
     return current == null ? Deadline.NONE : current;
   }
 
-  /** The call with this deadline is handled on this thread until {@link #ended}. */
+  /** Sets the deadline of this thread's call, until {@link #ended}. */
   static void begun(Deadline deadline) {
     CURRENT.set(deadline);
   }
@@ -34,10 +36,10 @@ public final class CallDeadline {
   }
 
   /**
-   * Reads the header: one to eight digits and a unit.
+   * Parses the header: one to eight digits and a unit.
    *
-   * @param timeout such as {@code 250m}; less than a millisecond counts as one
-   * @throws akka.grpc.GrpcServiceException where it is something else
+   * @param timeout for example {@code 250m}; a positive value below a millisecond counts as one
+   * @throws akka.grpc.GrpcServiceException if the header is malformed
    */
   static Deadline parsed(String timeout, NodeClock clock) {
     int digits = timeout.length() - 1;

@@ -11,23 +11,26 @@ import io.miso.node.settings.LimitCounts;
 import java.util.Set;
 import scala.collection.Iterator;
 
-/** What one call may bring and take beside its message, so that it fails alone and its client learns what became of it. */
+/**
+ * Limits the headers and the response of one call, so that only that call fails and its client
+ * learns the outcome.
+ */
 record CallLimits(long headerBytes, long replyBytes, long requestBytes, LimitCounts refusals) {
 
   /** The size above which gRPC libraries reject a response by default. */
   private static final long CLIENT_DEFAULT_BYTES = 4 << 20;
 
-  /** What HTTP/2 counts for each header beside its text (RFC 9113, 6.5.2). */
+  /** The size that HTTP/2 adds for each header (RFC 9113, 6.5.2). */
   private static final int HEADER_OVERHEAD = 32;
 
-  /** The last segments of paths of calls that change nothing. */
+  /** The method names of read-only calls. */
   private static final Set<String> READS =
       Set.of("GetValue", "Get", "Has", "Keys", "List", "Status", "getFunctionInstanceMap", "Check");
 
   /**
    * Checks the total size of a request's headers.
    *
-   * @throws GrpcServiceException where there is too much in them
+   * @throws GrpcServiceException if they are too large
    */
   void checkHeaders(HttpRequest request) {
     long bytes = 0;
@@ -47,9 +50,11 @@ record CallLimits(long headerBytes, long replyBytes, long requestBytes, LimitCou
   }
 
   /**
-   * The reply to a unary call where clients take it: gRPC libraries refuse larger ones, and would not say that the change was applied.
+   * Checks the size of a unary response. gRPC libraries reject oversized responses without saying
+   * that the change was applied.
    *
-   * @throws GrpcServiceException which says so, in its place
+   * @throws GrpcServiceException if the response is too large; the message says if a change was
+   *     applied
    */
   HttpResponse checked(HttpRequest request, HttpResponse response) {
     long bytes = response.entity() instanceof HttpEntity.Strict reply

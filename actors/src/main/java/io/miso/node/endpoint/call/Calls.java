@@ -24,8 +24,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of a node, from their headers to the size of the reply; services learn here for whom they work. Requests are whole before their handler sees them, so
- * it calls the service at once and on the same thread; what a service does later, on another thread, is done for nobody.
+ * Checks a node's calls, from their headers to the size of the response, and tells services who the
+ * caller is. A request is complete before its handler sees it, so the handler calls the service
+ * immediately on the same thread. Work that a service does later on another thread runs as an
+ * unauthenticated caller.
  */
 public final class Calls {
   private static final String AUTHORIZATION = "authorization";
@@ -84,9 +86,9 @@ public final class Calls {
   }
 
   /**
-   * Who sends a request.
+   * Authenticates the sender of a request.
    *
-   * @throws NotAllowedException where it is nobody, and nobody is not served
+   * @throws NotAllowedException if authentication is required and fails
    */
   public Caller admitted(HttpRequest request) {
     @Nullable
@@ -97,12 +99,17 @@ public final class Calls {
     return caller;
   }
 
-  /** What a node does, for whoever calls at the moment. */
+  /**
+   * Returns the node's operations, restricted to the permissions of the current thread's caller.
+   */
   public NodeOperations operations(NodeOperations node) {
     return guard.guarded(node, CALLER::get);
   }
 
-  /** What a node does for whoever calls when this is asked, also later and on other threads. */
+  /**
+   * Returns a supplier that binds the node's operations to the current caller, for use later or on
+   * other threads.
+   */
   public Supplier<NodeOperations> operationsOfCaller(NodeOperations node) {
     return () -> {
       Caller caller = CALLER.get();
@@ -110,7 +117,7 @@ public final class Calls {
     };
   }
 
-  /** What only operators may see. */
+  /** Restricts a supplier to operators. */
   public <T> Supplier<T> forOperators(Supplier<T> seen) {
     return () -> {
       if (guard.isOn()) {
@@ -123,22 +130,22 @@ public final class Calls {
   }
 
   /**
-   * Looks at the headers of any request.
+   * Checks the headers of any request.
    *
-   * @throws GrpcServiceException where there is too much in them
+   * @throws GrpcServiceException if they are too large
    */
   public void checkHeaders(HttpRequest request) {
     limits.checkHeaders(request);
   }
 
-  /** A handler whose replies are as large as clients take. */
+  /** Wraps a handler with the limit on response size. */
   public Function<HttpRequest, CompletionStage<HttpResponse>> bounded(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     return request ->
         handler.apply(request).thenApply(response -> limits.checked(request, response));
   }
 
-  /** A handler for whoever may call. */
+  /** Wraps a handler with authentication and the per-function limits. */
   public Function<HttpRequest, CompletionStage<HttpResponse>> guarded(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     return request -> {
@@ -148,13 +155,13 @@ public final class Calls {
     };
   }
 
-  /** A handler for everybody. */
+  /** Wraps a handler that needs no authentication. */
   public Function<HttpRequest, CompletionStage<HttpResponse>> open(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     return request -> answered(openBody, request, "", handler);
   }
 
-  /** Whatever the handler throws as a failed answer. */
+  /** Calls a handler, and turns any exception into a failed stage. */
   public static CompletionStage<HttpResponse> applied(
       Function<HttpRequest, CompletionStage<HttpResponse>> handler, HttpRequest request) {
     try {
@@ -164,7 +171,7 @@ public final class Calls {
     }
   }
 
-  /** A request is checked as a whole first. */
+  /** Reads and checks the whole request before it calls the handler. */
   private CompletionStage<HttpResponse> answered(
       RequestBody reader,
       HttpRequest request,
@@ -204,16 +211,16 @@ public final class Calls {
     if (begun.isDone()) {
       return begun;
     }
-    // What is done once the call is over must not depend on who answers it.
+    // A copy, so that the cleanup of the call still runs if the deadline completes the response.
     CompletableFuture<HttpResponse> answer = begun.copy();
     waiting.add(answer, deadline);
     return answer;
   }
 
   /**
-   * Answers a call, unless its function has too many under way.
+   * Handles a call, unless its function has too many calls in flight.
    *
-   * @param function empty where nobody knows
+   * @param function empty if the function is unknown
    */
   private CompletionStage<HttpResponse> counted(
       String function, Supplier<CompletionStage<HttpResponse>> answer) {
@@ -235,7 +242,7 @@ public final class Calls {
     return begun.whenComplete((done, failure) -> underWay.give(function, 1));
   }
 
-  /** A handler that knows who calls. */
+  /** Wraps a handler so that it runs with the caller set for its thread. */
   private Function<HttpRequest, CompletionStage<HttpResponse>> by(
       Caller caller, Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     return !guard.isOn()

@@ -15,20 +15,20 @@ import io.miso.node.operation.CrdtKey;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What a status says beside its text, for programs: messages of google.rpc in a trailer. */
+/** Machine-readable details of a status: google.rpc messages in a trailer. */
 final class ErrorDetails {
   static final String TRAILER = "grpc-status-details-bin";
 
   private ErrorDetails() {}
 
-  /** The request has a field with a value that is never accepted. */
+  /** Returns the detail for a request field with an invalid value. */
   static Message badField(String field, String description) {
     return BadRequest.newBuilder()
         .addFieldViolations(FieldViolation.newBuilder().setField(field).setDescription(description))
         .build();
   }
 
-  /** The same call may succeed after so many milliseconds. */
+  /** Returns the detail for a call that may succeed after a delay. */
   static Message retryAfter(int millis) {
     return RetryInfo.newBuilder()
         .setRetryDelay(
@@ -36,7 +36,7 @@ final class ErrorDetails {
         .build();
   }
 
-  /** It is the CRDT, as it is now, that does not allow the call. */
+  /** Returns the detail for a call that the CRDT's current state does not allow. */
   static Message crdt(CrdtKey key, String description) {
     return ResourceInfo.newBuilder()
         .setResourceType("miso.crdt")
@@ -60,7 +60,7 @@ final class ErrorDetails {
     return new Trailers(failure.status(), failure.getMetadata());
   }
 
-  /** In base64, as headers have it. */
+  /** Returns the details in base64, for a header. */
   static Optional<String> encoded(Trailers trailers) {
     return trailers
         .getMetadata()

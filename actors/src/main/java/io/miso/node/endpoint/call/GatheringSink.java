@@ -16,13 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gathers the bytes of a request within its limit and the budget of all. Past either the answer is there at once, and what still comes is thrown away for a
- * while: to cut the stream off at once resets it, and the reset overtakes the answer.
+ * Collects the bytes of a request within its own limit and the shared budget. If either is
+ * exceeded, it fails the result immediately and discards further bytes for a while. Cancelling the
+ * stream at once would reset it, and the reset would overtake the response.
  */
 final class GatheringSink
     extends AbstractGraphStageWithMaterializedValue<
         SinkShape<ByteString>, CompletionStage<ByteString>> {
-  /** Time for the answer to arrive, upon which clients stop sending. */
+  /** Time for the response to arrive, after which clients stop sending. */
   private static final Duration DISCARDING_TIME = Duration.ofSeconds(2);
 
   private static final String LATE = "late";

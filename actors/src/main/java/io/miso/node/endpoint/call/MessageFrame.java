@@ -7,14 +7,17 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 
-/** The frame around the one message of a unary request: a byte of flags, four of the message's length, the message. */
+/** The frame of a unary request: one byte of flags, four bytes of length, and the message. */
 final class MessageFrame {
   static final int HEADER_BYTES = 5;
 
-  /** To begin with, per byte that came; messages of some ten bytes do not shrink at all. */
+  /**
+   * The initial buffer size per compressed byte. Messages of a few dozen bytes do not shrink at
+   * all.
+   */
   private static final int EXPECTED_EXPANSION = 4;
 
-  /** What a stream answers at its end. */
+  /** The result of reading at the end of a stream. */
   private static final int NO_MORE = -1;
 
   private MessageFrame() {}
@@ -24,7 +27,7 @@ final class MessageFrame {
     return bytes.length() >= HEADER_BYTES && length(bytes) == bytes.length() - HEADER_BYTES;
   }
 
-  /** What is wrong with bytes that are not one whole frame. */
+  /** Returns the error for bytes that are not exactly one frame. */
   static GrpcServiceException broken(ByteString bytes) {
     return Statuses.invalid(
         "request",
@@ -39,10 +42,11 @@ final class MessageFrame {
   }
 
   /**
-   * The same message in a frame that is not compressed. Expands no further than the limit, whatever the message becomes in the end.
+   * Returns the message in an uncompressed frame. Decompression stops at the limit, however large
+   * the message would become.
    *
-   * @param frame a whole frame, compressed by gzip
-   * @param share holds the expanded bytes from here on
+   * @param frame a complete, gzip-compressed frame
+   * @param share is charged for the decompressed bytes
    */
   static ByteString expanded(ByteString frame, RequestLimit limit, RequestBudget.Share share) {
     long most = limit.bytes() + HEADER_BYTES;

@@ -14,15 +14,17 @@ import java.util.Base64;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The body of a unary request, checked before a service sees it: its size as it comes and after expansion, its encoding, its frame. What
- * generated services do with a compressed message is to expand all of it, so they get none.
+ * Checks the body of a unary request before a service sees it: its size before and after
+ * decompression, its encoding and its framing. Generated services would decompress a message
+ * without a limit, so they receive only uncompressed ones.
  */
 record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materializer) {
 
   /**
-   * What a handler answers to the request, which is checked before; its bytes count as held until then.
+   * Checks the request and calls the handler. The request's bytes count towards the budget until
+   * the response is ready.
    *
-   * @param function whose bytes they are; empty where nobody knows
+   * @param function the function that is charged for the bytes; empty if it is unknown
    */
   CompletionStage<HttpResponse> answered(
       HttpRequest request,
@@ -32,15 +34,15 @@ record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materi
     CompletionStage<HttpResponse> answer = request.entity().isStrict()
         ? Calls.applied(read -> handler.apply(checked(read, share)), request)
         : gathered(request, share).thenCompose(read -> Calls.applied(handler, read));
-    // Small requests hold nothing, unless a stream may be gathering still.
+    // A small request reserves nothing, unless its stream may still be collecting bytes.
     return request.entity().isStrict() && share.isEmpty()
         ? answer
         : answer.whenComplete((response, failure) -> share.release());
   }
 
   /**
-   * The request with all of its one message, which came in several frames. Decoding a message while it comes resets the stream where it
-   * is found to be bad, and the reset overtakes the status.
+   * Collects a message that arrives in several frames. Decoding it while it arrives would reset the
+   * stream on an error, and the reset would overtake the status.
    */
   private CompletionStage<HttpRequest> gathered(HttpRequest request, RequestBudget.Share share) {
     return request
@@ -54,10 +56,10 @@ record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materi
   }
 
   /**
-   * The request where its body is well; mostly the very same.
+   * Checks the body and returns the request, usually the same instance.
    *
-   * @param request whose body is there
-   * @param share holds what the body expands to
+   * @param request a request whose body is complete
+   * @param share is charged for the decompressed body
    */
   HttpRequest checked(HttpRequest request, RequestBudget.Share share) {
     ByteString bytes = ((HttpEntity.Strict) request.entity()).getData();
@@ -84,7 +86,10 @@ record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materi
         request.entity().getContentType(), MessageFrame.expanded(bytes, limit, share)));
   }
 
-  /** Base64 for browsers, and what is no gRPC, which the services answer; frames that are broken. */
+  /**
+   * Handles a body that is not one frame. Base64 from browsers and non-gRPC requests are passed to
+   * the services, and broken frames are rejected.
+   */
   private static HttpRequest otherThanFramed(HttpRequest request, ByteString bytes, boolean gzip) {
     ContentType type = request.entity().getContentType();
     String subType = type.mediaType().subType();

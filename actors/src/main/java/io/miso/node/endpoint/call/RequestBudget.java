@@ -7,8 +7,9 @@ import io.miso.node.settings.Shares;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes that all requests under way may hold at a time, over all connections: as they came and, where they were compressed, what
- * they expand to. A request without a stream of its own, which is one small frame, holds nothing unless it is compressed.
+ * The total bytes that requests in flight may hold across all connections, both as received and
+ * decompressed. A request that arrives as one small frame, without its own stream, counts only if
+ * it is compressed.
  */
 final class RequestBudget {
   private final long bytes;
@@ -17,9 +18,9 @@ final class RequestBudget {
   private final Shares ofFunction;
 
   /**
-   * Nothing is held.
+   * Creates an unused budget.
    *
-   * @param percent of the bytes that requests of one function may hold
+   * @param percent the share of the bytes that one function's requests may hold
    */
   RequestBudget(long bytes, int percent, LimitCounts counts) {
     this.counts = counts;
@@ -28,9 +29,9 @@ final class RequestBudget {
   }
 
   /**
-   * What a request holds, nothing to begin with.
+   * Returns an empty reservation for a request.
    *
-   * @param function empty where nobody knows
+   * @param function empty if the function is unknown
    */
   Share share(String function) {
     return new Share(function);
@@ -48,7 +49,10 @@ final class RequestBudget {
             .formatted(bytes, counts.refusedBy(Limit.REQUEST_BYTES_IN_FLIGHT)));
   }
 
-  /** Of one request. Its steps follow each other and so use it one at a time; none reserves after the release. */
+  /**
+   * The reservation of one request. The request's steps run in sequence, so they never use it
+   * concurrently, and none reserves after the release.
+   */
   final class Share {
     private final String function;
     private long reserved;
@@ -58,9 +62,9 @@ final class RequestBudget {
     }
 
     /**
-     * Holds so many bytes more.
+     * Reserves more bytes.
      *
-     * @throws GrpcServiceException where the budget has no more; what was held before still is
+     * @throws GrpcServiceException if the budget is exhausted; earlier reservations remain
      */
     void reserve(long more) {
       if (!ofFunction.take(function, more)) {
@@ -78,7 +82,7 @@ final class RequestBudget {
       return reserved == 0;
     }
 
-    /** Gives everything back. */
+    /** Releases all reserved bytes. */
     void release() {
       held.addAndGet(-reserved);
       ofFunction.give(function, reserved);

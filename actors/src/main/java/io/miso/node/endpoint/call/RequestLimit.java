@@ -17,15 +17,17 @@ record RequestLimit(long bytes, Supplier<String> sizeRejection, Duration time, L
     this(bytes, () -> counts.refusedBy(Limit.REQUEST_BYTES), time, counts);
   }
 
-  /** Whether so many bytes are too many for one message with what gRPC puts before it. */
+  /**
+   * Returns whether a message exceeds the limit, given its size including the gRPC frame header.
+   */
   boolean isExceededBy(long framed) {
     return framed > bytes + MessageFrame.HEADER_BYTES;
   }
 
   /**
-   * The status of a request that is too large.
+   * Returns the status for an oversized request.
    *
-   * @param when it was: as received, or after decompression
+   * @param when "as received" or "after decompression"
    */
   GrpcServiceException exceeded(String when) {
     return Statuses.tooLarge(

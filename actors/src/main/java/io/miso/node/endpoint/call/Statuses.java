@@ -45,16 +45,16 @@ import org.slf4j.LoggerFactory;
 public final class Statuses {
   private static final Logger log = LoggerFactory.getLogger(Statuses.class);
 
-  /** How generated services begin to say that they have no method of a name. */
+  /** The prefix of generated services' message for an unknown method. */
   private static final String UNKNOWN_METHOD = "Not implemented: ";
 
-  /** A node that leaves is mostly started anew, or another one is there. */
+  /** A leaving node is usually restarted or replaced. */
   private static final Message UNAVAILABLE = ErrorDetails.retryAfter(1000);
 
-  /** What a restore or the requests under way take is mostly over by then. */
+  /** An initial fetch or the requests in flight have usually finished by then. */
   private static final Message BUSY = ErrorDetails.retryAfter(500);
 
-  /** Limits of what a CRDT is in, by the field that names that. */
+  /** The fields whose limits concern the CRDT's container rather than the CRDT itself. */
   private static final Set<String> BEYOND_THE_CRDT =
       Set.of(NameFields.FUNCTION, NameFields.OBJECT, NameFields.CRDT);
 
@@ -80,7 +80,7 @@ public final class Statuses {
         Status.OUT_OF_RANGE.withDescription(message), ErrorDetails.crdt(crdt, message));
   }
 
-  /** What does not fit now and may fit later. */
+  /** Returns the status for a call that exceeds a limit now but may succeed later. */
   static GrpcServiceException busy(String message) {
     return ErrorDetails.with(Status.RESOURCE_EXHAUSTED.withDescription(message), BUSY);
   }
@@ -108,9 +108,9 @@ public final class Statuses {
   }
 
   /**
-   * What became of an operation.
+   * Returns the status of a refused operation.
    *
-   * @param crdt that it was about
+   * @param crdt the operation's CRDT
    */
   public static GrpcServiceException of(Refused refused, CrdtKey crdt) {
     Message atFault = ErrorDetails.crdt(crdt, refused.message());
@@ -139,12 +139,12 @@ public final class Statuses {
         refused.field().isEmpty() ? refused.message() : refused.field() + ": " + refused.message());
   }
 
-  /** For whatever a handler or the decoding of a request throws. */
+  /** Returns the mapper for all exceptions from handlers and from decoding requests. */
   public static Function<Throwable, Trailers> handler(ActorSystem system) {
     Function<Throwable, Trailers> others = defaults(system);
     return error -> {
       Throwable cause = unwrapped(error);
-      if (cause instanceof IOException) { // of the message's bytes
+      if (cause instanceof IOException) { // from parsing the message
         String message = "is not a valid protobuf message for this method";
         return ErrorDetails.trailers(
             Status.INVALID_ARGUMENT.withDescription("request: " + message),
@@ -198,7 +198,10 @@ public final class Statuses {
     };
   }
 
-  /** As generated handlers answer a request: whatever goes wrong is a status, in the form that the request has. */
+  /**
+   * Handles a request as generated handlers do: every failure becomes a status in the request's
+   * protocol.
+   */
   public static CompletionStage<HttpResponse> negotiated(
       HttpRequest request,
       ClassicActorSystemProvider system,
@@ -213,7 +216,10 @@ public final class Statuses {
             HttpResponse.create().withStatus(StatusCodes.UNSUPPORTED_MEDIA_TYPE)));
   }
 
-  /** Where a request fails before its service takes it, as by an encoding that nobody knows: the status as headers, and no body. */
+  /**
+   * Returns a response with the status in its headers and no body, for a request that fails before
+   * it reaches its service, for example because of an unknown encoding.
+   */
   public static HttpResponse response(Throwable failure, ClassicActorSystemProvider system) {
     try {
       Trailers trailers = handler(system.classicSystem()).apply(failure);
@@ -232,7 +238,7 @@ public final class Statuses {
     }
   }
 
-  /** As gRPC has messages in headers: printable ASCII, all else as the hex of its bytes. */
+  /** Percent-encodes a message for a gRPC header: all bytes except printable ASCII become hex. */
   private static String percentEncoded(String text) {
     StringBuilder encoded = new StringBuilder();
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
@@ -245,7 +251,7 @@ public final class Statuses {
     return encoded.toString();
   }
 
-  /** Nobody's bug here. */
+  /** Recognizes a call to an unknown method, which is not an internal error. */
   private static boolean isUnknownMethod(Throwable cause) {
     return cause instanceof UnsupportedOperationException
         && cause.getMessage() != null

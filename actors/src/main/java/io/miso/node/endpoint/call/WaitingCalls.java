@@ -12,11 +12,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Ends calls that are not answered by their deadline. All that wait are looked at together, every few milliseconds while there are any: a timer for each call
- * would cost more than the call, and stay behind when it is answered.
+ * Fails calls that have no response by their deadline. It checks all waiting calls together, every
+ * few milliseconds while there are any. A timer per call would cost more than the call, and would
+ * stay scheduled after the response.
  */
 final class WaitingCalls {
-  /** Clients end a call at its deadline themselves, so it may take as long here. */
+  /** Clients enforce their deadlines themselves, so the node may be this late. */
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(10);
 
   private record Call(CompletableFuture<HttpResponse> answer, Deadline deadline) {}
@@ -31,7 +32,7 @@ final class WaitingCalls {
     this.clock = clock;
   }
 
-  /** The answer is the status that it comes too late, unless it is there by the deadline. */
+  /** Completes the response with a deadline status unless it is complete by the deadline. */
   void add(CompletableFuture<HttpResponse> answer, Deadline deadline) {
     calls.add(new Call(answer, deadline));
     lookLater();

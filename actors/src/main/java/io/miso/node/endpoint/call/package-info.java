@@ -1,6 +1,7 @@
 /**
- * What holds for a call whatever it asks: who calls, until when, and how much may come and go. Requests come in as HTTP has them and leave for their service
- * whole and checked; what goes wrong leaves as a gRPC status that says why.
+ * The checks common to all calls: authentication, deadlines and size limits. HTTP requests are
+ * passed to their service complete and validated, and each failure becomes a gRPC status with the
+ * reason.
  */
 @NullMarked
 package io.miso.node.endpoint.call;

@@ -16,7 +16,9 @@ import io.miso.node.operation.Update;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
-/** The published service of one of the two counters; nothing is subtracted by that of the GCounter. */
+/**
+ * The legacy service of the GCounter or the PNCounter. The GCounter's service has no subtraction.
+ */
 record CounterEndpoint(CrdtCalls crdts, Requests requests, CrdtType type)
     implements GCounterService, PNCounterService {
 

@@ -14,20 +14,23 @@ import io.miso.node.operation.Update;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** What calls do to CRDTs, until their deadline; and the published service that deletes one of any type. */
+/**
+ * Performs CRDT operations within the call's deadline. Also implements the legacy service that
+ * deletes a CRDT of any type.
+ */
 record CrdtCalls(NodeOperations operations, Requests requests) implements StatefulObjectService {
 
-  /** The reply made from the state after the update, or the status of what was refused. */
+  /** Applies an update, and builds the response from the new state. A refusal becomes a status. */
   <R> CompletionStage<R> update(CrdtKey crdt, Update update, Function<Crdt<?>, R> reply) {
     return reply(crdt, operations.update(crdt, update, CallDeadline.current()), reply);
   }
 
-  /** The same of the state as it is. */
+  /** Builds the response from the current state. */
   <R> CompletionStage<R> read(CrdtKey crdt, Function<Crdt<?>, R> reply) {
     return read(crdt, CallDeadline.current(), reply);
   }
 
-  /** The same on a thread that does not know the deadline of the call. */
+  /** Reads with an explicit deadline, for a thread other than the call's. */
   <R> CompletionStage<R> read(CrdtKey crdt, Deadline deadline, Function<Crdt<?>, R> reply) {
     return reply(crdt, operations.read(crdt, deadline), reply);
   }

@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
- * The published service of sets, or that of the register.
+ * The legacy service of the sets or of the register.
  *
- * @param type the type that a request names by its number, which has to be one of the service
+ * @param type maps a request's type number to a type, which must be one that the service supports
  */
 record ElementEndpoint(CrdtCalls crdts, Requests requests, IntFunction<CrdtType> type)
     implements SetService, MVRegisterService {

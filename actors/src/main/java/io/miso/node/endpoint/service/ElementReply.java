@@ -25,19 +25,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Values of a set or register as the published contract carries them: all strings, all doubles or all objects, in the kind the stored
- * values have, and where nothing is stored in the kind that was asked for. Whole numbers beyond 2^53 lose digits on the way.
+ * Encodes the values of a set or register for the legacy API, which carries either strings, doubles
+ * or objects. The response has the kind of the stored values, or the requested kind if there are
+ * none. Integers beyond 2^53 lose precision.
  */
 final class ElementReply {
   private ElementReply() {}
 
-  /** The reply to a read. */
+  /** Returns the response to a read. */
   static SetOrRegisterValueResponse of(
       CrdtKey key, StatefulObjectBaseInformation object, Crdt<?> state, SetGenericType asked) {
     return of(key, object, state, asked, "");
   }
 
-  /** The reply to a change, which is applied also where no reply can carry what came of it. */
+  /**
+   * Returns the response to a write. The write stays applied even if its result cannot be encoded.
+   */
   static SetOrRegisterValueResponse afterChange(
       CrdtKey key, StatefulObjectBaseInformation object, Crdt<?> state, SetGenericType asked) {
     return of(key, object, state, asked, "the change was applied, but ");
@@ -73,7 +76,7 @@ final class ElementReply {
     return state instanceof GSet set ? set.values() : ((MVRegister) state).values();
   }
 
-  /** Of several kinds, or of one that the contract lacks, none. */
+  /** Returns {@code UNRECOGNIZED} for mixed kinds, and for a kind that the legacy API lacks. */
   private static SetGenericType type(Set<Value.Kind> kinds) {
     if (kinds.size() > 1) {
       return SetGenericType.UNRECOGNIZED;

@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The service that sets and tells when CRDTs expire.
+ * The service that sets and reads expiry times.
  *
- * @param ofCaller for a call that goes on after an answer, on a thread that does not know who calls
+ * @param ofCaller the caller's operations, for a call that continues on another thread
  */
 record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperations> ofCaller)
     implements ExpiryService {
@@ -49,8 +49,8 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperation
         end(request.hasAfterMs(), request.getAfterMs(), request.hasAtMs(), request.getAtMs());
     @Nullable Field field = request.hasField() ? requests.field(key, request.getField()) : null;
     Function<Crdt<?>, Boolean> exists = state -> exists(meant(state, field));
-    // Asked before, as nothing is left after an end that has passed. Both at once: whoever calls is
-    // known on this thread alone.
+    // Reads first, because an expiry time in the past leaves nothing to read. Both operations start
+    // here, because only this thread knows the caller.
     CompletionStage<Boolean> before = crdts.read(key, exists);
     return crdts
         .update(key, field == null ? end : new Update.MapUpdate(field, end), exists)
@@ -78,7 +78,7 @@ record ExpiryEndpoint(CrdtCalls crdts, Requests requests, Supplier<NodeOperation
     return crdts.read(key, state -> endOf(meant(state, field)));
   }
 
-  /** Reads one CRDT after the other, and no more once one stays. */
+  /** Reads the CRDTs in sequence, and stops at the first that has no expiry time. */
   @Override
   public CompletionStage<GetEndResponse> getObjectEnd(GetObjectEndRequest request) {
     ObjectKey object = requests.object(request.getObject());

@@ -12,7 +12,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
 import java.util.concurrent.CompletionStage;
 
-/** The published service of the flag. One that was never written reads false. */
+/** The legacy service of the flag. A flag that was never written reads as false. */
 record FlagEndpoint(CrdtCalls crdts, Requests requests) implements EWFlagService {
 
   @Override

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The published registration of function instances. */
+/** The legacy service that registers function instances. */
 record FunctionEndpoint(NodeOperations operations, Requests requests, Supplier<FunctionView> view)
     implements OverlayFunctionDiscoveryService {
 

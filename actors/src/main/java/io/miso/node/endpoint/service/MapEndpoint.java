@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The published service of the map from keys to names of CRDTs. */
+/** The legacy service of the map from keys to CRDT names. */
 record MapEndpoint(CrdtCalls crdts, Requests requests) implements ORMapService {
 
   @Override

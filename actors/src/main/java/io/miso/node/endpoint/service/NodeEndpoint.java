@@ -33,9 +33,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node offers beyond the published services.
+ * The node's operations that the legacy services lack.
  *
- * @param defaultTimeout of a sync that names none
+ * @param defaultTimeout the timeout of a sync request that specifies none
  */
 record NodeEndpoint(NodeOperations operations, Requests requests, Duration defaultTimeout)
     implements NodeService {

@@ -26,7 +26,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Checks requests and turns them into keys and values; whatever is wrong is a status that names the field. */
+/**
+ * Validates requests and converts them to keys and values. Each error is a status that names the
+ * field.
+ */
 final class Requests {
   private final Limits limits;
   private final LimitCounts counts;
@@ -68,7 +71,10 @@ final class Requests {
     return new CrdtKey(object, name, typeNamed("crdt.type", crdt.getType()));
   }
 
-  /** Without a type it is the map in which the published service keeps the names of a key. */
+  /**
+   * Returns a map field. Without a type, it is the map in which the legacy service stores a key's
+   * names.
+   */
   Field field(CrdtKey map, FieldSelector field) {
     if (map.type() != CrdtType.OR_MAP) {
       throw Statuses.invalid(
@@ -118,7 +124,7 @@ final class Requests {
     return checked(NameFields.CRDT, object.getCrdtName());
   }
 
-  /** A name that is neither empty nor too long. */
+  /** Checks that a name is neither empty nor too long. */
   String checked(String field, String name) {
     names.faultOf(name).ifPresent(fault -> {
       throw Statuses.invalid(field, fault);
@@ -137,7 +143,7 @@ final class Requests {
     return amount;
   }
 
-  /** ORSet or GSet. */
+  /** Accepts ORSet and GSet. */
   CrdtType setType(int number) {
     return switch (type(number)) {
       case ORSET -> CrdtType.OR_SET;
@@ -146,7 +152,10 @@ final class Requests {
     };
   }
 
-  /** ORSet. A request that leaves the field out, which reads as number 0, means it as well: the method's name says so. */
+  /**
+   * Accepts ORSet. An omitted field, which reads as 0, also means ORSet, as the method's name
+   * implies.
+   */
   CrdtType removableType(int number) {
     return switch (type(number)) {
       case ORSET, MVREGISTER -> CrdtType.OR_SET;
@@ -154,7 +163,7 @@ final class Requests {
     };
   }
 
-  /** MVRegister, which is what a request means that leaves the field out. */
+  /** Accepts MVRegister, which is also the default if the field is omitted. */
   CrdtType registerType(int number) {
     if (type(number) != CRDTSetType.MVREGISTER) {
       throw otherType(number, "MVRegister");
@@ -162,7 +171,7 @@ final class Requests {
     return CrdtType.MV_REGISTER;
   }
 
-  /** The type of what a map names. */
+  /** Returns the type of the CRDT that a map entry names. */
   CrdtType namedType(int number) {
     if (type(number) == CRDTSetType.UNRECOGNIZED) {
       throw Statuses.invalid("valueCrdtType", number + " is not a known type");
@@ -170,7 +179,10 @@ final class Requests {
     return CrdtType.ofNumber(number);
   }
 
-  /** The key of a map: the text where there is one. Published clients send a number beside it, which is NaN unless the text reads as one. */
+  /**
+   * Returns a map key, preferring the string. Legacy clients also send a number, which is NaN
+   * unless the string is numeric.
+   */
   Value mapKey(boolean hasText, String text, boolean hasNumber, double number) {
     if (hasText) {
       return Value.of(text.isEmpty() ? text : checked("keyString", text));

@@ -43,7 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The handlers of all services that are here. */
+/** Creates the handlers of all services in this package. */
 public final class UnaryServices {
   private final Map<ServiceDescription, Function<HttpRequest, CompletionStage<HttpResponse>>>
       handlers = new LinkedHashMap<>();
@@ -53,7 +53,7 @@ public final class UnaryServices {
     this.mat = mat;
   }
 
-  /** By what describes them; others can be added. */
+  /** Returns the handlers by service description, in a mutable map. */
   public static Map<ServiceDescription, Function<HttpRequest, CompletionStage<HttpResponse>>> of(
       NodeSettings settings,
       NodeOperations operations,
@@ -109,7 +109,7 @@ public final class UnaryServices {
     return all.handlers;
   }
 
-  /** As each generated class makes a handler. */
+  /** The signature of the generated handler factories. */
   private interface Factory<S> {
     Function<HttpRequest, CompletionStage<HttpResponse>> partial(
         S service,

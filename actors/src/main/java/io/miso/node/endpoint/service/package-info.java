@@ -1,6 +1,6 @@
 /**
- * The services whose calls have one message and one answer. In come messages of the contract, which are checked here; out go operations for the node, and
- * replies made from what came of them.
+ * The unary services. They validate the requests, turn them into node operations, and build the
+ * responses from the outcomes.
  */
 @NullMarked
 package io.miso.node.endpoint.service;
