@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code miso ca}: a CA for the nodes of one cluster, in a directory that stays off them. */
+/** {@code miso ca}: manages the CA of one cluster, in a directory that is kept off the nodes. */
 @Command(
     name = "ca",
     description = {

@@ -32,7 +32,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** The command {@code miso}. Exit codes are told in its help text. */
+/** The {@code miso} command. Its help text lists the exit codes. */
 @Command(
     name = "miso",
     description = "Stateful objects shared between serverless functions on many nodes.",
@@ -68,7 +68,10 @@ final class Commands implements Runnable {
       "doctor",
       "ca");
 
-  /** Unconfirmed is not failed: a script that repeats it may count twice. */
+  /**
+   * A separate code from failure, because a script that retries an unconfirmed write may apply it
+   * twice.
+   */
   private static final int UNCONFIRMED = 3;
 
   @Spec
@@ -77,10 +80,10 @@ final class Commands implements Runnable {
   private Commands() {}
 
   /**
-   * What reads a command line.
+   * Returns the command-line parser.
    *
-   * @param arguments those that will be read: where they begin with a command of ours, the others are left out, as reading the classes of all takes a good
-   *     part of the time that a quick one needs
+   * @param arguments the arguments to be parsed. If they start with a built-in command, only that
+   *     command is added, because loading all of them takes much of a quick command's time.
    */
   static CommandLine commandLine(String... arguments) {
     CommandLine commandLine = new CommandLine(new Commands());
@@ -139,7 +142,7 @@ final class Commands implements Runnable {
     if (!(instance instanceof HelpCommand)) {
       command.getCommandSpec().mixinStandardHelpOptions(true).versionProvider(new Version());
     }
-    if (!(instance instanceof NodeCommand)) { // which runs until it is told to stop
+    if (!(instance instanceof NodeCommand)) { // a node runs until it is stopped
       UsageMessageSpec all = command.getParent().getCommandSpec().usageMessage();
       command
           .getCommandSpec()
@@ -148,12 +151,12 @@ final class Commands implements Runnable {
           .exitCodeList(all.exitCodeList());
     }
     if (instance instanceof ChangeCommand) {
-      command.setUnmatchedOptionsArePositionalParams(true); // a negative number is no option
+      command.setUnmatchedOptionsArePositionalParams(true); // allows negative numbers
     }
     command.getSubcommands().values().forEach(Commands::configure);
   }
 
-  /** {@code miso} alone. */
+  /** Handles {@code miso} without a command. */
   @Override
   public void run() {
     throw new ParameterException(spec.commandLine(), "Missing command");

@@ -7,11 +7,11 @@ import io.miso.app.terminal.Printable;
 import io.miso.app.terminal.UserFailure;
 import java.util.Arrays;
 
-/** Where a process begins. */
+/** The entry point of the program. */
 public final class Main {
   private Main() {}
 
-  /** A daemon without options reads no command line: the classes for that are a good part of its start. */
+  /** Runs a command. A daemon without options skips the parser, whose classes are slow to load. */
   public static void main(String[] arguments) {
     LogOutput.forCommands();
     Exit.now(
@@ -32,7 +32,7 @@ public final class Main {
     return 1;
   }
 
-  /** What a failure says in the terminal. Names in it may be those of others. */
+  /** Formats a failure for the terminal. It is escaped, because it may contain untrusted names. */
   static String line(UserFailure failure) {
     return "miso: " + Printable.of(String.valueOf(failure.getMessage()));
   }

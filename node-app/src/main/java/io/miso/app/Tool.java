@@ -1,7 +1,7 @@
 package io.miso.app;
 
 /**
- * A command that nodes do without. It is in a jar of its own, which a node does not have in its class path, and is found by its name in
- * {@code META-INF/services}.
+ * A command that nodes do not need. It is in a separate jar, which is not on a node's class path,
+ * and is found through {@code META-INF/services}.
  */
 public interface Tool {}

@@ -1,6 +1,6 @@
 /**
- * The program {@code miso}. A command line comes in and is read here, by the classes of the command that is meant alone; an exit code leaves. Commands that nodes
- * do without are found by their names.
+ * The {@code miso} program. It parses the command line, loads only the classes of the chosen
+ * command, and returns an exit code. Commands that nodes do not need are loaded as services.
  */
 @NullMarked
 package io.miso.app;

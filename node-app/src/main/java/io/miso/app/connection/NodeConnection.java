@@ -39,21 +39,24 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a node, for questions that are no use of a function. */
+/** A connection to a node for administrative requests, which do not count as use of a function. */
 public record NodeConnection(Address address, ManagedChannel channel) implements AutoCloseable {
-  /** A node with thousands of functions takes seconds to look at all of them. */
+  /** A node with thousands of functions takes seconds to scan them. */
   private static final long DEADLINE_SECONDS = 30;
 
   private static final int LISTENER_LIMIT_MS = 3_000;
 
-  /** Of a node that listens, on a machine that is busy. */
+  /** The connect timeout for a node that listens on a busy machine. */
   private static final Duration FUNCTION_LIMIT = Duration.ofSeconds(10);
 
   public NodeConnection(Address address) {
     this(address, channel(address));
   }
 
-  /** A way to a node, for questions that are no use of a function; connects with the first. To be shut down. */
+  /**
+   * Returns a channel for administrative requests, which connects at the first call. The caller
+   * must shut it down.
+   */
   public static ManagedChannel channel(Address address) {
     Metadata proof = new Metadata();
     String token = Proof.token(address, System.getenv());
@@ -73,9 +76,9 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
   }
 
   /**
-   * What a node says of itself.
+   * Returns a node's status.
    *
-   * @throws UserFailure where no answer comes
+   * @throws UserFailure if the node does not respond
    */
   public static StatusResponse status(Address address) {
     try (NodeConnection connection = new NodeConnection(address)) {
@@ -83,7 +86,10 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
     }
   }
 
-  /** Whether a node knows others; it may, where it tells operators alone, and this command comes with the token of a function. */
+  /**
+   * Returns whether a node has peers. Also returns true if that is unknown, because the command may
+   * have only a function's token, which cannot read the status.
+   */
   public static boolean mayHavePeers(Address address) {
     if (!Variables.text(System.getenv(), TokenFile.VARIABLE).isEmpty()) {
       return true;
@@ -95,7 +101,7 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
     }
   }
 
-  /** The way of a function to its node, with the proof that this user has. */
+  /** Returns a builder that connects as a function, with this user's token. */
   public static MisoBuilder ofFunction(Address address, String function) {
     MisoBuilder builder = Miso.builder()
         .host(address.host())
@@ -128,9 +134,9 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
   }
 
   /**
-   * Asks the node's own service.
+   * Calls the node service.
    *
-   * @throws UserFailure where no answer comes
+   * @throws UserFailure if the node does not respond
    */
   public <T> T ask(Function<NodeServiceBlockingStub, T> question) {
     return ask(NodeServiceGrpc::newBlockingStub, question);
@@ -202,7 +208,7 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
     }
   }
 
-  /** Nothing listens there, or the name leads nowhere. */
+  /** Returns the failure for an address where nothing listens, or whose name does not resolve. */
   public static UserFailure noAnswer(Address address, @Nullable Exception cause) {
     if (resolved(address.host()).isEmpty()) {
       return new UserFailure(
@@ -218,9 +224,9 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
   }
 
   /**
-   * Looks whether anything listens there, as the SDK waits for a node that may come.
+   * Fails fast if nothing listens at the address, because the SDK would wait for a node to start.
    *
-   * @throws UserFailure where nothing does
+   * @throws UserFailure if nothing listens there
    */
   public static void requireListener(Address address) {
     @Nullable IOException last = null;
@@ -235,7 +241,7 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
     throw noAnswer(address, last);
   }
 
-  /** None where the name does not resolve. */
+  /** Returns an empty list if the name does not resolve. */
   private static List<InetAddress> resolved(String host) {
     try {
       return List.of(InetAddress.getAllByName(host));

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the node answers gRPC that a person asks: the option {@code --node} of the commands that do. */
+/** The {@code --node} option, which selects the gRPC address of the node that a command uses. */
 public final class NodeOption {
   private static final int USUAL_PORT = 5001;
   private static final String HOST = "MISO_HOST_IP";
@@ -21,9 +21,9 @@ public final class NodeOption {
   private @Nullable String node;
 
   /**
-   * The address that is given, else that of the variables, else of a node on this machine.
+   * Returns the address from the option, else from the environment, else that of the local node.
    *
-   * @throws UserFailure where it is none
+   * @throws UserFailure if it is not a valid address
    */
   public Address address() {
     return address(node, System.getenv());

@@ -16,14 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The token with which a command asks a node: that of {@code MISO_TOKEN_FILE}, else that of an operator, which a node on this machine keeps beside its data. */
+/**
+ * Finds a command's token: the one in {@code MISO_TOKEN_FILE}, or else the operator token in the
+ * data directory of a node on this machine.
+ */
 public final class Proof {
-  /** That of the package, see its unit. */
+  /** The data directory in the Debian package's systemd unit. */
   private static final Path SERVICE = Path.of("/var/lib/miso");
 
   private Proof() {}
 
-  /** The file with the token; empty where this user can read none. */
+  /** Returns the token file, or empty if this user can read none. */
   public static Optional<Path> file(Address node, Map<String, String> variables) {
     String chosen = Variables.text(variables, TokenFile.VARIABLE);
     if (!chosen.isEmpty()) {
@@ -39,9 +42,9 @@ public final class Proof {
   }
 
   /**
-   * The token itself; empty where there is none.
+   * Returns the token, or an empty string if there is none.
    *
-   * @throws UserFailure where the file cannot be used
+   * @throws UserFailure if the file is unusable
    */
   public static String token(Address node, Map<String, String> variables) {
     try {
@@ -51,7 +54,7 @@ public final class Proof {
     }
   }
 
-  /** What opens everything on this machine is shown to none but this machine. */
+  /** The local operator token grants everything, so it is sent only to this machine. */
   private static boolean isHere(Address node) {
     try {
       return InetAddress.getByName(node.host()).isLoopbackAddress();

@@ -11,18 +11,21 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Where a daemon keeps its data unless it is told: where the XDG Base Directory Specification has the state of programs. */
+/**
+ * A daemon's default data directory, under the state directory of the XDG Base Directory
+ * Specification.
+ */
 public final class UsualDirectory {
-  /** Of a file name, well within what file systems take. */
+  /** The maximum length of a file name, well within the limits of file systems. */
   private static final int LONGEST = 100;
 
   private UsualDirectory() {}
 
   /**
-   * The directory for the data of a node.
+   * Returns the data directory of a node.
    *
-   * @param variables those of the process
-   * @throws InvalidSettingsException where there is no home directory
+   * @param variables the process's environment
+   * @throws InvalidSettingsException if there is no home directory
    */
   public static Path of(String nodeName, Map<String, String> variables) {
     Path all = stateHome(variables).resolve("miso");
@@ -34,13 +37,16 @@ public final class UsualDirectory {
         .orElse(own);
   }
 
-  /** What the first release took the name for: without a locale it lost letters, and a host whose name did not resolve was nameless. */
+  /**
+   * Returns the names that the first release may have used. Without a locale it lost non-ASCII
+   * letters, and it used {@code localhost} if the host name did not resolve.
+   */
   private static Stream<String> formerNames(String nodeName) {
     String ascii = new String(nodeName.getBytes(StandardCharsets.UTF_8), StandardCharsets.US_ASCII);
     return nodeName.equals(HostName.own()) ? Stream.of(ascii, "localhost") : Stream.of(ascii);
   }
 
-  /** Relative paths are to be ignored, says the specification. */
+  /** The specification requires ignoring relative paths. */
   private static Path stateHome(Map<String, String> variables) {
     Path chosen = path(Variables.text(variables, "XDG_STATE_HOME"));
     if (chosen.isAbsolute()) {
@@ -69,7 +75,7 @@ public final class UsualDirectory {
     }
   }
 
-  /** The name itself where it will do; otherwise something that resembles it, and that no other name has. */
+  /** Returns the name if it is a safe file name, and otherwise a similar, unique one. */
   static String fileName(String nodeName) {
     if (nodeName.matches("[A-Za-z0-9_-][A-Za-z0-9._-]*") && nodeName.length() <= LONGEST) {
       return nodeName;

@@ -1,6 +1,6 @@
 /**
- * The way from a command to a node. In come an option and variables; out go the address, the proof that this user may ask, and a connection on which a node
- * that does not answer is a message for a person.
+ * Connects commands to a node. It derives the address and the token from options and the
+ * environment, and turns connection failures into readable messages.
  */
 @NullMarked
 package io.miso.app.connection;

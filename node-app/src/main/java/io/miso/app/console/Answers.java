@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The forms in which answers go out. */
+/** Builds the console's HTTP responses. */
 public final class Answers {
   /**
-   * What browsers are told of every answer: to run and load nothing but what comes from here, to show it in no frame, to give it to no other page, and to keep
-   * nothing of it.
+   * The security headers of every response. They forbid foreign scripts and resources, framing,
+   * cross-origin reads and caching.
    */
   private static final List<HttpHeader> PROTECTION = List.of(
       RawHeader.create(
@@ -36,19 +36,22 @@ public final class Answers {
     return answer.addHeaders(PROTECTION);
   }
 
-  /** One line for whoever asked, or several. */
+  /** Returns a plain-text response. */
   public static HttpResponse text(StatusCode status, String text) {
     return HttpResponse.create()
         .withStatus(status)
         .withEntity(ContentTypes.TEXT_PLAIN_UTF8, text + "\n");
   }
 
-  /** @param members as {@link JsonLine} takes them */
+  /** @param members in the form that {@link JsonLine} accepts */
   static HttpResponse json(Map<String, ?> members) {
     return HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, JsonLine.of(members));
   }
 
-  /** Why a request for what only operators may see gets no answer; empty where it does. Browsers ask for the token themselves, as for a password. */
+  /**
+   * Returns the rejection of a request for operator-only data, or empty if it is allowed. The
+   * rejection makes browsers prompt for the token as a password.
+   */
   public static Optional<HttpResponse> refusalOfOperator(MisoNode node, HttpRequest request) {
     String authorization =
         request.getHeader("authorization").map(HttpHeader::value).orElse("");

@@ -20,14 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Whom the page answers. A browser on the machine of the node is a caller on that machine whatever page it shows: a foreign one must not read the data through
- * it. It could where its own name leads here (DNS rebinding), so the name that was asked for has to be one of this node; and browsers say from where a question
- * comes.
+ * Decides which clients the console serves. A browser on the node's machine is a local client
+ * whatever page it shows, so a foreign page must not be able to read data through it. To prevent
+ * DNS rebinding, the requested host name must be one of this node's. To prevent cross-origin
+ * requests, the browser's {@code Sec-Fetch-Site} header is checked.
  */
 final class Callers {
   private static final String LOCALHOST = "localhost";
 
-  /** What a browser says of a question that comes from the page itself, or from the line for addresses. */
+  /** The {@code Sec-Fetch-Site} values of requests from the page itself or from the address bar. */
   private static final Set<String> OWN = Set.of("same-origin", "none");
 
   private final Access access;
@@ -43,7 +44,7 @@ final class Callers {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Why a request gets no answer; empty where it does. */
+  /** Returns the rejection of a request, or empty if it is allowed. */
   Optional<HttpResponse> refusal(HttpRequest request) {
     if (access == Access.NONE) {
       return Optional.of(
@@ -82,7 +83,7 @@ final class Callers {
         .isPresent();
   }
 
-  /** Nobody can have an address lead elsewhere. */
+  /** IP addresses are always allowed, because they cannot be rebound. */
   private boolean isNameOfThisNode(Host host) {
     return host.isIPv4() || host.isIPv6() || names.contains(plain(host.address()));
   }
@@ -92,7 +93,9 @@ final class Callers {
     return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
   }
 
-  /** The page itself may be opened from a link anywhere: nobody can read or frame it. */
+  /**
+   * Not applied to the page itself, which any link may open: no other page can read or frame it.
+   */
   private static boolean isOwnQuestion(HttpRequest request) {
     return request
         .getHeader("Sec-Fetch-Site")

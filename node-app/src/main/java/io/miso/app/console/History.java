@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What was seen of a node in the last half hour: figures every few seconds, and which peers were away. Times are the node's uptime, so that no clock is
- * needed. Thread-safe.
+ * A node's history over the last half hour: samples every few seconds, and the peers' outages.
+ * Times are the node's uptime, so no clock is needed. Thread-safe.
  */
 final class History {
   static final long STEP_MS = 5_000;
@@ -20,10 +20,10 @@ final class History {
   private static final int MOST_ABSENCES = 20;
 
   /**
-   * Figures of one moment.
+   * The figures at one point in time.
    *
-   * @param sentBytes to all peers since the node started
-   * @param oldestMs age of the oldest change that a peer lacks that is there
+   * @param sentBytes the bytes sent to all peers since the node started
+   * @param oldestMs the age of the oldest change that a connected peer lacks
    */
   record Sample(
       long atMs,
@@ -47,7 +47,7 @@ final class History {
     }
   }
 
-  /** A peer that was away and is back. */
+  /** An outage of a peer that has since returned. */
   record Absence(String name, String address, long fromMs, long untilMs, boolean wasStopped) {}
 
   private record Away(long sinceMs, boolean isStopped) {}
@@ -64,7 +64,7 @@ final class History {
   synchronized void add(StatusResponse status) {
     long now = status.getUptimeMs();
     Map<String, Away> before = Map.copyOf(away);
-    away.clear(); // a peer that was forgotten does not come back
+    away.clear(); // a removed peer does not return
     for (PeerStatus peer : status.getPeersList()) {
       Away since = before.get(peer.getNode().getNodeId());
       if (isAway(peer)) {
@@ -83,7 +83,7 @@ final class History {
       absences.removeLast();
     }
     Sample last = samples.peekLast();
-    // The timer and the questions of a page do not keep step.
+    // The timer and the page's requests are not synchronized.
     if (last == null || now - last.atMs() >= STEP_MS - STEP_MS / 10) {
       samples.addLast(Sample.of(status));
     }
@@ -92,12 +92,12 @@ final class History {
     }
   }
 
-  /** Those after a time, the oldest first. */
+  /** Returns the samples after a time, oldest first. */
   synchronized List<Sample> samplesAfter(long atMs) {
     return samples.stream().filter(sample -> sample.atMs() > atMs).toList();
   }
 
-  /** The latest first. */
+  /** Returns the outages, latest first. */
   synchronized List<Absence> absences() {
     return List.copyOf(absences);
   }

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a node for its status, once a second at most however many look at it, and remembers what it was. It goes on by itself for half an hour after the last
- * look, so that who comes back sees what happened. Thread-safe.
+ * Polls a node's status at most once per second, however many viewers there are, and records its
+ * history. Polling continues for half an hour after the last request, so that a returning viewer
+ * sees what happened. Thread-safe.
  */
 final class Lookout {
   private static final Duration FRESH = Duration.ofSeconds(1);
@@ -32,7 +33,7 @@ final class Lookout {
     return history;
   }
 
-  /** Somebody looks. */
+  /** Returns the status for a viewer, and keeps the polling active. */
   synchronized CompletionStage<StatusResponse> look() {
     sinceLook = Stopwatch.start();
     if (timer == null) {

@@ -16,9 +16,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The node, its peers, what it refused, and what was seen of it, as the page is told. */
+/** The data that the console shows about the node, its peers, its refusals and its history. */
 record NodeFigures(StatusResponse status, History history) {
-  /** Those that are away come first, so that they are always among them. */
+  /** The maximum number of peers listed. Unreachable peers sort first, so they are included. */
   static final int MOST_PEERS = 100;
 
   private static final Comparator<PeerStatus> AWAY_FIRST = Comparator.comparing(
@@ -28,9 +28,9 @@ record NodeFigures(StatusResponse status, History history) {
       .thenComparing(peer -> peer.getNode().getNodeId());
 
   /**
-   * All of it, in the form that {@link JsonLine} takes.
+   * Returns all data, in the form that {@link JsonLine} accepts.
    *
-   * @param afterMs samples up to that uptime are left out
+   * @param afterMs samples up to this uptime are omitted
    */
   Map<String, Object> members(long afterMs) {
     List<PeerStatus> peers = status.getPeersList();
@@ -116,7 +116,7 @@ record NodeFigures(StatusResponse status, History history) {
     return members;
   }
 
-  /** Numbers in the order of the plots: there are hundreds of these. */
+  /** Returns a sample as a compact array in the order of the plots, because there are hundreds. */
   private static List<Long> row(History.Sample sample) {
     return List.of(
         sample.atMs(),

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The page of a node at {@code /console}, and what it asks for. Plain functions, of which nothing is loaded before the first question: a start is no
- * longer for it.
+ * Serves the console at {@code /console}, and its data. Nothing is loaded before the first request,
+ * so the console does not slow down startup.
  */
 public final class NodePage {
   private static final String ADDRESS = "/console";
@@ -23,20 +23,20 @@ public final class NodePage {
   private @Nullable MisoNode node;
   private @Nullable Parts parts;
 
-  /** What answers, from the first question on. */
+  /** The handlers, created at the first request. */
   private record Parts(Callers callers, Optional<MisoNode> node, Optional<PageData> data) {}
 
   public NodePage(NodeSettings settings) {
     this.settings = settings;
   }
 
-  /** The node has started. */
+  /** Sets the node once it has started. */
   public synchronized void shows(MisoNode started) {
     node = started;
     parts = null;
   }
 
-  /** Whether the page answers for a path. */
+  /** Returns whether a path belongs to the console. */
   public static boolean has(String path) {
     return path.equals("/") || path.equals(ADDRESS) || path.startsWith(ADDRESS + "/");
   }
@@ -68,7 +68,7 @@ public final class NodePage {
               () -> done(Answers.text(StatusCodes.SERVICE_UNAVAILABLE, "the node is starting")));
     }
     if (path.equals("/") || path.equals(ADDRESS + "/")) {
-      // Relative, so that it is right behind a proxy that adds a path.
+      // Relative, so that it works behind a proxy that adds a path prefix.
       String page = path.equals("/") ? "console" : "../console";
       return done(
           HttpResponse.create().withStatus(StatusCodes.SEE_OTHER).addHeader(Location.create(page)));

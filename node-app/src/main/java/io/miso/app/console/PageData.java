@@ -24,25 +24,28 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Answers what the page asks of a node. No function counts as used by it. */
+/** Serves the console's data requests. They do not count as use of a function. */
 final class PageData {
-  /** Rows of one answer. */
+  /** The number of rows per response. */
   static final int ROWS = 50;
 
-  /** Characters of a value in a table, and of one that is looked at alone. */
+  /** The characters shown of a value in a table, and in the detail view. */
   private static final int SHORT = 120;
 
   private static final int LONG = 20_000;
 
-  /** Nodes named beside a function. */
+  /** The maximum number of nodes listed for a function. */
   private static final int MOST_NAMES = 10;
 
   private static final Duration LISTS_ARE_KEPT = Duration.ofSeconds(10);
 
-  /** The parameters of a question; what one is wrong with is an {@link IllegalArgumentException} that names it. */
+  /**
+   * The parameters of a request. An invalid one causes an {@link IllegalArgumentException} that
+   * names it.
+   */
   private record Question(Query parameters) {
 
-    /** Empty where it is not given. */
+    /** Returns a parameter, or an empty string if it is absent. */
     String text(String name) {
       return parameters.getOrElse(name, "");
     }
@@ -55,7 +58,7 @@ final class PageData {
       return value;
     }
 
-    /** 0 where it is not given. */
+    /** Returns a numeric parameter, or 0 if it is absent. */
     long number(String name) {
       String value = parameters.getOrElse(name, "0");
       try {
@@ -64,13 +67,13 @@ final class PageData {
           return number;
         }
       } catch (NumberFormatException e) {
-        // As a negative one.
+        // Reported below, like a negative number.
       }
       throw new IllegalArgumentException(
           name + " must be a non-negative integer, not '" + value + "'");
     }
 
-    /** How many rows to leave out. */
+    /** Returns the number of rows to skip. */
     int from() {
       return (int) Math.min(number("from"), Integer.MAX_VALUE);
     }
@@ -89,9 +92,9 @@ final class PageData {
   }
 
   /**
-   * Answers with JSON; 400 names what is wrong with a question, 503 says that the node leaves.
+   * Responds with JSON, with 400 for an invalid request, or with 503 if the node is shutting down.
    *
-   * @param subject the end of the path
+   * @param subject the last part of the path
    */
   CompletionStage<HttpResponse> answer(String subject, Uri uri) {
     Question question = new Question(uri.query());
@@ -181,7 +184,7 @@ final class PageData {
     return CompletableFuture.supplyAsync(() -> Answers.json(members.get()));
   }
 
-  /** One that was deleted meanwhile has no text. */
+  /** Returns the start of a value. A CRDT that was deleted in the meantime has no text. */
   private Map<String, Object> excerpt(CrdtKey key, int longest) {
     Map<String, Object> members = new LinkedHashMap<>();
     inspection.value(key, longest).ifPresent(value -> {

@@ -13,16 +13,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A file that the page is made of. */
+/** A static file of the console. */
 record PageFile(String resource, ContentType type) {
-  /** Where the WebJar has them; the version is that of the POM. */
+  /** The path of uPlot in its WebJar. The version must match the POM. */
   private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/uPlot.";
 
   private static final ContentType SCRIPT =
       MediaTypes.APPLICATION_JAVASCRIPT.toContentType(HttpCharsets.UTF_8);
   private static final ContentType STYLE = MediaTypes.TEXT_CSS.toContentType(HttpCharsets.UTF_8);
 
-  /** By their paths below that of the page. */
+  /** The files by their path relative to the console. */
   private static final Map<String, PageFile> FILES = Map.ofEntries(
       Map.entry("", new PageFile("page.html", ContentTypes.TEXT_HTML_UTF8)),
       Map.entry("/page.css", new PageFile("page.css", STYLE)),

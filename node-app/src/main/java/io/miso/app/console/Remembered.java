@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found for the latest questions, for some seconds: who looks at fifty of a million values asks for these again and again, and not for the order of
- * all. Thread-safe.
+ * Caches the results of recent queries for a few seconds. A viewer of fifty out of a million values
+ * requests the same page repeatedly, and should not cause a full sort each time. Thread-safe.
  */
 final class Remembered<Q, A> {
   private static final int MOST = 64;

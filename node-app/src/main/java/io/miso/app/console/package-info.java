@@ -1,5 +1,6 @@
 /**
- * The page that shows a node in a browser. Questions of browsers come in, those of strangers are refused; figures, lists and values leave. It changes nothing.
+ * The read-only web console of a node. It rejects unauthorized requests, and serves figures, lists
+ * and values.
  */
 @NullMarked
 package io.miso.app.console;

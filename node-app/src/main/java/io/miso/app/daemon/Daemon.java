@@ -40,7 +40,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node in the foreground: from the environment to the ready line, until it is told to leave. */
+/**
+ * Runs a node in the foreground: reads the environment, starts the node and logs when it is ready.
+ */
 public final class Daemon {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
   private static final String LOG_QUEUE = "miso.log-queue";
@@ -48,10 +50,10 @@ public final class Daemon {
   private Daemon() {}
 
   /**
-   * Starts a node from the variables over the configuration, and says so in one log line once it is ready. It keeps its data on disk unless
-   * it is told not to.
+   * Starts a node, with the variables overriding the configuration, and logs one line once it is
+   * ready. By default the node stores its data on disk.
    *
-   * @throws UserFailure where a variable, a setting or a port will not do
+   * @throws UserFailure if a variable or setting is invalid, or a port is unavailable
    */
   public static MisoNode start(Map<String, String> variables, @Nullable Supervision supervision) {
     NodeSettings settings = settings(variables, name -> UsualDirectory.of(name, variables));
@@ -66,7 +68,7 @@ public final class Daemon {
           management.set(Management.start(
               system, connections, settings.grpcHost(), settings.managementPort(), metrics, page));
           // Kubernetes stops the old node once the new one is ready, and some nodes do not hand
-          // over before.
+          // over before that.
           NodeHealth.of(system.classicSystem()).readyAfter(withheld, () -> false, () -> true);
           Rehearsal.beforeTakingOver(settings.storage(), system);
         },
@@ -113,10 +115,13 @@ public final class Daemon {
     }
   }
 
-  /** Where OpenTelemetry is in this JVM, by its agent or on the class path. Of its other parts than the interface, nothing comes with MISO. */
+  /**
+   * Enables tracing if this JVM has OpenTelemetry, from its agent or on the class path. MISO ships
+   * only the API.
+   */
   private static void traceIfAsked(MisoNode node) {
     OpenTelemetry telemetry = GlobalOpenTelemetry.get();
-    // A span that never ends is never told.
+    // A span that never ends is never exported.
     Span first = telemetry.getTracer("io.miso.app").spanBuilder("start").startSpan();
     if (first.getSpanContext().isValid()) {
       var unused = new NodeTracing(node, telemetry);
@@ -134,8 +139,8 @@ public final class Daemon {
   }
 
   /**
-   * Starts a node inside this process, without a management endpoint; it leaves with the process. Its states are in memory alone unless it is
-   * told otherwise.
+   * Starts a node in this process, without a management endpoint. It stops with the process, and by
+   * default keeps its data only in memory.
    */
   public static MisoNode startEmbedded(Map<String, String> variables) {
     return startNode(
@@ -184,7 +189,9 @@ public final class Daemon {
     }
   }
 
-  /** The address to bind, looked at first: whichever port is opened first would get the blame for it. */
+  /**
+   * Checks the bind address first. Otherwise the error would blame whichever port is opened first.
+   */
   private static void requireOwnAddress(String host) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.bind(new InetSocketAddress(InetAddress.getByName(host), 0));

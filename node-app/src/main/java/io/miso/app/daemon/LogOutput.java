@@ -19,18 +19,19 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
- * Sets Logback up from the settings of a node: one line an event on standard output, written by a thread of its own. A file named by the system
- * property {@code logback.configurationFile} takes precedence.
+ * Configures Logback from a node's settings: one line per event on standard output, written by a
+ * separate thread. A file named by the system property {@code logback.configurationFile} takes
+ * precedence.
  */
 public final class LogOutput {
   private static final String OWN_CONFIGURATION = "logback.configurationFile";
 
-  /** At the end of the process, for whoever reads the log. */
+  /** How long an exiting process waits for its last lines to be written. */
   private static final Duration LAST_LINES = Duration.ofSeconds(3);
 
   private LogOutput() {}
 
-  /** For commands that talk to a person: warnings and errors alone, on standard error. */
+  /** Configures logging for interactive commands: only warnings and errors, on standard error. */
   public static void forCommands() {
     takeOverJdkLogging();
     if (System.getProperty(OWN_CONFIGURATION) == null) {
@@ -40,9 +41,9 @@ public final class LogOutput {
   }
 
   /**
-   * For a node. Libraries speak up from WARN, and one level above what was asked for when that is more than INFO.
+   * Configures logging for a node. At INFO and below, libraries log one level less verbosely.
    *
-   * @param queue how many lines may wait for standard output
+   * @param queue the number of lines that may wait for standard output
    */
   static void forNode(LogFormat format, String levelName, int queue) {
     takeOverJdkLogging();
@@ -69,7 +70,9 @@ public final class LogOutput {
     return level == Level.INFO ? Level.WARN : level;
   }
 
-  /** What logs through the JDK, such as grpc-java, goes where everything else goes; by itself it would write to standard error. */
+  /**
+   * Routes JDK logging, which grpc-java uses, to Logback. It would otherwise go to standard error.
+   */
   private static void takeOverJdkLogging() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
@@ -90,12 +93,13 @@ public final class LogOutput {
     ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
-    // Say with stack traces, at every attempt, what a failed bind or call reports anyway.
+    // These log a stack trace at every attempt for errors that the failed bind or call reports
+    // anyway.
     context.getLogger("akka.io.TcpListener").setLevel(Level.OFF);
     context.getLogger("io.grpc.internal.ManagedChannelImpl").setLevel(Level.OFF);
-    // Of callers that are refused at the port for nodes, of which the node has a line of its own.
+    // Logs clients rejected at the peer port, which the node logs itself.
     context.getLogger("akka.stream.impl.io.TLSActor").setLevel(Level.OFF);
-    // Of a machine that has no network yet; nothing here needs a hardware address.
+    // Warns on a machine that has no network yet. Nothing here needs a hardware address.
     context
         .getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
         .setLevel(Level.OFF);
@@ -114,7 +118,7 @@ public final class LogOutput {
     return encoder;
   }
 
-  /** The message without what would end the line: names in it are those that clients and peers chose. */
+  /** Escapes line breaks in a message, because it may contain names chosen by clients and peers. */
   static final class OneLine extends ClassicConverter {
     @Override
     public String convert(ILoggingEvent event) {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes log lines in a thread of its own: who reads them may stop reading, and the node must go on. Lines beyond the queue are dropped, and a
- * line says how many.
+ * Writes log lines on a separate thread, so that the node keeps running if nothing reads its
+ * output. Lines that do not fit into the queue are dropped, and their number is logged.
  */
 final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private final Appender<ILoggingEvent> output;
@@ -22,7 +22,7 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private final AtomicLong dropped = new AtomicLong();
   private final Thread writer = new Thread(this::write, "log");
 
-  /** @param lines that may wait */
+  /** @param lines the capacity of the queue */
   LogQueue(LoggerContext context, Appender<ILoggingEvent> output, int lines) {
     setContext(context);
     this.output = output;
@@ -36,7 +36,10 @@ final class LogQueue extends UnsynchronizedAppenderBase<ILoggingEvent> {
     writer.start();
   }
 
-  /** Writes what waits. Where nobody reads it, it is lost after this time; later lines are written by those who log them. */
+  /**
+   * Writes the queued lines, waiting at most for the limit if the output is blocked. Later lines
+   * are written by the threads that log them.
+   */
   void finish(Duration limit) {
     writer.interrupt();
     try {

@@ -29,7 +29,10 @@ final class Management {
   private static final String FULL =
       "OK, but the heap is full: rejecting writes that need more memory (miso.limits.heap)";
 
-  /** A question of the page names a function, an object and a CRDT, each byte of which may be written as three. */
+  /**
+   * A console request names a function, an object and a CRDT, and each byte may be escaped as
+   * three.
+   */
   private static final int LONGEST_URI = 8 * 1024;
 
   private static final Duration IDLE_TIME = Duration.ofMinutes(1);
@@ -37,14 +40,15 @@ final class Management {
   private Management() {}
 
   /**
-   * Binds the endpoint; it goes with the actor system. Not ready before {@link NodeHealth} says so.
+   * Binds the endpoint, which stops with the actor system. {@link NodeHealth} decides when it
+   * reports ready.
    *
-   * @param connections how it treats them
+   * @param connections the server's connection settings
    * @param port 0 picks a free port
-   * @param metrics answers {@code /metrics}
-   * @param page answers {@code /console}
-   * @return {@code host:port} as bound
-   * @throws UserFailure where it cannot be bound
+   * @param metrics serves {@code /metrics}
+   * @param page serves {@code /console}
+   * @return the bound {@code host:port}
+   * @throws UserFailure if the port cannot be bound
    */
   static String start(
       ActorSystem<?> system,
@@ -102,7 +106,7 @@ final class Management {
         .run(system);
   }
 
-  /** A plain function around the routes of Akka Management: its directives for Java would be a good part of a start. */
+  /** Routes with a plain function, because Akka's Java directives would slow down startup. */
   private static Function<HttpRequest, CompletionStage<HttpResponse>> telling(
       NodeHealth health,
       Metrics metrics,

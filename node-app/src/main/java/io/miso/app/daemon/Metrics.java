@@ -29,9 +29,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /metrics}, for Prometheus. A node is measured from the first question on: who never asks pays nothing. */
+/**
+ * Serves {@code /metrics} for Prometheus. Measuring starts at the first request, so a node that is
+ * never scraped pays nothing.
+ */
 final class Metrics {
-  /** Their names are not what Prometheus wants names to be. */
+  /** Meters whose names violate Prometheus's conventions. */
   private static final List<String> MISNAMED = List.of("process.cpu.time", "system.cpu.count");
 
   private final boolean isOpen;
@@ -39,7 +42,7 @@ final class Metrics {
   private final List<MeterBinder> others = new CopyOnWriteArrayList<>();
   private @Nullable Measured measured;
 
-  /** @param isOpen whether they are shown to everybody, not to operators alone */
+  /** @param isOpen whether the metrics are served without an operator token */
   Metrics(boolean isOpen) {
     this.isOpen = isOpen;
   }
@@ -49,7 +52,7 @@ final class Metrics {
     others.add(new RedisMetrics(port.context().statistics(), port::lostMessages));
   }
 
-  /** The node has started. */
+  /** Sets the node once it has started. */
   void areOf(MisoNode started) {
     node = started;
   }
@@ -77,7 +80,10 @@ final class Metrics {
     return measured;
   }
 
-  /** What the JVM counts anyway. Micrometer's own is told of each collection, which costs a busy node more than all its operations' counting. */
+  /**
+   * Exposes the JVM's own GC counters. Micrometer's binder is notified of each collection, which
+   * costs a busy node more than counting all its operations.
+   */
   private static void bindCollections(MeterRegistry registry) {
     for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
       FunctionTimer.builder(
@@ -94,7 +100,7 @@ final class Metrics {
 
   private record Measured(NodeMetrics node, PrometheusMeterRegistry registry) {
 
-    /** With its JVM. */
+    /** Starts measuring the node and its JVM. */
     static Measured of(MisoNode node) {
       PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
       MISNAMED.forEach(name -> registry.config().meterFilter(MeterFilter.denyNameStartsWith(name)));

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** What the health checks of one node look at: Akka Management makes its checks itself and gives them the system alone. */
+/**
+ * The state behind a node's health checks. It is an extension because Akka Management creates the
+ * checks itself and passes them only the actor system.
+ */
 final class NodeHealth implements Extension {
   private static final Id ID = new Id();
 
@@ -24,10 +27,11 @@ final class NodeHealth implements Extension {
   }
 
   /**
-   * From when on {@code /ready} answers 200.
+   * Sets the conditions under which {@code /ready} returns 200.
    *
-   * @param full while this holds the answer says so, and is 200 all the same: a node that gets no calls cannot be emptied
-   * @param answered whether somebody answers callers
+   * @param full whether the heap is full; the response then says so but is still 200, because data
+   *     cannot be deleted from a node that gets no calls
+   * @param answered whether this node or its successor serves clients
    */
   void readyAfter(CompletionStage<?> firstRound, BooleanSupplier full, BooleanSupplier answered) {
     conditions = new Conditions(firstRound, full, answered);
@@ -44,7 +48,7 @@ final class NodeHealth implements Extension {
         && conditions.answered().getAsBoolean();
   }
 
-  /** Named in {@code reference.conf} and made by Akka Management. */
+  /** The readiness check, named in {@code reference.conf} and created by Akka Management. */
   public static final class Ready implements Supplier<CompletionStage<Boolean>> {
     private final NodeHealth health;
 

@@ -20,15 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a node with data of its own, has it answer a function, and stops it. What the JVM loads and compiles by that is ready when the node
- * proper takes over from another one, whose callers wait for it.
+ * Warms up the JVM before a handover: starts a node with scratch data, calls it, and stops it. The
+ * code is then loaded and compiled when the real node takes over, while clients wait for it.
  */
 final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
   private static final String LOOPBACK = "127.0.0.1";
   private static final int COUNTERS = 1000;
 
-  /** Of a node that nobody is told of. */
+  /** The settings of a private node that no peer can discover. */
   private static final String SETTINGS = """
       miso.grpc { host = "127.0.0.1", port = 0, advertised-host = "" }
       miso.direct { port = 0, socket = "" }
@@ -39,7 +39,7 @@ final class Rehearsal {
 
   private Rehearsal() {}
 
-  /** Does so where another node has the data. Nothing depends on its success. */
+  /** Warms up if another node owns the data directory. A failure is only logged. */
   static void beforeTakingOver(NodeSettings.Storage storage, ClassicActorSystemProvider system) {
     if (storage.takeOver().isZero() || isFree(storage)) {
       return;
@@ -60,7 +60,7 @@ final class Rehearsal {
     Exit.onExit(directory::remove);
     try {
       perform(directory, system);
-      perform(directory, system); // with what the first one left
+      perform(directory, system); // restarts on the first run's data
     } finally {
       directory.remove();
     }
@@ -70,7 +70,7 @@ final class Rehearsal {
     try {
       return new Turns(storage.directory(), HostName.own()).isFree();
     } catch (IOException e) {
-      return true; // the start tells what is wrong
+      return true; // the start reports the error
     }
   }
 

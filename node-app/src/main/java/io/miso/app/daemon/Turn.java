@@ -10,14 +10,20 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A daemon from its start on: it serves until another one asks for its data, and then stands by for that one (docs/adr/0024-taking-over.md). */
+/**
+ * The life cycle of a started daemon: it serves until another daemon requests its data directory,
+ * and then stays on standby (docs/adr/0024-taking-over.md).
+ */
 final class Turn {
   private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
   private static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
 
   private Turn() {}
 
-  /** Blocks until nothing of the node is left. True where it stood by, and the other node has ended: it is this daemon's turn again. */
+  /**
+   * Blocks until the node has stopped. Returns true if it was on standby and its successor has
+   * stopped, so that this daemon must start a node again.
+   */
   static boolean untilOver(MisoNode node) {
     CountDownLatch over = new CountDownLatch(1);
     node.system().getWhenTerminated().thenRun(() -> over.countDown());

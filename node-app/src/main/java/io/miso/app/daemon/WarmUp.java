@@ -4,7 +4,10 @@ import io.miso.app.process.Exit;
 import io.miso.node.MisoNode;
 import java.util.Map;
 
-/** What the launcher runs to learn which classes a node needs: a daemon that nobody is told of, and a {@link Rehearsal} in it. */
+/**
+ * The training run from which the launcher learns which classes a node needs: a private daemon,
+ * with a {@link Rehearsal} in it.
+ */
 public final class WarmUp {
   private static final Map<String, String> VARIABLES = Map.of(
       "MISO_GRPC_HOST", "127.0.0.1",

@@ -1,5 +1,6 @@
 /**
- * The node as a foreground process. Variables come in and become settings; a node, its log, its probes and its metrics are there until it is told to leave.
+ * The node as a foreground process. It turns the environment into settings, and runs the node with
+ * its log, probes and metrics until it is stopped.
  */
 @NullMarked
 package io.miso.app.daemon;

@@ -5,14 +5,14 @@ import io.miso.surroundings.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Whether other nodes can use the address that a node tells them. */
+/** Checks whether peers can use the address that a node advertises. */
 record AddressCheck(LocalNetwork network) {
   private static final Finding.Check CHECK = new Finding.Check("address");
 
   /**
-   * Looks at an address.
+   * Checks an advertised address.
    *
-   * @param hasOthers whether nodes on other machines are to be reached, as settings or the node say
+   * @param hasOthers whether the settings or the node's status name nodes on other machines
    */
   Finding of(Address told, boolean hasOthers) {
     return of(told, hasOthers, "set MISO_GRPC_HOST=0.0.0.0, but only in a trusted network");

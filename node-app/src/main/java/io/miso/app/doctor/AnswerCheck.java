@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What it means how nodes answer. */
+/** Turns the responses of nodes into findings. */
 final class AnswerCheck {
   private static final Finding.Check NODE = new Finding.Check("node");
   private static final Finding.Check SEEDS = new Finding.Check("seeds");
@@ -15,7 +15,7 @@ final class AnswerCheck {
 
   private AnswerCheck() {}
 
-  /** Whether there is a node where functions look for it. */
+  /** Checks that a node responds at the address that functions use. */
   static Finding ofNode(Address address, NodeQuestion.Answer answer) {
     if (answer instanceof NodeQuestion.Answer.Told told) {
       return NODE.ok("'" + told.status().getNode().getName() + "' of cluster '"
@@ -40,7 +40,7 @@ final class AnswerCheck {
         "check the port; the node logs it in its 'is ready' line");
   }
 
-  /** Whether the seeds of the settings are nodes of the same cluster. */
+  /** Checks that the configured seeds are nodes of the same cluster. */
   static List<Finding> ofSeeds(String cluster, Map<Address, NodeQuestion.Answer> answers) {
     if (answers.isEmpty()) {
       return List.of();

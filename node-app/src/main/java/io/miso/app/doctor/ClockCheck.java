@@ -3,14 +3,16 @@ package io.miso.app.doctor;
 import java.time.Duration;
 
 /**
- * Whether the clock of a node is that of this machine. Of concurrent assignments to an LWWRegister the one with the later time stays.
+ * Checks that a node's clock agrees with this machine's. Clocks matter because the later of two
+ * concurrent assignments to an LWWRegister wins.
  *
- * @param skew how far ahead stamps of others are followed (miso.limits.clock-skew)
+ * @param skew how far ahead a peer's timestamps may be and still be followed
+ *     (miso.limits.clock-skew)
  */
 record ClockCheck(Duration skew) {
   private static final Finding.Check CHECK = new Finding.Check("clock");
 
-  /** Answers have whole seconds, and take some time. */
+  /** The measurement error: responses have whole seconds and take time to arrive. */
   private static final Duration UNCERTAIN = Duration.ofSeconds(5);
 
   static Finding unchecked() {

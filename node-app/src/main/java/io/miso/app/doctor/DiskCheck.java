@@ -9,25 +9,25 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Whether a node can keep its data.
+ * Checks whether a node can store its data.
  *
- * @param user who would start a node here
- * @param fewBytes free space that is soon used up
- * @param noBytes free space that is as good as none
+ * @param user the user who would start a node here
+ * @param fewBytes the free space below which there is a warning
+ * @param noBytes the free space below which there is a fault
  */
 record DiskCheck(String user, long fewBytes, long noBytes) {
   private static final Finding.Check CHECK = new Finding.Check("disk");
   private static final long MEGABYTE = 1 << 20;
 
-  /** For whoever runs this process. */
+  /** Returns the check for the user of this process. */
   static DiskCheck ofProcess() {
     return new DiskCheck(System.getProperty("user.name", ""), 1024 * MEGABYTE, 64 * MEGABYTE);
   }
 
   /**
-   * Of a node that runs.
+   * Checks a running node.
    *
-   * @param isHere whether its disk is that of this machine
+   * @param isHere whether the node's disk is on this machine
    */
   List<Finding> ofNode(StorageStatus storage, boolean isHere) {
     if (storage.getDirectory().isEmpty()) {
@@ -58,7 +58,7 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
             : CHECK.ok("the node writes to " + directory));
   }
 
-  /** Of one that is to be started with this directory. */
+  /** Checks the data directory of a node that is yet to be started. */
   List<Finding> ofDirectory(Path directory) {
     Path existing = directory.toAbsolutePath();
     while (!Files.exists(existing) && existing.getParent() != null) {
@@ -81,7 +81,7 @@ record DiskCheck(String user, long fewBytes, long noBytes) {
     return List.of(space(existing));
   }
 
-  /** As after a node was started once as root. */
+  /** Finds files of another user, which remain after a node was once started as root. */
   private Optional<Finding> ofAnotherUser(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path path : Stream.concat(Stream.of(directory), files).limit(100).toList()) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code miso doctor}: what is wrong here, and what to do. */
+/** {@code miso doctor}: finds common problems and suggests fixes. */
 @Command(
     name = "doctor",
     description = {

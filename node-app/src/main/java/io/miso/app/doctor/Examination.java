@@ -25,12 +25,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** Makes all checks: of the node, of those that it or the settings name, and of this machine. Asks nobody else, and changes nothing. */
+/**
+ * Runs all checks: of the node, of its peers and seeds, and of this machine. It contacts no other
+ * host and changes nothing.
+ */
 final class Examination {
-  /** Of an answer, on a machine that is busy. */
+  /** The timeout for a response, generous enough for a busy machine. */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** Peers that are asked for their clock; a node may have hundreds. */
+  /** The maximum number of peers whose clocks are checked. A node may have hundreds. */
   private static final int MOST_ASKED = 50;
 
   private static final int AT_ONCE = 10;
@@ -111,7 +114,7 @@ final class Examination {
         .toList();
   }
 
-  /** Empty where it is none: peers say what they like. */
+  /** Returns empty for an invalid address, which a peer may have advertised. */
   private static Optional<Address> address(NodeLabel node) {
     try {
       return Optional.of(Address.parse(node.getAddress()));
@@ -144,7 +147,7 @@ final class Examination {
             .orElse(security.isOpenTo(Security.OpenTo.PEERS)))::ask;
   }
 
-  /** Seeds, and the clocks of all that answer. */
+  /** Checks the seeds, and the clocks of all nodes that respond. */
   private void others(
       Optional<StatusResponse> status,
       Set<Address> seeds,

@@ -6,17 +6,17 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What a check found.
+ * The result of a check.
  *
- * @param check one word that says what was looked at
- * @param advice what to do; empty where all is well
+ * @param check the one-word name of the check
+ * @param advice what to do; empty if there is no problem
  */
 record Finding(Level level, String check, String what, String advice) {
 
-  /** How bad it is. */
+  /** The severity. */
   enum Level {
     OK("OK"),
-    /** Something may not work as somebody expects. */
+    /** Something may not work as the user expects. */
     WARNING("WARNING"),
     /** Something does not work. */
     FAULT("FAULT");
@@ -32,7 +32,7 @@ record Finding(Level level, String check, String what, String advice) {
     }
   }
 
-  /** One word that says what is looked at, and what can be found there. */
+  /** A named check, which creates findings. */
   record Check(String name) {
     Finding ok(String what) {
       return new Finding(Level.OK, name, what, "");
@@ -51,7 +51,7 @@ record Finding(Level level, String check, String what, String advice) {
     return level == Level.FAULT;
   }
 
-  /** The same for programs, in the form that {@link JsonLine} takes. */
+  /** Returns the finding in the form that {@link JsonLine} accepts. */
   Map<String, Object> members() {
     Map<String, Object> members = new LinkedHashMap<>();
     members.put("result", level.label().toLowerCase(Locale.ROOT));

@@ -9,20 +9,22 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether a node is short of memory, files or anything that a setting limits. */
+/**
+ * Checks whether a node is short of memory or file descriptors, or has reached a configured limit.
+ */
 final class LimitCheck {
   private static final Finding.Check CHECK = new Finding.Check("limits");
 
-  /** As many connections as a node takes, and what it keeps free. */
+  /** A node's maximum number of connections, plus the descriptors that it keeps free. */
   private static final long ENOUGH_FILES = 2_100;
 
-  /** Of the part of the heap that states may have. */
+  /** A percentage of the heap that is available for states. */
   private static final int NEARLY_FULL_PERCENT = 90;
 
   private LimitCheck() {}
 
   /**
-   * Of a node that runs.
+   * Checks a running node.
    *
    * @param heapPercent how much of the heap may be in use (miso.limits.heap)
    */
@@ -51,7 +53,7 @@ final class LimitCheck {
     return findings;
   }
 
-  /** How many files a process may open that is started from here. */
+  /** Returns the open-file limit of a process started from here. */
   static long openFiles() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
         ? unix.getMaxFileDescriptorCount()

@@ -14,22 +14,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The interfaces of this machine.
+ * The network interfaces of this machine.
  *
- * @param isContainer whether this is one that does not run in Kubernetes, where pods reach each other
+ * @param isContainer whether this is a container outside Kubernetes, where pods can reach each
+ *     other
  */
 record LocalNetwork(List<Interface> interfaces, boolean isContainer) {
 
-  /** One that is up, and no loopback. */
+  /** An interface that is up and is not a loopback interface. */
   record Interface(String name, boolean hasMulticast, List<Subnet> subnets) {
 
-    /** Whether containers of this machine are behind it. */
+    /** Returns whether this is a bridge to this machine's containers. */
     boolean isBridge() {
       return name.matches("(docker|br-|podman|cni|lxcbr|virbr).*");
     }
   }
 
-  /** An address of this machine and how many bits others beside it have in common. */
+  /** An address of this machine and its prefix length. */
   record Subnet(InetAddress address, int bits) {
     boolean contains(InetAddress other) {
       byte[] own = address.getAddress();
@@ -81,7 +82,7 @@ record LocalNetwork(List<Interface> interfaces, boolean isContainer) {
     }
   }
 
-  /** Whether only containers of one machine reach an address. */
+  /** Returns whether only containers on this machine can reach an address. */
   boolean isOfContainers(InetAddress address) {
     return (isContainer && address.isSiteLocalAddress() && isOwn(address))
         || interfaces.stream()

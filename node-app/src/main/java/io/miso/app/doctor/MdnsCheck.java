@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 
-/** Whether nodes can find each other by mDNS here. Sends nothing. */
+/** Checks whether mDNS discovery can work here. It sends no packets. */
 record MdnsCheck(LocalNetwork network) {
   static final int PORT = 5353;
 
@@ -12,9 +12,9 @@ record MdnsCheck(LocalNetwork network) {
   private static final String OTHERWISE = "list a peer in MISO_SEEDS";
 
   /**
-   * Looks at the interfaces and the port.
+   * Checks the interfaces and the port.
    *
-   * @param port {@link #PORT} but in tests
+   * @param port {@link #PORT}, except in tests
    */
   Finding of(int port) {
     if (network.interfaces().stream().noneMatch(LocalNetwork.Interface::hasMulticast)) {

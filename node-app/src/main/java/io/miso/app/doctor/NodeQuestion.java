@@ -30,18 +30,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
- * Asks nodes for their status, one at a time, and finds out why one does not tell.
+ * Requests a node's status, and diagnoses why a node does not return it.
  *
- * @param limit for an answer
+ * @param limit the timeout for a response
  */
 record NodeQuestion(Clock clock, Duration limit) {
   private static final Metadata.Key<String> DATE =
       Metadata.Key.of("date", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** A machine that is there takes a connection at once, however busy it is. */
+  /** A reachable machine accepts a connection immediately, however busy it is. */
   private static final int MOST_TO_CONNECT_MS = 3_000;
 
-  /** What came of it. */
+  /** The outcome of a request. */
   sealed interface Answer {
 
     /** Returns whether something responded that the examined node can connect to. */
@@ -55,9 +55,10 @@ record NodeQuestion(Clock clock, Duration limit) {
     }
 
     /**
-     * The status.
+     * The node returned its status.
      *
-     * @param ahead how far the clock there is ahead of the one here, to a second; empty where the answer has no date
+     * @param ahead how far its clock is ahead of this machine's, accurate to a second; empty if the
+     *     response has no date
      */
     record Told(StatusResponse status, Optional<Duration> ahead) implements Answer {}
 
@@ -74,13 +75,13 @@ record NodeQuestion(Clock clock, Duration limit) {
     /** A node with certificates rejected the status request. */
     record Denied(String reason, Optional<Duration> ahead) implements Answer {}
 
-    /** The name has no address. */
+    /** The name does not resolve. */
     record Unknown() implements Answer {}
 
-    /** Nothing listens there, or nothing that can be reached. */
+    /** Nothing listens at the address, or it is unreachable. */
     record Silent(String reason) implements Answer {}
 
-    /** Something listens, and does not answer as a node does. */
+    /** Something listens, but does not respond like a node. */
     record Other(String reason) implements Answer {}
   }
 
@@ -152,7 +153,7 @@ record NodeQuestion(Clock clock, Duration limit) {
     };
   }
 
-  /** Every answer over HTTP has the time at which it was made, in whole seconds. */
+  /** Reads the Date header, which every HTTP response has, in whole seconds. */
   private Optional<Duration> ahead(Metadata headers) {
     return Optional.ofNullable(headers.get(DATE)).flatMap(this::ahead);
   }

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Whether a node reaches those that it knows, and they take what it sends. */
+/** Checks whether a node reaches its peers, and whether they accept its changes. */
 final class PeerCheck {
   private static final Finding.Check CHECK = new Finding.Check("peers");
 
-  /** Far above a debounce interval and a round trip. */
+  /** Far above a replication interval plus a round trip. */
   private static final Duration LATE = Duration.ofSeconds(10);
 
   private PeerCheck() {}

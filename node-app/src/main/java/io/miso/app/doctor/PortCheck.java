@@ -12,15 +12,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Whether a node that is started here gets its ports. */
+/** Checks whether the ports of a node started here are available. */
 record PortCheck(NodeQuestion question, Duration limit) {
   private static final Finding.Check CHECK = new Finding.Check("ports");
   private static final int HTTP_OK = 200;
 
   /**
-   * Tries them.
+   * Tries to bind the gRPC port and the management port.
    *
-   * @param host of the settings, which both are bound to
+   * @param host the configured host of both ports
    * @param port 0 is always free
    */
   List<Finding> of(String host, int port, int managementPort) {

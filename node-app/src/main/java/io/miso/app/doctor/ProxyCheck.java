@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Whether variables lead gRPC libraries to a proxy instead of the node. Nodes and MISO's SDKs do not ask it. */
+/**
+ * Checks whether proxy variables send gRPC libraries to a proxy instead of the node. Nodes and
+ * MISO's SDKs ignore those variables.
+ */
 final class ProxyCheck {
   private static final Finding.Check CHECK = new Finding.Check("proxy");
   private static final List<String> PROXIES =
@@ -16,7 +19,7 @@ final class ProxyCheck {
   private ProxyCheck() {}
 
   static Finding of(String host, Map<String, String> variables) {
-    // Their values may have passwords.
+    // Only the names are reported, because the values may contain passwords.
     List<String> set = PROXIES.stream()
         .filter(name -> !Variables.text(variables, name).isEmpty())
         .toList();

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whom a node serves without proof, and how long its own lasts. */
+/** Checks which clients a node serves without authentication, and when its certificate expires. */
 final class SecurityCheck {
   private static final Finding.Check CHECK = new Finding.Check("security");
   private static final Duration SOON = Duration.ofDays(30);

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether a node that is started with these variables would take them.
+ * Checks whether a node would start with these environment variables.
  *
- * @param settings empty where it would not
+ * @param settings empty if it would not
  */
 record VariableCheck(List<Finding> findings, Optional<NodeSettings> settings) {
   private static final Finding.Check CHECK = new Finding.Check("variables");

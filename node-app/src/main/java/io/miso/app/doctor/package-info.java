@@ -1,6 +1,6 @@
 /**
- * Looks for what usually keeps a node from working. In come the variables that a node is started with, and what nodes answer; findings leave, each with what
- * to do.
+ * Diagnoses common problems of a node. It examines the node's environment variables and the
+ * responses of nodes, and reports findings with suggested fixes.
  */
 @NullMarked
 package io.miso.app.doctor;

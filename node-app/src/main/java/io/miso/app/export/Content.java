@@ -8,32 +8,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a CRDT shows, in the form that its type has. */
+/** The value of a CRDT, in the form of its type. */
 public sealed interface Content {
 
-  /** Of a counter. */
+  /** The value of a counter. */
   record Count(long value) implements Content {}
 
-  /** Of a flag. */
+  /** The value of a flag. */
   record Flag(boolean on) implements Content {}
 
-  /** Of a set, and of a register that keeps several values; in the order of the node or file. */
+  /** The value of a set or a multi-value register, in the order of the node or file. */
   record Elements(Set<Element> all) implements Content {}
 
-  /** Of any other register. */
+  /** The value of any other register. */
   record One(Optional<Element> element) implements Content {}
 
-  /** Of a map. */
+  /** The value of a map. */
   record Entries(Map<Field, Content> all) implements Content {}
 
-  /** Where a map keeps a value. */
+  /** Identifies a value in a map by key and type. */
   record Field(Element key, CrdtKind kind) {}
 
   /**
    * One CRDT of a file.
    *
-   * @param line where it begins, from 1
-   * @param object its id
+   * @param line the number of its first line, from 1
+   * @param object the object id
    */
   record ExportedCrdt(
       long line,

@@ -21,8 +21,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link ExportWriter} writes, and a node into {@code MISO_EXPORT_DIR}, also after an editor had it: in UTF-8 or UTF-16 with or without a mark,
- * with other line ends, blanks and orders of members. Keeps one CRDT in memory at a time.
+ * Reads the files that {@link ExportWriter} writes, and those that a node writes to
+ * {@code MISO_EXPORT_DIR}. It tolerates changes by editors: UTF-8 or UTF-16 with or without a
+ * byte-order mark, and other line endings, white space and member order. It keeps one CRDT in
+ * memory at a time.
  */
 public final class ExportReader implements AutoCloseable {
   private static final JsonFactory JSON = JsonFactory.builder()
@@ -30,15 +32,17 @@ public final class ExportReader implements AutoCloseable {
       .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS) // as Python writes them
       .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
       .streamReadConstraints(StreamReadConstraints.builder()
-          .maxStringLength(Integer.MAX_VALUE) // of a line there is a limit
+          .maxStringLength(Integer.MAX_VALUE) // lines are limited instead
           .maxNameLength(Integer.MAX_VALUE)
           .build())
       .build();
 
-  /** Of a 64-bit number. */
+  /** The maximum number of digits of a 64-bit integer. */
   private static final int MOST_DIGITS = 19;
 
-  /** As many tell any double from its neighbours; with more, somebody means another number than the double next to it. */
+  /**
+   * Enough digits to identify any double. A number with more digits must match a double exactly.
+   */
   private static final int DIGITS_OF_A_DOUBLE = 17;
 
   private final LimitedInput input;
@@ -52,9 +56,9 @@ public final class ExportReader implements AutoCloseable {
   private OptionalLong incompleteLine = OptionalLong.empty();
 
   /**
-   * Begins to read.
+   * Creates a reader.
    *
-   * @param longest bytes of a line
+   * @param longest the maximum length of a line in bytes
    */
   public ExportReader(InputStream in, long longest) throws IOException {
     input = new LimitedInput(in, longest);
@@ -62,9 +66,9 @@ public final class ExportReader implements AutoCloseable {
   }
 
   /**
-   * The next CRDT; null after the last one.
+   * Returns the next CRDT, or null after the last one.
    *
-   * @throws Malformed with the number of the line
+   * @throws Malformed with the line number
    */
   @Nullable
   public ExportedCrdt next() throws IOException {
@@ -149,7 +153,7 @@ public final class ExportReader implements AutoCloseable {
     }
   }
 
-  /** Of the object that has begun, but for one that is not read. */
+  /** Reads the members of the current object, except the skipped one. */
   private Map<String, @Nullable Object> members(long line, @Nullable String skipped)
       throws IOException {
     Map<String, @Nullable Object> members = new LinkedHashMap<>();
@@ -157,7 +161,7 @@ public final class ExportReader implements AutoCloseable {
       String name = json.currentName();
       json.nextToken();
       if (name.equals(skipped)) {
-        json.skipChildren(); // of a node's file; as long as the value again
+        json.skipChildren(); // in a node's export; as large as the value
       } else {
         members.put(name, value(line));
       }
@@ -165,7 +169,9 @@ public final class ExportReader implements AutoCloseable {
     return members;
   }
 
-  /** What Java has for the token and all in it: a map, list, text, {@code Long}, {@code Double}, boolean or null. */
+  /**
+   * Reads the current value as a map, list, string, {@code Long}, {@code Double}, boolean or null.
+   */
   private @Nullable Object value(long line) throws IOException {
     return switch (json.currentToken()) {
       case START_OBJECT -> members(line, null);
@@ -192,7 +198,11 @@ public final class ExportReader implements AutoCloseable {
             new Malformed(line, "the number " + text + " cannot be stored without losing digits"));
   }
 
-  /** As nodes hold numbers, in whatever way they are written: 5, 5.0 and 0.5E1 are one. A {@code Long} where it is whole and fits 64 bits, else a {@code Double}; nothing where digits would be lost. */
+  /**
+   * Parses a number as nodes store it, regardless of notation: 5, 5.0 and 0.5E1 are equal. Returns
+   * a {@code Long} for an integer that fits 64 bits, otherwise a {@code Double}, or empty if digits
+   * would be lost.
+   */
   private static Optional<Number> exact(String text) {
     BigDecimal number = new BigDecimal(text).stripTrailingZeros();
     if (number.signum() == 0) {
@@ -203,7 +213,7 @@ public final class ExportReader implements AutoCloseable {
       try {
         return Optional.of(number.longValueExact());
       } catch (ArithmeticException beyond64Bits) {
-        // As below.
+        // Falls back to a double.
       }
     }
     double real = number.doubleValue();

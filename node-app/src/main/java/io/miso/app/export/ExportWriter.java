@@ -139,7 +139,7 @@ public final class ExportWriter implements AutoCloseable {
     }
   }
 
-  /** An element, or what is inside of one. */
+  /** Writes an element, or a value nested in one. */
   private void value(@Nullable Object value) throws IOException {
     if (value instanceof Element element) {
       element(element);
@@ -203,7 +203,10 @@ public final class ExportWriter implements AutoCloseable {
     }
   }
 
-  /** What editors take for the end of a line, or terminals and people for something else, is written as its number. */
+  /**
+   * Escapes characters that editors treat as line breaks, or that could mislead terminals and
+   * readers.
+   */
   private static final class OneLine extends CharacterEscapes {
     private static final long serialVersionUID = 1;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a whole file before anything is applied, and looks for what no single line shows. */
+/** Reads a whole file before anything is applied, and checks for errors that span several lines. */
 public final class ImportCheck {
   private final boolean isExact;
   private final Map<String, Long> names = new HashMap<>();
@@ -22,10 +22,11 @@ public final class ImportCheck {
   }
 
   /**
-   * Counts the CRDTs.
+   * Validates the file and counts its CRDTs.
    *
-   * @param isExact whether what an object has besides is to be removed, so that all of it must be in one place
-   * @throws Malformed with the first line that will not do
+   * @param isExact whether the import removes an object's other data, so that the object's lines
+   *     must be adjacent
+   * @throws Malformed with the first invalid line
    */
   public static long count(ExportReader reader, boolean isExact) throws IOException {
     ImportCheck check = new ImportCheck(isExact);

@@ -11,14 +11,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** What is imported, which is read twice: all of it is checked before anything is changed. */
+/**
+ * The input of an import. It is read twice, because all of it is checked before anything changes.
+ */
 public record ImportSource(Path file, String name, boolean isCopy) implements AutoCloseable {
 
   /**
-   * A file, or a copy of what can be read only once.
+   * Opens a file. An input that can be read only once is copied to a temporary file.
    *
    * @param chosen null for standard input
-   * @throws UserFailure where it cannot be read
+   * @throws UserFailure if the input cannot be read
    */
   public static ImportSource of(@Nullable Path chosen, InputStream standardInput) {
     String name = chosen == null ? "standard input" : chosen.toString();
@@ -41,7 +43,7 @@ public record ImportSource(Path file, String name, boolean isCopy) implements Au
   }
 
   private static ImportSource copy(InputStream once, String name) throws IOException {
-    Path copy = Files.createTempFile("miso-import-", ".jsonl"); // for its owner alone
+    Path copy = Files.createTempFile("miso-import-", ".jsonl"); // readable only by its owner
     copy.toFile().deleteOnExit(); // Ctrl-C and SIGTERM
     // Files.copy would create the file again, readable by everyone.
     try (OutputStream out = Files.newOutputStream(copy)) {
@@ -57,7 +59,7 @@ public record ImportSource(Path file, String name, boolean isCopy) implements Au
     return Files.newInputStream(file);
   }
 
-  /** What to say of it that was wrong. */
+  /** Returns the user's message for a failure to read or parse the input. */
   public UserFailure failure(IOException cause) {
     return cause instanceof Malformed
         ? new UserFailure(name + ", " + cause.getMessage(), cause)

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Ends the reading of a line that is longer than allowed, before it takes the memory. */
+/** Fails on a line that exceeds the limit, before it is buffered in memory. */
 final class LimitedInput extends FilterInputStream {
   private final long longest;
   private long read;
@@ -15,7 +15,7 @@ final class LimitedInput extends FilterInputStream {
     this.longest = longest;
   }
 
-  /** A line is over. */
+  /** Resets the count for the next line. */
   void nextLine() {
     read = 0;
   }

@@ -28,9 +28,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the JSON of one line means. */
+/** Interprets the JSON of one line. */
 final class LineReading {
-  /** A line of a file that cannot be read as what its writer meant. */
+  /** Thrown for an invalid line of an export file. */
   public static final class Malformed extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -58,9 +58,10 @@ final class LineReading {
   private final Map<Content.Field, Instant> fieldTimes = new HashMap<>();
 
   /**
-   * Of a line.
+   * Creates the interpreter for one line.
    *
-   * @param isExact whether a first line named the format; a node's own files have none, and one form for some values that differ
+   * @param isExact whether a first line named the format; a node's own exports have none, and write
+   *     some different values in the same form
    * @param recordsExpiry whether the file's writer records every expiry time
    */
   LineReading(long line, boolean isExact, boolean recordsExpiry) {
@@ -233,7 +234,7 @@ final class LineReading {
     }
   }
 
-  /** With the forms for what JSON lacks replaced by what they stand for. */
+  /** Decodes the special forms for values that JSON lacks. */
   private @Nullable Object exact(@Nullable Object value, String where) throws Malformed {
     if (value instanceof String text && !isExact && NOT_IN_JSON.contains(text)) {
       throw new Malformed(
@@ -301,7 +302,7 @@ final class LineReading {
         line, where + ": {\"number\":...} must hold \"NaN\", \"Infinity\" or \"-Infinity\"");
   }
 
-  /** Names of members are text wherever they come from. */
+  /** The names of JSON members are always strings. */
   @SuppressWarnings("unchecked")
   private static Map<String, @Nullable Object> members(Map<?, ?> raw) {
     return (Map<String, @Nullable Object>) raw;

@@ -1,6 +1,6 @@
 /**
- * The file that holds what functions have: one CRDT a line, with what it shows. Its lines are written and read here, and a line that cannot be meant is refused by
- * its number. No node is asked.
+ * The export file format: one line per CRDT, with its value. This package writes and reads the
+ * lines, and rejects an invalid one with its line number. It does not contact a node.
  */
 @NullMarked
 package io.miso.app.export;

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The commands that write a value, and what they have in common. */
+/** The base class of the commands that write a value. */
 public abstract class ChangeCommand implements Callable<Integer> {
   private static final String REST_IS_NO_OPTION = "--";
 
@@ -69,13 +69,14 @@ public abstract class ChangeCommand implements Callable<Integer> {
     return FunctionObject.use(where, this::change);
   }
 
-  /** Writes, and answers the exit code. */
+  /** Performs the write, and returns the exit code. */
   abstract int change(FunctionObject object);
 
   /**
-   * The value as it was typed.
+   * Returns the value as it was typed.
    *
-   * @throws Misuse where it is an option with a slip in it: negative numbers made the parser take what it does not know for values
+   * @throws Misuse if it is a mistyped option. To allow negative numbers, the parser treats unknown
+   *     options as values.
    */
   String word() {
     String word = value.toString();
@@ -90,7 +91,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
         && spec.commandLine().getParseResult().originalArgs().contains(REST_IS_NO_OPTION);
   }
 
-  /** The value as an amount for a counter; none where it is no whole number of 64 bits. */
+  /** Returns the value as a counter amount, or empty if it is not a 64-bit integer. */
   Optional<Long> amount() {
     try {
       return form.isText() ? Optional.empty() : Optional.of(Long.valueOf(value.toString()));
@@ -104,7 +105,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
     return form.element(word(), there);
   }
 
-  /** Says what was done: for people in these lines, for programs in the form that {@code get} has. */
+  /** Prints the result: these lines as text, or JSON in the format of {@code get}. */
   int report(FunctionObject object, TypedPlace<?> place, List<String> lines) {
     output.print(
         () -> lines,
@@ -113,7 +114,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Amounts are numbers for the parser as well. */
+  /** Converts amounts to numbers, so that the parser treats them as such too. */
   static final class Word implements ITypeConverter<Object> {
     @Override
     public Object convert(String word) {
@@ -141,8 +142,8 @@ public abstract class ChangeCommand implements Callable<Integer> {
       try {
         return super.call();
       } catch (UserFailure e) {
-        // Whoever adds 0 mostly means a counter, and need not start a node to learn that this is
-        // nothing to add.
+        // Adding 0 to a counter is invalid, and the user should not have to start a node to learn
+        // that.
         if (e.getCause() instanceof IOException) {
           amount().ifPresent(Add::requireAmount);
         }
@@ -200,7 +201,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code miso assign}: gives a register or a flag another value on one node. */
+  /** {@code miso assign}: assigns a register or a flag on one node. */
   @Command(
       name = "assign",
       description = {
@@ -241,7 +242,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code miso remove}: takes an element from a set, or a key from a map. */
+  /** {@code miso remove}: removes an element from a set, or a key from a map. */
   @Command(
       name = "remove",
       description = {

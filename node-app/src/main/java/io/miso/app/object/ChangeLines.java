@@ -24,14 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a line for each change that somebody asked for. Told by one thread at a time. */
+/** Prints a line for each watched change. Called by one thread at a time. */
 final class ChangeLines implements Watcher<CrdtChange> {
   private static final String DELETED = "deleted";
 
   /**
-   * A value that was told, or what is in it under the keys that somebody asked for.
+   * A received value, or the value under the requested keys in it.
    *
-   * @param value as {@link TypedPlace#read} answers it; none where nothing is there any more
+   * @param value in the form that {@link TypedPlace#read} returns; empty if it no longer exists
    */
   private record FoundValue(CrdtKind kind, Optional<Object> value) {}
 
@@ -39,7 +39,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
   private final ReadCommand command;
   private final CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
 
-  /** What was shown last of each name: beside the key that was asked for much may change in a map. */
+  /** The last line shown for each name. A map may change without changing the requested key. */
   private final Map<String, String> shown = new HashMap<>();
 
   private long left;
@@ -50,7 +50,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
     this.left = count;
   }
 
-  /** Completes when all lines are written, or nobody reads them. */
+  /** Returns a future that completes when all lines are written or the output is closed. */
   CompletableFuture<@Nullable Void> end() {
     return end;
   }
@@ -60,7 +60,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
     String name = change.crdt().name();
     @Nullable String asked = command.name();
     if (end.isDone() || (asked != null && !asked.equals(name))) {
-      return; // names that begin with the one that was asked for are told as well
+      return; // the watch also covers longer names with this prefix
     }
     try {
       FoundValue found = found(change, command.path);
@@ -83,7 +83,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
     }
   }
 
-  /** Follows the path of a person into the change. */
+  /** Returns the value at the user's path within the change. */
   @SuppressWarnings("unchecked")
   private static FoundValue found(CrdtChange change, PathOptions path) {
     CrdtKind kind =

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code miso delete}: takes away a value, or all of an object, on all nodes. */
+/** {@code miso delete}: deletes a value, or a whole object, on all nodes. */
 @Command(
     name = "delete",
     description = {
@@ -33,7 +33,7 @@ public final class DeleteCommand implements Callable<Integer> {
       description = "Name of the counter, set, register, flag or map.")
   private @Nullable String name;
 
-  /** Nobody deletes a whole object by forgetting a word. */
+  /** Required for a whole object, so that a forgotten NAME does not delete everything. */
   @Option(names = "--all", description = "Delete every CRDT in the object, instead of one NAME.")
   private boolean all;
 

@@ -11,21 +11,21 @@ import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** When a value is to expire, as a person says it. */
+/** An expiry time as the user typed it. */
 sealed interface End {
-  /** The word for no end, for people who write and who read it. */
+  /** The word for no expiry time, in input and output. */
   String NEVER = "never";
 
-  /** Sets it; false where there is no value. */
+  /** Sets the expiry time. Returns false if the value does not exist. */
   boolean setOf(Expiring value);
 
-  /** Sets it of all values of an object that can expire, and answers how many there were. */
+  /** Sets the expiry time of all values of an object that can expire, and returns their number. */
   int setOfAll(StatefulObject object);
 
-  /** When a value expired that has it, and is gone already. */
+  /** Returns the expiry time to report for a value that has expired immediately. */
   Optional<Instant> passed();
 
-  /** So long from now on. */
+  /** A TTL. */
   record After(Duration time) implements End {
     @Override
     public boolean setOf(Expiring value) {
@@ -43,7 +43,7 @@ sealed interface End {
     }
   }
 
-  /** At a moment. */
+  /** An absolute expiry time. */
   record At(Instant moment) implements End {
     @Override
     public boolean setOf(Expiring value) {
@@ -61,7 +61,7 @@ sealed interface End {
     }
   }
 
-  /** It stays. */
+  /** No expiry time. */
   record Never() implements End {
     @Override
     public boolean setOf(Expiring value) {
@@ -79,7 +79,7 @@ sealed interface End {
     }
   }
 
-  /** Reads what a person typed. */
+  /** Parses the user's input. */
   final class Word implements ITypeConverter<End> {
     @Override
     public End convert(String word) {

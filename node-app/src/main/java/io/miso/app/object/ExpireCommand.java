@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code miso expire}: sets, takes away or shows when a value, or all of an object, expires. */
+/** {@code miso expire}: sets, removes or shows the expiry time of a value or a whole object. */
 @Command(
     name = "expire",
     description = {
@@ -38,7 +38,7 @@ public final class ExpireCommand implements Callable<Integer> {
       description = "Name of the counter, set, register, flag or map.")
   private @Nullable String name;
 
-  /** Null where somebody only looks. */
+  /** Null if the expiry time is only shown. */
   @Parameters(
       index = "2",
       arity = "0..1",
@@ -104,7 +104,7 @@ public final class ExpireCommand implements Callable<Integer> {
       throw new UserFailure("this object of function '%s' has no CRDT that can expire on %s"
           .formatted(object.object().function(), object.address()));
     }
-    // What was left out is a BoundedCounter, with which the object stays.
+    // Any skipped CRDT is a BoundedCounter, which keeps the object from expiring.
     Optional<Instant> expires =
         object.object().expiresAt().or(() -> crdts < there ? Optional.empty() : passed(wanted));
     return report(object, Map.of("crdts", crdts), expires);

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** Which function on which node. */
+/** The arguments that select a function and a node. */
 class FunctionArguments {
   @Mixin
   private NodeOption node = new NodeOption();
@@ -40,7 +40,7 @@ class FunctionArguments {
     }
   }
 
-  /** Which object of which function on which node. */
+  /** The arguments that select an object, a function and a node. */
   static final class ObjectArguments extends FunctionArguments {
     /** Null for the default object. */
     @Option(

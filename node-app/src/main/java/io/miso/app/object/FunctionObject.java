@@ -35,9 +35,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An object of a function on one node, for a person who does not say which type a name has. */
+/**
+ * An object of a function on one node, accessed by a user who does not specify the types of names.
+ */
 record FunctionObject(Address address, StatefulObject object, ObjectNames names) {
-  /** A node that is new to the function is sent its states as soon as it is asked; this is how long to wait for them. */
+  /** How long to wait for peers' states, which a node receives when it first runs the function. */
   private static final Duration ARRIVAL_LIMIT = Duration.ofSeconds(1);
 
   private static final ElementType<Element> ANY = ElementType.ELEMENT;
@@ -45,7 +47,7 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
   /**
    * Opens the object, uses it and closes the connection.
    *
-   * @throws UserFailure where the node does not answer or refuses
+   * @throws UserFailure if the node does not respond or refuses the request
    */
   static <T> T use(ObjectArguments arguments, Function<FunctionObject, T> use) {
     Address address = arguments.address();
@@ -63,14 +65,14 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
   }
 
   /**
-   * Where a value is, or may come to be: under a name in an object, or under a key of a map.
+   * The location of an existing or new value: a name in an object, or a key in a map.
    *
-   * @param there the types of what is there; several under a key of a map at most
-   * @param label for messages
+   * @param there the types of the existing values; only a map key can have several
+   * @param label the description for messages
    */
   record Place<K>(Crdts<K> around, K key, Set<CrdtKind> there, String label) {
 
-    /** The type of the value here; none where there is nothing and no type was asked for. */
+    /** Returns the type of the value, or empty if there is no value and no type was requested. */
     Optional<CrdtKind> kind(Optional<CrdtKind> asked) {
       return choice(there, asked, label);
     }
@@ -81,9 +83,9 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
   }
 
   /**
-   * The type that is meant.
+   * Returns the requested type, or else the existing one.
    *
-   * @throws Misuse where there are several, and none was asked for
+   * @throws Misuse if several types exist and none was requested
    */
   static Optional<CrdtKind> choice(Set<CrdtKind> there, Optional<CrdtKind> asked, String label) {
     if (asked.isEmpty() && there.size() > 1) {
@@ -104,7 +106,10 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
     await(() -> !names.isEmpty());
   }
 
-  /** The value at a place. It has to be there, unless somebody says its type: then it is what was never written. */
+  /**
+   * Returns an existing value. If the user specifies the type, a missing value reads as never
+   * written.
+   */
   TypedPlace<?> existing(String name, PathOptions path) {
     await(() -> entry(name).isPresent());
     Place<?> place = place(name, path);
@@ -119,7 +124,7 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
     return new TypedPlace<>(object, entry.name(), kind(entry.type(), label), label);
   }
 
-  /** A place to which something is to be written, whether it is there or not. */
+  /** Returns the place for a write, whether or not a value exists there. */
   Place<?> toWrite(String name, PathOptions path) {
     if (path.type().isEmpty() && names.isEmpty()) {
       await(() -> entry(name).isPresent());
@@ -163,9 +168,9 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
   }
 
   /**
-   * The type with this name.
+   * Returns the type with this name.
    *
-   * @throws UserFailure where a newer node has one that is not known here
+   * @throws UserFailure if it is a newer node's type that this release does not know
    */
   static CrdtKind kind(String type, String label) {
     return ValueLines.kind(type)
@@ -183,7 +188,7 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
     return names.find(Set.of(name)).stream().findFirst();
   }
 
-  /** Waits for what other nodes may be sending; no node is waited for that works alone. */
+  /** Waits briefly for states from peers, unless the node has none. */
   private void await(BooleanSupplier arrived) {
     if (!arrived.getAsBoolean() && NodeConnection.mayHavePeers(address)) {
       Stopwatch.await(ARRIVAL_LIMIT, arrived);

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code miso objects}: the objects of a function that a node has something of. */
+/** {@code miso objects}: lists the objects of a function that have content on a node. */
 @Command(
     name = "objects",
     description = {
@@ -46,7 +46,7 @@ public final class ObjectsCommand implements Callable<Integer> {
     }
   }
 
-  /** A name with a slip in it has no objects either. */
+  /** Rejects an unknown function, so that a typo does not look like a function without objects. */
   private void requireFunction(Address address) {
     if (NodeConnection.status(address).getFunctionsList().stream()
         .map(FunctionStatus::getFunction)

@@ -11,7 +11,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The way from a CRDT into the maps in it, and the type of what is there. */
+/** The options that select a value nested in maps, and its type. */
 final class PathOptions {
   @Option(
       names = {"-k", "--key"},
@@ -33,7 +33,7 @@ final class PathOptions {
     return Optional.ofNullable(type);
   }
 
-  /** Under the names that the catalogue has for them, in upper or lower case. */
+  /** Parses the name of a type, ignoring case. */
   static final class Type implements ITypeConverter<CrdtKind> {
     @Override
     public CrdtKind convert(String name) {
@@ -46,7 +46,7 @@ final class PathOptions {
     }
   }
 
-  /** All types, for the help text and for shells. */
+  /** All types, for the help text and for shell completion. */
   static final class Types implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {

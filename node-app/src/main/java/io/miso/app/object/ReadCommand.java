@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that show values, and what they have in common. */
+/** The base class of the commands that show values. */
 public abstract class ReadCommand implements Callable<Integer> {
   @Mixin
   ObjectArguments where = new ObjectArguments();
@@ -53,7 +53,7 @@ public abstract class ReadCommand implements Callable<Integer> {
     return name;
   }
 
-  /** {@code miso get}: a value of a function as one node knows it. */
+  /** {@code miso get}: prints a function's value as one node sees it. */
   @Command(
       name = "get",
       description = {
@@ -131,7 +131,7 @@ public abstract class ReadCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code miso watch}: values of a function, and every change of them. */
+  /** {@code miso watch}: prints a function's values, and every change to them. */
   @Command(
       name = "watch",
       description = {

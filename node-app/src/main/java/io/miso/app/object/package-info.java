@@ -1,6 +1,6 @@
 /**
- * The commands that show and change what a function has in its objects. Names, keys and words come in; each command opens the object on one node, and leaves
- * when that has answered.
+ * The commands that show and change the data in a function's objects. Each opens the object on one
+ * node, and exits when that node has responded.
  */
 @NullMarked
 package io.miso.app.object;

@@ -7,9 +7,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this process ends. A JVM that dies of SIGTERM reports 143, which OpenFaaS and systemd count as a crash; with
- * {@link #cleanlyOnSignal()} it closes what was registered, last first, and reports 0. Where somebody else calls {@link System#exit},
- * as Akka does upon a fatal error, it closes the same and reports 1: the hook is not told their code.
+ * Controls how this process exits. A JVM killed by SIGTERM exits with 143, which OpenFaaS and
+ * systemd count as a crash. After {@link #cleanlyOnSignal()}, the process runs the registered steps
+ * in reverse order and exits with 0. If other code calls {@link System#exit}, as Akka does after a
+ * fatal error, the process runs the same steps and exits with 1, because a shutdown hook cannot see
+ * the original code.
  */
 public final class Exit {
   private static final int NOT_SAID = -1;
@@ -25,20 +27,20 @@ public final class Exit {
     Runtime.getRuntime().addShutdownHook(new Thread(Exit::leave, "leave"));
   }
 
-  /** Registers a step of leaving; steps bound their own time. */
+  /** Registers a shutdown step. Each step must bound its own duration. */
   public static void onExit(Runnable step) {
     synchronized (STEPS) {
       STEPS.push(step);
     }
   }
 
-  /** Ends the process with this code, steps included. */
+  /** Runs the shutdown steps and exits with this code. */
   public static void now(int code) {
     CODE.set(code);
     System.exit(code);
   }
 
-  /** Whether the process is on its way out already. */
+  /** Returns whether the process is already shutting down. */
   public static boolean isLeaving() {
     return leaving;
   }
@@ -66,7 +68,7 @@ public final class Exit {
     return isCalledFor() ? 1 : 0;
   }
 
-  /** Whether a thread waits in {@link Runtime#exit}, which signals do not go through. */
+  /** Returns whether a thread is in {@link Runtime#exit}, which signals bypass. */
   private static boolean isCalledFor() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
@@ -78,7 +80,7 @@ public final class Exit {
     try {
       step.run();
     } catch (RuntimeException e) {
-      // The steps after it still have to run, and nobody is left to handle it.
+      // The remaining steps must still run, and no caller is left to handle the exception.
       System.err.println("miso: error during shutdown: " + e);
     }
   }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a child tells its parent once it is ready, as lines of {@code key=value}; the file appears complete. */
+/**
+ * The file in which a child reports to its parent that it is ready, as {@code key=value} lines. It
+ * is written atomically.
+ */
 public final class ReadyFile {
   private ReadyFile() {}
 

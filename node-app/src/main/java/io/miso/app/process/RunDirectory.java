@@ -19,17 +19,17 @@ public record RunDirectory(Path path) {
     }
   }
 
-  /** What a child writes. */
+  /** Returns the file for a child's output. */
   public Path logOf(String child) {
     return path.resolve(child + Supervision.LOG);
   }
 
-  /** What a child tells once it is ready, for {@link ReadyFile#read}. */
+  /** Returns a child's ready file, for {@link ReadyFile#read}. */
   public Path readyFileOf(String child) {
     return path.resolve(child + Supervision.READY);
   }
 
-  /** Where a child may keep data; it goes with the child's other files. */
+  /** Returns a child's data directory, which is removed with its other files. */
   public Path dataOf(String child) {
     return path.resolve(child + Supervision.DATA);
   }
@@ -43,7 +43,7 @@ public record RunDirectory(Path path) {
     }
   }
 
-  /** Removes what is there of it; a child may be doing the same. */
+  /** Removes a tree, tolerating a child that removes it concurrently. */
   static void removeTree(Path root) throws IOException {
     if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
       try (Stream<Path> files = Files.list(root)) {
@@ -51,7 +51,7 @@ public record RunDirectory(Path path) {
           removeTree(file);
         }
       } catch (NoSuchFileException e) {
-        return; // gone meanwhile
+        return; // already removed
       }
     }
     Files.deleteIfExists(root);

@@ -5,7 +5,10 @@ import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Elapsed time, and bounded waiting for what another process does and cannot tell; the one reader of the clock in this program. */
+/**
+ * Measures elapsed time, and polls with a timeout for conditions that another process cannot
+ * signal. This is the program's only reader of the clock.
+ */
 public final class Stopwatch {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -26,7 +29,7 @@ public final class Stopwatch {
     return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
-  /** Whether the condition became true within the time; looks every 20 ms. */
+  /** Polls every 20 ms, and returns whether the condition became true within the limit. */
   public static boolean await(Duration limit, BooleanSupplier condition) {
     Stopwatch watch = start();
     while (!condition.getAsBoolean()) {

@@ -11,9 +11,10 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * A child's side of being started by another MISO process. The parent holds the child's standard input open. When it closes
- * (the parent died, by whatever signal) the child leaves and removes its files. The line {@value #KEEP} before that means that
- * the child shall stay; then it removes its files when it is stopped.
+ * The child's side of supervision by another MISO process. The parent holds the child's standard
+ * input open. When it closes, because the parent died in any way, the child exits and removes its
+ * files. If the parent first sends the line {@value #KEEP}, the child keeps running, and removes
+ * its files when it is stopped.
  */
 public final class Supervision {
   public static final String KEEP = "keep";
@@ -29,10 +30,11 @@ public final class Supervision {
   }
 
   /**
-   * Starts watching the parent. Call after {@link Exit#cleanlyOnSignal()} and before other steps of leaving are registered,
-   * so that files go last.
+   * Starts watching the parent. Call this after {@link Exit#cleanlyOnSignal()} and before other
+   * shutdown steps are registered, so that the files are removed last.
    *
-   * @param base path that the child's files start with, in a directory that the parent made for this run
+   * @param base the prefix of the child's files, in a directory that the parent created for this
+   *     run
    */
   public static Supervision watchParent(Path base) {
     Supervision supervision = new Supervision(base);
@@ -43,7 +45,7 @@ public final class Supervision {
     return supervision;
   }
 
-  /** Tells the parent that this process is ready, and where. */
+  /** Reports to the parent that this process is ready, with its addresses. */
   public void ready(Map<String, String> addresses) {
     try {
       ReadyFile.write(file(READY), addresses);

@@ -1,6 +1,6 @@
 /**
- * Life of this process: it ends cleanly, with the process that started it where that answers for it, and takes its files along. The one place that reads the
- * clock.
+ * The life cycle of this process: clean shutdown, supervision by a parent process, and removal of
+ * temporary files. This is the only package that reads the clock.
  */
 @NullMarked
 package io.miso.app.process;

@@ -7,11 +7,14 @@ import io.miso.grpc.node.v1.StatusResponse;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** States exchanged of a function since the node started, over all peers, and their bytes in both directions. */
+/**
+ * The number of a function's states exchanged with all peers since the node started, and their
+ * bytes in both directions.
+ */
 record FunctionStates(long sent, long received, long bytes) {
   static final FunctionStates NONE = new FunctionStates(0, 0, 0);
 
-  /** By the names of functions. */
+  /** Returns the figures by function name. */
   static Map<String, FunctionStates> of(StatusResponse status) {
     Map<String, FunctionStates> states = new TreeMap<>();
     for (PeerStatus peer : status.getPeersList()) {
@@ -23,14 +26,14 @@ record FunctionStates(long sent, long received, long bytes) {
     return states;
   }
 
-  /** Of all functions, to one peer. */
+  /** Returns the number of states sent to one peer, for all functions. */
   static long sent(PeerStatus peer) {
     return peer.getTrafficList().stream()
         .mapToLong(FunctionTraffic::getStatesSent)
         .sum();
   }
 
-  /** Of all functions, from one peer. */
+  /** Returns the number of states received from one peer, for all functions. */
   static long received(PeerStatus peer) {
     return peer.getTrafficList().stream()
         .mapToLong(FunctionTraffic::getStatesReceived)

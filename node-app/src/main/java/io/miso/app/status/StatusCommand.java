@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code miso status}: what a node is, whom it knows, what it holds and what it sent. */
+/** {@code miso status}: shows a node's identity, peers, data and traffic. */
 @Command(name = "status", description = "Show a node, its functions and its peers.")
 public final class StatusCommand implements Callable<Integer> {
   @Mixin
@@ -26,7 +26,7 @@ public final class StatusCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** {@code miso functions}: what a node runs, keeps or holds. */
+  /** {@code miso functions}: lists the functions that a node runs, keeps or holds. */
   @Command(
       name = "functions",
       description = "List the functions of a node, with their replication traffic.")

@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a node for programs, in the form that {@link JsonLine} takes. Members are added to it, never changed. */
+/**
+ * A node's status in the form that {@link JsonLine} accepts. Members may be added, but never
+ * changed.
+ */
 record StatusObject(StatusResponse status) {
   Map<String, @Nullable Object> all() {
     Map<String, @Nullable Object> all = node(status.getNode());

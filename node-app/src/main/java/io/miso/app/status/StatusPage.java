@@ -27,7 +27,10 @@ import java.util.stream.Stream;
 
 /** Lays out the status of a node for reading. */
 public record StatusPage(StatusResponse status) {
-  /** Names in it are those that functions and other nodes chose, so what steers a terminal is written out. */
+  /**
+   * Returns the lines. Control characters are escaped, because functions and peers choose the
+   * names.
+   */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     NodeLabel node = status.getNode();
@@ -88,7 +91,10 @@ public record StatusPage(StatusResponse status) {
     return text.toString();
   }
 
-  /** Empty from a node of an earlier release, and where all is as on a machine of one's own. */
+  /**
+   * Returns empty for a node of an earlier release, and for a node without certificates that is not
+   * exposed.
+   */
   private Optional<String> security() {
     SecurityStatus security = status.getSecurity();
     if (security.getExposed()) {
@@ -150,7 +156,7 @@ public record StatusPage(StatusResponse status) {
     return function.getKeeps() ? "replica only" : "no";
   }
 
-  /** Of interest where some nodes have no certificate yet. */
+  /** Marks an unencrypted peer, which matters while some nodes have no certificate yet. */
   private String plain(PeerStatus peer) {
     return status.getSecurity().getCertificateEndsMs() > 0
             && peer.getReachability() == PeerStatus.Reachability.REACHABLE
@@ -229,13 +235,13 @@ public record StatusPage(StatusResponse status) {
     return table;
   }
 
-  /** What half of the changes took at most, as far as the buckets tell it. */
+  /** Formats an upper bound of the median lag, at the resolution of the buckets. */
   private static String lag(ReplicationLag lag) {
     long ms = medianMs(lag);
     return ms < 0 ? "-" : "<= " + time(ms);
   }
 
-  /** The same in milliseconds; below 0 where there were no changes. */
+  /** Returns an upper bound of the median lag in milliseconds, or -1 if there were no changes. */
   public static long medianMs(ReplicationLag lag) {
     long seen = 0;
     for (LagBucket bucket : lag.getBucketsList()) {
@@ -248,7 +254,7 @@ public record StatusPage(StatusResponse status) {
     return -1;
   }
 
-  /** A length of time; one of minutes as {@link #uptime} says it. */
+  /** Formats a duration. From one minute on, it uses the format of {@link #uptime}. */
   static String time(long ms) {
     if (ms < Duration.ofSeconds(1).toMillis()) {
       return ms + " ms";

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code miso top}: what goes on at a node, as long as somebody looks. */
+/** {@code miso top}: shows a live view of a node's activity. */
 @Command(
     name = "top",
     description = {
@@ -88,7 +88,7 @@ public final class TopCommand implements Callable<Integer> {
         StatusResponse now = NodeConnection.status(address);
         screen.show(new TopPage(before, now).lines());
         before = now;
-      } catch (UserFailure away) { // mostly one that is being restarted
+      } catch (UserFailure away) { // usually the node is restarting
         screen.show(List.of(Printable.of(String.valueOf(away.getMessage()))));
       }
     }

@@ -19,13 +19,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What went on at a node between two looks at it. Names come last in a row, as they may be long or of another direction. */
+/**
+ * A node's activity between two status samples. Names come last in a row, because they may be long
+ * or right-to-left.
+ */
 final class TopPage {
   private final StatusResponse status;
   private final StatusResponse before;
   private final long elapsedMs;
 
-  /** @param before the look before this one; the same one where it is the first */
+  /** @param before the previous sample; the same as {@code status} for the first page */
   TopPage(StatusResponse before, StatusResponse status) {
     boolean isSameRun = before.getIncarnation() == status.getIncarnation()
         && before.getUptimeMs() <= status.getUptimeMs();
@@ -79,7 +82,7 @@ final class TopPage {
     return table;
   }
 
-  /** The same for programs, in the form that {@link JsonLine} takes. */
+  /** Returns the page in the form that {@link JsonLine} accepts. */
   Map<String, @Nullable Object> object() {
     Map<String, @Nullable Object> all = StatusObject.node(status.getNode());
     all.put("uptimeMs", status.getUptimeMs());
@@ -89,7 +92,10 @@ final class TopPage {
     return all;
   }
 
-  /** @param lagMs that half of the changes took at most which were acknowledged meanwhile; below 0 where there were none */
+  /**
+   * @param lagMs an upper bound of the median lag of the changes acknowledged between the samples;
+   *     negative if there were none
+   */
   private record PeerRates(
       PeerStatus now,
       long lagMs,
@@ -165,7 +171,7 @@ final class TopPage {
         .toList();
   }
 
-  /** Of the changes that were acknowledged between two looks. */
+  /** Returns the lag of the changes that were acknowledged between two samples. */
   private static ReplicationLag since(ReplicationLag then, ReplicationLag now) {
     Map<Long, Long> counted = then.getBucketsList().stream()
         .collect(Collectors.toMap(LagBucket::getUpToMs, LagBucket::getCount, Long::sum));
@@ -179,7 +185,10 @@ final class TopPage {
     return lag.build();
   }
 
-  /** How fast a sum grew; null until there were two looks. Sums begin anew with a peer that was gone. */
+  /**
+   * Returns a total's growth per second, or null before the second sample. Totals restart if a peer
+   * was removed.
+   */
   private @Nullable Double rate(long then, long now) {
     return elapsedMs == 0
         ? null

@@ -1,6 +1,4 @@
-/**
- * What a node says of itself, laid out: once, or again and again. The answer of its status service comes in; tables for people and objects for programs leave.
- */
+/** Formats a node's status, once or continuously, as tables for people and as JSON for programs. */
 @NullMarked
 package io.miso.app.status;
 

@@ -7,13 +7,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes JSON on one line that steers no terminal, whatever text is in it. */
+/** Writes JSON on one line, with all terminal control characters escaped. */
 public final class JsonLine {
   private JsonLine() {}
 
   /**
-   * JSON of an {@link Element}, of what is in one, and of lists and maps of these. Bytes are {@code {"base64": ...}}, and numbers that JSON does not
-   * have are text, as in the files of {@code MISO_EXPORT_DIR}.
+   * Returns the JSON of an {@link Element}, a value nested in one, or lists and maps of these.
+   * Bytes are {@code {"base64": ...}}, and non-finite numbers are strings, as in the files of
+   * {@code MISO_EXPORT_DIR}.
    */
   public static String of(@Nullable Object value) {
     if (value instanceof Element element) {

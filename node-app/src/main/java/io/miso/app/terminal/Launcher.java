@@ -11,12 +11,15 @@ public final class Launcher {
 
   private Launcher() {}
 
-  /** How the user calls it: {@code ./miso} in a checkout, {@code miso} where it is installed. */
+  /**
+   * Returns the command that the user types: {@code ./miso} in a checkout, {@code miso} if
+   * installed.
+   */
   public static String command() {
     return System.getProperty("miso.command", IN_A_CHECKOUT);
   }
 
-  /** What it understands itself. */
+  /** Returns the help for the commands and variables that the launcher handles itself. */
   public static String[] help() {
     List<String> lines = new ArrayList<>();
     if (command().equals(IN_A_CHECKOUT)) {
@@ -34,14 +37,17 @@ public final class Launcher {
     return lines.toArray(String[]::new);
   }
 
-  /** What to say of options for the JVM that did not reach it; empty where none were given, or where they did. */
+  /**
+   * Returns a warning if JVM options were set but did not reach the JVM, and otherwise an empty
+   * string.
+   */
   public static String lostOptions(Map<String, String> environment) {
     return isJavaItself() && !environment.getOrDefault(OPTIONS, "").isBlank()
         ? OPTIONS + " is ignored because no launcher script runs here. Use JAVA_TOOL_OPTIONS"
         : "";
   }
 
-  /** As in the container image. */
+  /** Returns true if no launcher script is used, as in the container image. */
   private static boolean isJavaItself() {
     return command().startsWith("java ");
   }

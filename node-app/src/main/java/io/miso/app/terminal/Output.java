@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/** Standard output as a command writes it: whole lines, for people or for programs, until nobody reads them any more. */
+/** A command's standard output: whole lines of text or JSON, until the reader closes it. */
 public final class Output {
   private static final Path STANDARD_OUTPUT = Path.of("/dev/fd/1");
   private static final int KIND = 0170000;
@@ -23,11 +23,11 @@ public final class Output {
   }
 
   /**
-   * Writes the one or the other: text in the encoding of the terminal, JSON in UTF-8 whatever the locale.
+   * Prints either text in the terminal's encoding, or JSON in UTF-8 regardless of the locale.
    *
-   * @param objects what {@link JsonLine} takes
-   * @return false where whoever read it has gone, as {@code head} does once it has enough: there is no need to go on
-   * @throws UserFailure where it cannot be written, as on a full disk
+   * @param objects values that {@link JsonLine} accepts
+   * @return false if the reader has closed the pipe, as {@code head} does, so the command can stop
+   * @throws UserFailure if the output cannot be written, for example on a full disk
    */
   public boolean print(Supplier<List<String>> text, Supplier<List<?>> objects) {
     List<String> lines = json ? objects.get().stream().map(JsonLine::of).toList() : text.get();
@@ -47,7 +47,7 @@ public final class Output {
     throw new UserFailure("cannot write to standard output; check whether the disk is full");
   }
 
-  /** A stream of Java does not tell why it failed. */
+  /** Infers a closed pipe from the file type, because a {@code PrintStream} hides why it failed. */
   private static boolean isPipe() {
     try {
       int kind = (int) Files.getAttribute(STANDARD_OUTPUT, "unix:mode") & KIND;

@@ -2,14 +2,14 @@ package io.miso.app.terminal;
 
 import java.util.stream.Collectors;
 
-/** Text that neither breaks a line nor steers a terminal, whoever wrote it. */
+/** Escapes untrusted text so that it can neither break a line nor control a terminal. */
 public final class Printable {
   private static final int LINE_SEPARATOR = 0x2028;
   private static final int PARAGRAPH_SEPARATOR = 0x2029;
 
   private Printable() {}
 
-  /** The text with control characters written as JSON has them; all else stays. */
+  /** Returns the text with control characters escaped as in JSON. */
   public static String of(String text) {
     return isPrintable(text)
         ? text
@@ -27,7 +27,7 @@ public final class Printable {
         && !turnsText(unit);
   }
 
-  /** Overrides and isolates of direction can make a line read as another one. */
+  /** Bidirectional overrides and isolates can make a line read differently. */
   private static boolean turnsText(int unit) {
     return (unit >= 0x202a && unit <= 0x202e) || (unit >= 0x2066 && unit <= 0x2069);
   }

@@ -3,7 +3,7 @@ package io.miso.app.terminal;
 import java.io.PrintStream;
 import java.util.Locale;
 
-/** One line on a terminal that counts up, and lines that stay for what somebody has to know. */
+/** A progress line that is updated in place on a terminal, and permanent notes for the user. */
 public final class ProgressLine {
   private static final int STEPS = 200;
 
@@ -13,21 +13,21 @@ public final class ProgressLine {
   private boolean isOpen;
 
   /**
-   * Nothing is shown.
+   * Creates a progress line without printing anything.
    *
-   * @param isTerminal whether somebody watches; else only what stays is written
+   * @param isTerminal whether the output is a terminal; otherwise only notes are printed
    */
   public ProgressLine(PrintStream out, boolean isTerminal) {
     this.out = out;
     this.isTerminal = isTerminal;
   }
 
-  /** On standard error, which the launcher looks at. */
+  /** Returns a progress line on standard error. The launcher detects whether that is a terminal. */
   public static ProgressLine ofProcess() {
     return new ProgressLine(System.err, Boolean.getBoolean("miso.terminal.error"));
   }
 
-  /** So many are done. */
+  /** Shows the progress. */
   public void count(String what, long done, long all) {
     long step = all == 0 ? 0 : done * STEPS / all;
     if (isTerminal && (step != shown || done == all)) {
@@ -38,13 +38,13 @@ public final class ProgressLine {
     }
   }
 
-  /** Writes a line that stays. */
+  /** Prints a permanent line. */
   public void note(String text) {
     end();
     out.println("miso: " + Printable.of(text));
   }
 
-  /** What counted up stays as it is. */
+  /** Ends the progress line, leaving its last count visible. */
   public void end() {
     if (isOpen) {
       out.println();

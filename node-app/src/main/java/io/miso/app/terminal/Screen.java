@@ -18,14 +18,17 @@ import org.jline.utils.Display;
 import org.jline.utils.InfoCmp.Capability;
 import org.jline.utils.NonBlockingReader;
 
-/** The whole terminal, for a page that changes. Closing it brings back what was there. */
+/** A full-screen terminal view. Closing it restores the previous content. */
 public final class Screen implements AutoCloseable {
   private static final int CTRL_C = 3;
 
   private final Terminal terminal;
   private final Display display;
 
-  /** Written past the library, which closes its side by itself when a signal ends the process. */
+  /**
+   * Written directly, because the library closes its terminal itself when a signal ends the
+   * process.
+   */
   private final String restoring;
 
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -36,7 +39,7 @@ public final class Screen implements AutoCloseable {
     this.restoring = Curses.tputs(terminal.getStringCapability(Capability.cursor_visible))
         + Curses.tputs(terminal.getStringCapability(Capability.exit_ca_mode));
     terminal.enterRawMode();
-    // Ctrl-C comes as a key, so that the terminal is put in order before this process ends.
+    // Reads Ctrl-C as a key, so that the terminal is restored before the process exits.
     Attributes attributes = terminal.getAttributes();
     attributes.setLocalFlag(LocalFlag.ISIG, false);
     terminal.setAttributes(attributes);
@@ -45,7 +48,7 @@ public final class Screen implements AutoCloseable {
     terminal.flush();
   }
 
-  /** Takes the terminal; none where input or output is something else, or cannot do it. */
+  /** Opens the screen. Returns empty if the input or output is not a capable terminal. */
   public static Optional<Screen> open() {
     if (!Boolean.getBoolean("miso.terminal")) {
       return Optional.empty();
@@ -68,7 +71,7 @@ public final class Screen implements AutoCloseable {
     }
   }
 
-  /** Shows a page, of which what does not fit is left out; the last line says how much. */
+  /** Shows a page. Lines that do not fit are omitted, and the last line gives their number. */
   public void show(List<String> page) {
     Size size = terminal.getSize();
     int rows = Math.max(1, size.getRows());
@@ -86,7 +89,7 @@ public final class Screen implements AutoCloseable {
         -1);
   }
 
-  /** Waits for a key; answers whether somebody wants to leave. */
+  /** Waits for a key, and returns whether the user wants to quit. */
   public boolean awaitLeaving(Duration limit) {
     try {
       int key = terminal.reader().read(limit.toMillis());

@@ -4,16 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Rows of text in aligned columns under a head. */
+/** Rows of text in aligned columns under a header. */
 public final class Table {
   private static final String GAP = "  ";
 
   private final List<List<String>> rows = new ArrayList<>();
   private final boolean[] right;
 
-  /**
-   * @param columns heads of the columns; one that starts with {@code >} is set to the right
-   */
+  /** @param columns the column headers; one that starts with {@code >} is right-aligned */
   public Table(String... columns) {
     right = new boolean[columns.length];
     List<String> head = new ArrayList<>();

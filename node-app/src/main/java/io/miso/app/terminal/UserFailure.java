@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 public final class UserFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** What a person typed cannot be meant, which only showed once the node was asked. Ends a command as any wrong usage does. */
+  /**
+   * A usage error that is detected only after parsing, for example from the node's data. It ends a
+   * command like any other usage error.
+   */
   public static final class Misuse extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -26,7 +29,7 @@ public final class UserFailure extends RuntimeException {
     super(message, cause);
   }
 
-  /** Passes on the message of a failure that was written for a person as well. */
+  /** Wraps an exception whose message is already written for the user. */
   public static UserFailure from(RuntimeException readable) {
     return new UserFailure(String.valueOf(readable.getMessage()), readable);
   }

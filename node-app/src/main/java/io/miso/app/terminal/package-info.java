@@ -1,6 +1,6 @@
 /**
- * What a command and the person at its terminal say to each other. Whoever wrote a text that comes in, none leaves that steers the terminal or breaks a line.
- * Failures are told here in one line each.
+ * A command's terminal input and output. Untrusted text is escaped so that it can neither control
+ * the terminal nor break a line, and each failure is reported in one line.
  */
 @NullMarked
 package io.miso.app.terminal;

@@ -14,13 +14,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * Applies changes of one object in batches of a bounded size. Where a batch is refused, its changes are tried one by one, so that a CRDT which cannot be
- * changed keeps no other from it.
+ * Applies changes to one object in batches of bounded size. If a batch is refused, its changes are
+ * retried one by one, so that one failing CRDT does not block the others.
  */
 final class Changes {
   private static final int MOST_OPERATIONS = 1000;
 
-  /** A quarter of what a node takes in one request. */
+  /** A quarter of a node's request limit. */
   private static final long MOST_BYTES = 1 << 20;
 
   /**
@@ -61,9 +61,9 @@ final class Changes {
   private long bytes;
 
   /**
-   * None are waiting.
+   * Creates an empty set of changes.
    *
-   * @param refused told once for each CRDT that did not take a change; those after it are left out
+   * @param refused called once for each CRDT that refuses a change; its later changes are skipped
    */
   Changes(StatefulObject object, BiConsumer<ExportedCrdt, MisoException> refused) {
     this.object = object;
@@ -82,7 +82,7 @@ final class Changes {
     bytes += change.bytes();
   }
 
-  /** Applies what waits. */
+  /** Applies the pending changes. */
   void apply() {
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();

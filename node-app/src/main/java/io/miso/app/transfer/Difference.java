@@ -23,20 +23,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has to be done to a CRDT for it to show what a file says: nothing where it does already, so that an import which was interrupted, or is run again,
- * counts nothing twice.
+ * Computes the changes that make a CRDT match a file. A CRDT that already matches needs none, so an
+ * interrupted or repeated import counts nothing twice.
  */
 final class Difference {
-  /** Whether what the file lacks is taken away. */
+  /** Whether data that the file lacks is removed. */
   private final boolean isExact;
 
   private final Consumer<Change> changes;
   private final Consumer<String> notes;
 
   /**
-   * Tells changes as it finds them.
+   * Creates a difference that reports changes as it finds them.
    *
-   * @param notes told where a CRDT will show something else than the file says
+   * @param notes notified if a CRDT will not match the file
    */
   Difference(boolean isExact, Consumer<Change> changes, Consumer<String> notes) {
     this.isExact = isExact;
@@ -44,7 +44,7 @@ final class Difference {
     this.notes = notes;
   }
 
-  /** Whether only a deletion leads from one to the other. */
+  /** Returns whether the wanted value can be reached only by deleting the present one. */
   static boolean needsDeletion(CrdtKind kind, Content present, Content wanted) {
     boolean isMonotonic = kind.has(Trait.MONOTONIC);
     return switch (kind.family()) {
@@ -61,7 +61,7 @@ final class Difference {
     };
   }
 
-  /** Where a value is, in an object or in a map: under a name or a key, with about how many bytes to say so. */
+  /** The location of a value, under a name or a map key, with the approximate bytes of its path. */
   private record At<K>(Function<ObjectCrdts, Crdts<K>> around, K key, CrdtKind kind, long weight) {
 
     Operation operation(Function<TypedPlace<K>, CompletionStage<?>> operation) {
@@ -173,18 +173,18 @@ final class Difference {
       notes.accept("stays at " + from + ": a " + at.kind().label() + " cannot decrease to " + to
           + ". Use --exact to replace it");
     } else if (from == to) {
-      if (present == null && !at.kind().has(Trait.MONOTONIC)) { // it is there, at 0
+      if (present == null && !at.kind().has(Trait.MONOTONIC)) { // creates the counter at 0
         changes.accept(Change.of(2 * at.weight(), at.add(1), at.add(-1)));
       }
     } else if (isBeyond64Bits || difference == Long.MIN_VALUE) {
-      // By way of 0.
+      // Goes through 0, because the difference overflows.
       changes.accept(Change.of(2 * at.weight(), at.add(-from), at.add(to)));
     } else {
       changes.accept(Change.of(at.weight(), at.add(difference)));
     }
   }
 
-  /** A change for each element that others lack. */
+  /** Emits a change for each element that is not in {@code others}. */
   private void each(Set<Element> elements, Set<Element> others, Function<Element, Change> change) {
     elements.stream().filter(element -> !others.contains(element)).map(change).forEach(changes);
   }
@@ -231,8 +231,8 @@ final class Difference {
   }
 
   /**
-   * Which keys of a map have to be removed before it can show what a file says: those that the file lacks, and those with something under them that only a
-   * removal takes away.
+   * Returns the keys to remove so that a map can match a file: those that the file lacks, and those
+   * with a value that only a removal can undo.
    */
   private static Set<Element> removed(
       Map<Content.Field, Content> present, Map<Content.Field, Content> wanted) {

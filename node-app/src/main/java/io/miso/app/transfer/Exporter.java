@@ -23,12 +23,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** Writes what functions have on a node. */
+/** Exports the data of functions from a node. */
 final class Exporter {
-  /** A node that is new to a function is sent its states as soon as it is asked; this is how long to wait for them. */
+  /** How long to wait for peers' states, which a node receives when it first runs the function. */
   private static final Duration ARRIVAL_LIMIT = Duration.ofSeconds(1);
 
-  /** Of one answer, which may be a set of a million elements. */
+  /** The timeout of one response, which may be a set of a million elements. */
   private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
 
   private final Address address;
@@ -38,7 +38,7 @@ final class Exporter {
   private final ProgressLine progress;
   long written;
 
-  /** CRDTs that have something and are not in the file; each was reported. */
+  /** The number of CRDTs with content that were left out of the file. Each was reported. */
   long untold;
 
   private long alone;
@@ -56,7 +56,7 @@ final class Exporter {
     this.progress = progress;
   }
 
-  /** A function on a node, as an instance of it has it. */
+  /** Connects to a node as an instance of a function. */
   static Miso open(Address address, String function) {
     return NodeConnection.ofFunction(address, function).callTimeout(CALL_LIMIT).connect();
   }

@@ -2,7 +2,7 @@ package io.miso.app.transfer;
 
 import java.util.Locale;
 
-/** What became of the CRDTs of a file. */
+/** Counts the outcomes for the CRDTs of a file. */
 final class ImportTally {
   long changed;
   long same;

@@ -12,17 +12,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a node what a file has, object by object.
+ * Imports a file into a node, object by object.
  *
- * @param planned told what a dry run would change
+ * @param planned receives the changes that a dry run would make
  */
 record Importer(
     Address address, ObjectImport.Choice choice, ProgressLine progress, Consumer<String> planned) {
 
   /**
-   * Applies a file that was checked.
+   * Applies a validated file.
    *
-   * @param all how many CRDTs it has
+   * @param all the number of its CRDTs
    */
   ImportTally apply(ExportReader reader, long all) throws IOException {
     ImportTally tally = new ImportTally();
@@ -41,7 +41,7 @@ record Importer(
     return tally;
   }
 
-  /** Answers the first CRDT of the next object. */
+  /** Imports one object, and returns the first CRDT of the next. */
   private @Nullable ExportedCrdt object(
       ObjectNames stored, ExportedCrdt first, ExportReader reader, ImportTally tally, long all)
       throws IOException {

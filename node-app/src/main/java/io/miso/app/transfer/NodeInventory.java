@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which functions a node has. Asked for before the first is exported, which makes the node run it. */
+/**
+ * The functions of a node. They are listed before the first export, because exporting a function
+ * makes the node run it.
+ */
 record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers) {
 
   static NodeInventory of(NodeConnection node) {
@@ -20,7 +23,7 @@ record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers) {
     return new NodeInventory(functions, status.getPeersCount() > 0);
   }
 
-  /** Functions of which the node has something, sorted. */
+  /** Returns the functions that have data on the node, sorted. */
   List<String> names() {
     return functions.values().stream()
         .filter(function -> function.getCrdts() > 0)
@@ -28,7 +31,10 @@ record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers) {
         .toList();
   }
 
-  /** Why the node may not have all of a function: it neither ran nor kept it when it was asked, and others may. */
+  /**
+   * Returns a warning if the node may lack some of a function's data, because it neither ran nor
+   * kept the function and peers may.
+   */
   Optional<String> doubt(String function) {
     @Nullable FunctionStatus own = functions.get(function);
     if (own == null) {

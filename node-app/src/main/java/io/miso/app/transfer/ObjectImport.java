@@ -26,13 +26,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Brings one object to what a file says of it, some CRDTs at a time. */
+/** Makes one object match a file, several CRDTs at a time. */
 final class ObjectImport {
   /**
-   * How an import is done.
+   * The options of an import.
    *
-   * @param isExact whether objects lose what the file lacks of them
-   * @param isDryRun whether it only tells what it would change
+   * @param isExact whether data that the file lacks is removed from its objects
+   * @param isDryRun whether the changes are only listed
    */
   record Choice(boolean isExact, boolean isDryRun) {}
 
@@ -54,10 +54,10 @@ final class ObjectImport {
   private long bytes;
 
   /**
-   * Asks what the object has.
+   * Starts an import. An exact import first lists the object's CRDTs.
    *
-   * @param notes told what will not be as in the file
-   * @param planned told what a dry run would change
+   * @param notes receives the differences from the file that will remain
+   * @param planned receives the changes that a dry run would make
    */
   ObjectImport(
       ObjectNames stored,
@@ -160,7 +160,10 @@ final class ObjectImport {
     }
   }
 
-  /** What is there of the CRDTs that wait, without those that are deleted or refused for their type. */
+  /**
+   * Reads the node's values of the pending CRDTs, except those deleted or refused because of their
+   * type.
+   */
   private Map<String, Shown> present() throws IOException {
     Set<String> redisValues = new HashSet<>();
     Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(

@@ -26,9 +26,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Reads CRDTs of an object together, so that what others change in one batch is read as a whole. */
+/**
+ * Reads CRDTs of an object together, so that a concurrent batch is seen completely or not at all.
+ */
 final class ObjectSnapshot {
-  /** As many operations a node takes in one batch. */
+  /** The maximum number of operations in a batch. */
   static final int MAX_CRDTS = 4096;
 
   private static final Set<Content> BLANK = Set.of(
@@ -40,17 +42,17 @@ final class ObjectSnapshot {
 
   private ObjectSnapshot() {}
 
-  /** What became of reading one CRDT. */
+  /** The outcome of reading one CRDT. */
   sealed interface Reading {
 
     /**
-     * It has a value.
+     * The CRDT's value.
      *
-     * @param isAlone whether it was too large to be read with the others, and so is of another moment
+     * @param isAlone whether it was too large to be read with the others, and so was read later
      */
     record Shown(Content content, Expiry expiry, boolean isAlone) implements Reading {}
 
-    /** It has no value that can be told. */
+    /** The CRDT's value cannot be read. */
     record Untold(String reason) implements Reading {}
   }
 
@@ -68,7 +70,7 @@ final class ObjectSnapshot {
     return kinds;
   }
 
-  /** Takes what was read, one CRDT at a time. */
+  /** Receives the results, one CRDT at a time. */
   interface Receiver {
     void take(String name, CrdtKind kind, Reading reading) throws IOException;
   }
@@ -190,7 +192,7 @@ final class ObjectSnapshot {
     return new TypedPlace<>(crdts, name, kind, name).readAsync().thenApply(ObjectSnapshot::content);
   }
 
-  /** Of what {@link TypedPlace#read} answers. */
+  /** Converts the result of {@link TypedPlace#read}. */
   @SuppressWarnings("unchecked")
   static Content content(Object value) {
     if (value instanceof Long count) {

@@ -6,14 +6,14 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** About how many bytes something takes in a request: never much less than it does. */
+/** Estimates the size of a value in a request. It never underestimates by much. */
 final class Weight {
   private static final long LEAST = 16;
   private static final int BYTES_OF_A_UNIT = 3;
 
   private Weight() {}
 
-  /** Of an element, a name, what is inside of an element, or what a CRDT shows. */
+  /** Returns the size of an element, a name, a value nested in an element, or a CRDT's content. */
   static long of(@Nullable Object value) {
     if (value instanceof String text) {
       return LEAST + (long) text.length() * BYTES_OF_A_UNIT;

@@ -1,5 +1,6 @@
 /**
- * Takes what functions have from a node into a file, and gives it to one: only what differs from the node is changed there, so that nothing counts twice.
+ * Exports the data of functions from a node to a file, and imports it. An import changes only the
+ * differences, so nothing is counted twice.
  */
 @NullMarked
 package io.miso.app.transfer;

@@ -7,16 +7,19 @@ import io.miso.sdk.Element;
 import java.util.Collection;
 import java.util.List;
 
-/** Writes an element for a terminal, on one line whatever is in it. {@link ElementWord} reads it back. */
+/** Formats any element as one line for a terminal. {@link ElementWord} parses it back. */
 public final class ElementLine {
   private ElementLine() {}
 
-  /** JSON, but a string as it is, unless it does not fit a line or looks like one that did not. */
+  /**
+   * Formats an element as JSON. A string is printed as it is, unless it has control characters or
+   * starts with a quote.
+   */
   public static String of(Element element) {
     return of(element, Kinds.TEXT_ALONE);
   }
 
-  /** The same beside other elements: text that would be read as something else there is a JSON string. */
+  /** Formats an element among others. A string that would parse as another kind is quoted. */
   public static String of(Element element, Kinds kinds) {
     if (element instanceof Element.Text text) {
       return isItself(text, kinds) ? text.value() : JsonLine.of(element);
@@ -26,7 +29,7 @@ public final class ElementLine {
         : JsonLine.of(element);
   }
 
-  /** A line for each, sorted. */
+  /** Returns one line per element, sorted. */
   static List<String> all(Collection<Element> elements) {
     Kinds kinds = Kinds.of(elements);
     return elements.stream().map(element -> of(element, kinds)).sorted().toList();

@@ -21,13 +21,18 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an element from a word of a command line: JSON where it is JSON, else text. */
+/**
+ * Parses an element from a command-line argument: as JSON if it is valid JSON, otherwise as text.
+ */
 public final class ElementWord {
-  /** What a set, a register or the keys of a map hold, which says how a word like {@code 17} is meant there. */
+  /**
+   * The kinds of a set's elements, a register's values or a map's keys. They decide how an argument
+   * such as {@code 17} is parsed.
+   */
   public enum Kinds {
-    /** Text and nothing else, as most functions have it: 17 is text as well. */
+    /** Only strings, as in most functions: 17 is a string too. */
     TEXT_ALONE,
-    /** Nothing, or elements of other kinds too: 17 is a number. */
+    /** No elements, or some that are not strings: 17 is a number. */
     ANY;
 
     public static Kinds of(Collection<Element> elements) {
@@ -42,7 +47,7 @@ public final class ElementWord {
 
   private static final String BYTES = "base64";
 
-  /** Elements have bounds of their own, which say what is wrong. */
+  /** Has no limits, because elements have their own, with clearer messages. */
   private static final JsonFactory FACTORY = JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder()
           .maxNestingDepth(Integer.MAX_VALUE)
@@ -52,7 +57,7 @@ public final class ElementWord {
           .build())
       .build();
 
-  /** A word cannot be deeper than the stack; those of elements are refused long before. */
+  /** Prevents a stack overflow. The limit for elements is far lower. */
   private static final int DEEPEST = 100;
 
   private final JsonParser parser;
@@ -62,9 +67,9 @@ public final class ElementWord {
   }
 
   /**
-   * Reads a word beside what is there already.
+   * Parses an argument according to the kinds of the existing elements.
    *
-   * @throws Misuse where it is JSON that no element can be
+   * @throws Misuse if it is JSON that is not a valid element
    */
   public static Element of(String word, Kinds kinds) {
     return kinds == Kinds.TEXT_ALONE && !word.startsWith("\"")
@@ -72,15 +77,16 @@ public final class ElementWord {
         : json(word).orElseGet(() -> text(word));
   }
 
-  /** The word, whatever it looks like. */
+  /** Returns the argument as a string element. */
   public static Element text(String word) {
     return accepted(() -> Element.of(word));
   }
 
   /**
-   * The element that a word is as JSON; none where it is no JSON, or null, which is no element by itself.
+   * Parses an argument as JSON. Returns empty if it is not JSON, or is null, which is not an
+   * element.
    *
-   * @throws Misuse where it is JSON that no element can be
+   * @throws Misuse if it is JSON that is not a valid element
    */
   static Optional<Element> json(String word) {
     if (NO_JSON.contains(word)) {
@@ -106,7 +112,7 @@ public final class ElementWord {
     }
   }
 
-  /** Whether a word is read as the text that it is. */
+  /** Returns whether an argument parses as the same string. */
   public static boolean isText(String word) {
     try {
       return of(word, Kinds.ANY).equals(new Element.Text(word));
@@ -116,9 +122,9 @@ public final class ElementWord {
   }
 
   /**
-   * The element that a value of JSON is, as Java has it: text, a number, a boolean, a list, a map, or {@link Element.Bytes}.
+   * Converts a string, number, boolean, list, map or {@link Element.Bytes} to an element.
    *
-   * @throws MisoException.InvalidRequest where it is too large or has something else in it
+   * @throws MisoException.InvalidRequest if the value is too large or contains another type
    */
   @SuppressWarnings("unchecked")
   public static Element element(Object value) {
@@ -184,7 +190,7 @@ public final class ElementWord {
     return items;
   }
 
-  /** Digits that a number would lose may be those of an id. */
+  /** Rejects integers beyond 64 bits, because the lost digits could be part of an id. */
   private static Number whole(String digits) {
     try {
       return Long.valueOf(digits);

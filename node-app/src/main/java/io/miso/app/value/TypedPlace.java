@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label) {
 
   /**
-   * What is there: a {@code Long}, a {@code Boolean}, a {@code Set} of elements for a set and for a register that keeps several values, an optional one for any other
-   * register, a {@code MapValue} for a map.
+   * Reads the value: a {@code Long}, a {@code Boolean}, a {@code Set} of elements for a set or a
+   * multi-value register, an {@code Optional} element for any other register, or a
+   * {@code MapValue}.
    */
   public Object read() {
     return awaited(readAsync());
@@ -68,7 +69,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     };
   }
 
-  /** Adds to a counter; below 0 subtracts. */
+  /** Adds to a counter. A negative amount subtracts. */
   public long add(long amount) {
     if (kind.has(Trait.MONOTONIC) && amount < 0) {
       throw new UserFailure(label + " is a " + kind.label() + ", which cannot decrease");
@@ -88,7 +89,10 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     set().add(element);
   }
 
-  /** Removes from a set, or what is under a key of a map; answers whether that did anything. An RWSet keeps every removal. */
+  /**
+   * Removes a set's element or a map's key, and returns whether that had an effect. It always has
+   * in an RWSet, which stores every removal.
+   */
   public boolean remove(Element element) {
     boolean there = kind.family() == Family.MAP
         ? map().contains(element)
@@ -120,7 +124,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     flag().assign(value);
   }
 
-  /** Waits for what was asked, which has a deadline. */
+  /** Waits for a call, which has its own deadline. */
   public static <T extends @Nullable Object> T awaited(CompletionStage<T> asked) {
     try {
       return asked.toCompletableFuture().join();

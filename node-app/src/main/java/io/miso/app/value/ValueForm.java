@@ -30,9 +30,10 @@ public final class ValueForm {
   }
 
   /**
-   * Reads an element.
+   * Parses an element.
    *
-   * @param there what is there already, which is asked only where it makes a difference: that may take long
+   * @param there supplies the kinds of the existing elements; it may be slow, so it is called only
+   *     if it affects the result
    */
   public Element element(String word, Supplier<Kinds> there) {
     if (JSON.equals(form)) {
@@ -44,7 +45,7 @@ public final class ValueForm {
         : ElementWord.of(word, there.get());
   }
 
-  /** One of the names. */
+  /** Validates the option's value. */
   public static final class Name implements ITypeConverter<String> {
     @Override
     public String convert(String name) {
@@ -55,7 +56,7 @@ public final class ValueForm {
     }
   }
 
-  /** For the help text and for shells. */
+  /** The option's values, for the help text and for shell completion. */
   static final class Names implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {

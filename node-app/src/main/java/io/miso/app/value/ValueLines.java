@@ -19,8 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link TypedPlace#read} answers, for a person who need not know its type: a line, or one for each element or key. And the same in a form that
- * {@link JsonLine} takes, with maps as in the files of {@code MISO_EXPORT_DIR}.
+ * Formats the result of {@link TypedPlace#read} for any type: as one line, or one per element or
+ * key. It also converts it to a form that {@link JsonLine} accepts, with maps as in the files of
+ * {@code MISO_EXPORT_DIR}.
  */
 public final class ValueLines {
 
@@ -39,7 +40,7 @@ public final class ValueLines {
         : List.of(value.toString());
   }
 
-  /** All of it on one line. */
+  /** Formats a whole value on one line. */
   public static String inOne(Object value) {
     return value instanceof Optional<?> ? String.join("", of(value)) : JsonLine.of(json(value));
   }
@@ -52,7 +53,7 @@ public final class ValueLines {
     return value instanceof MapValue<?> map ? entries((MapValue<Element>) map) : value;
   }
 
-  /** The type that is called so by nodes or in files. */
+  /** Returns the type with this name, as nodes or files spell it. */
   public static Optional<CrdtKind> kind(String type) {
     return List.of(CrdtKind.values()).stream()
         .filter(kind -> kind.name().equals(type) || kind.label().equals(type))
@@ -83,10 +84,11 @@ public final class ValueLines {
   }
 
   /**
-   * A CRDT as {@code --json} writes it, with the members that lines in files of {@code MISO_EXPORT_DIR} have.
+   * Returns a CRDT as {@code --json} prints it, with the members of a line in
+   * {@code MISO_EXPORT_DIR}.
    *
-   * @param keys those that lead into maps, as they were typed
-   * @param value what {@link TypedPlace#read} answers; null where nothing is there any more
+   * @param keys the map keys of the path, as they were typed
+   * @param value the result of {@link TypedPlace#read}; null if the value no longer exists
    */
   public static Map<String, @Nullable Object> members(
       StatefulObject object,

@@ -1,5 +1,6 @@
 /**
- * Values of CRDTs as people type and read them, whatever their type is. Words come in and become elements; what a CRDT shows leaves as lines or as JSON.
+ * Parses and formats CRDT values of any type for the command line. Arguments become elements, and
+ * values become lines of text or JSON.
  */
 @NullMarked
 package io.miso.app.value;

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Another MISO process that this one started and answers for. It ends with this process, however that dies, unless
- * {@link #keep()} released it. Its output goes to a file in the run directory.
+ * A MISO process that this one started and supervises. It exits when this process dies in any way,
+ * unless {@link #keep()} released it. Its output goes to a file in the run directory.
  */
 public record ChildProcess(String name, Path log, Path readyFile, Process process) {
   private static final Duration GRACE = Duration.ofSeconds(8);
@@ -27,9 +27,9 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
   /**
    * Starts a MISO command.
    *
-   * @param name of the process in messages, and of its files
-   * @param settings keys of {@code reference.conf} for which there is no variable, and their values
-   * @param environment the {@code MISO_} variables it gets; those of this process are not passed on
+   * @param name the name of the process in messages and file names
+   * @param settings values for keys of {@code reference.conf} that have no environment variable
+   * @param environment the child's {@code MISO_} variables; those of this process are not inherited
    */
   public static ChildProcess start(
       RunDirectory directory,
@@ -60,16 +60,16 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
     return process.isAlive();
   }
 
-  /** How it ended, or that it runs. */
+  /** Describes whether the process is running, or how it exited. */
   public String state() {
     return process.isAlive() ? "running" : "exited with code " + process.exitValue();
   }
 
   /**
-   * Waits until the process says that it is ready.
+   * Waits until the process reports that it is ready.
    *
-   * @return the addresses it told
-   * @throws UserFailure where it ends first or takes too long
+   * @return the addresses that it reported
+   * @throws UserFailure if it exits first or takes too long
    */
   public Map<String, String> awaitReady(Duration limit) {
     boolean decided = Stopwatch.await(limit, () -> Files.exists(readyFile) || !process.isAlive());
@@ -84,7 +84,9 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
     }
   }
 
-  /** The last lines of its output, without stack frames: they would push out what they belong to. */
+  /**
+   * Returns the last lines of the output, without stack frames, which would displace their message.
+   */
   public List<String> logTail(int lines) {
     try {
       return tail(log, lines);
@@ -93,7 +95,7 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
     }
   }
 
-  /** The same of any file. */
+  /** Like {@link #logTail}, for any file. */
   public static List<String> tail(Path log, int lines) throws IOException {
     List<String> all = Files.readAllLines(log, StandardCharsets.UTF_8).stream()
         .filter(line -> !line.startsWith("\tat "))
@@ -101,7 +103,7 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
     return all.subList(Math.max(0, all.size() - lines), all.size());
   }
 
-  /** Lets the process run on when this one ends. */
+  /** Lets the process keep running after this one exits. */
   public void keep() {
     try (OutputStream input = process.getOutputStream()) {
       input.write((Supervision.KEEP + "\n").getBytes(StandardCharsets.UTF_8));
@@ -110,18 +112,21 @@ public record ChildProcess(String name, Path log, Path readyFile, Process proces
     }
   }
 
-  /** Asks the process to leave; through its handle, because {@link Process#destroy()} would close its input as well. */
+  /**
+   * Asks the process to stop. Uses its handle, because {@link Process#destroy()} would also close
+   * its input.
+   */
   public void askToStop() {
     process.toHandle().destroy();
   }
 
-  /** Ends the process as a crash does, and returns when it is gone. */
+  /** Kills the process, like a crash, and waits until it has exited. */
   public void kill() {
     process.destroyForcibly();
     awaitStop();
   }
 
-  /** Waits until the process is gone, by force where it does not leave in time. */
+  /** Waits until the process has exited, and kills it if it takes too long. */
   public void awaitStop() {
     try {
       if (!process.waitFor(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {

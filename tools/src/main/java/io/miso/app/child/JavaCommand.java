@@ -12,7 +12,7 @@ public final class JavaCommand {
   /** Enough for the demo's data many times over; without it each child may take a quarter of the memory. */
   private static final String HEAP = "-Xmx256m";
 
-  /** As the launcher has it for nodes: what runs out of heap ends at once, with code 3. */
+  /** As in the launcher, a process that runs out of heap exits immediately, with code 3. */
   private static final String OUT_OF_HEAP = "-XX:+ExitOnOutOfMemoryError";
 
   /** Overrides an inherited direct port or socket, which only one node could bind. */
@@ -25,7 +25,7 @@ public final class JavaCommand {
     return of(Map.of(), arguments);
   }
 
-  /** With values for keys of {@code reference.conf}. */
+  /** Returns the command line, with values for keys of {@code reference.conf}. */
   public static List<String> of(Map<String, String> settings, List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -41,7 +41,9 @@ public final class JavaCommand {
     return command;
   }
 
-  /** Without what only makes sense once: agents listen on ports and write files of their own. */
+  /**
+   * Omits flags that only one process can use: agents listen on ports and write their own files.
+   */
   static List<String> inherited(List<String> flags) {
     return flags.stream()
         .filter(flag -> !flag.startsWith("-javaagent") && !flag.startsWith("-agent"))

@@ -4,15 +4,15 @@ import io.miso.app.process.RunDirectory;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a node of a run is told: free ports of this machine alone, and no other nodes than those of the run. */
+/** The environment of a run's node: free loopback ports, and no peers outside the run. */
 public final class NodeVariables {
   private NodeVariables() {}
 
   /**
-   * Variables to which others can be added.
+   * Returns the variables in a mutable map.
    *
-   * @param directory of the run, after which its cluster is named
-   * @param seed address of a node of the run; empty for the first one
+   * @param directory the run's directory, after which the cluster is named
+   * @param seed the address of a node of the run; empty for the first node
    */
   public static Map<String, String> of(RunDirectory directory, String name, String seed) {
     Map<String, String> variables = new TreeMap<>();

@@ -14,11 +14,14 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The way to a node of this machine, which breaks when it is told to. */
+/** A TCP relay to a node on this machine, whose connections can be broken on demand. */
 public final class Relay implements Closeable {
   private static final int CHUNK_BYTES = 4_096;
 
-  /** The first of several connections to break does so after so many bytes of answers, each further one after as many more. */
+  /**
+   * In a series of breaks, the first connection breaks after this many response bytes, and each
+   * later one after this many more than the previous.
+   */
   private static final int STEP_BYTES = 1_000;
 
   private final ServerSocket listening;
@@ -43,12 +46,12 @@ public final class Relay implements Closeable {
     }
   }
 
-  /** Begins to listen, on a free port. Its way leads to this port of this machine. */
+  /** Listens on a free port, and forwards to the node's port on this machine. */
   public Relay(int node) {
     this(InetAddress.getLoopbackAddress(), 0, node);
   }
 
-  /** Begins to listen on an address of this machine. */
+  /** Listens on an address of this machine. */
   public Relay(InetAddress address, int port, int node) {
     listening = listen(address, port, node, () -> {});
   }
@@ -82,13 +85,13 @@ public final class Relay implements Closeable {
     return listening.getLocalPort();
   }
 
-  /** Breaks the connection with a reset, so that what is under way is lost. */
+  /** Resets all connections, so that data in flight is lost. */
   public synchronized void cut() {
     links.forEach(Relay::reset);
     links.clear();
   }
 
-  /** Cuts, and lets nobody through until {@link #open}. */
+  /** Resets all connections, and rejects new ones until {@link #open}. */
   public synchronized void closeOff() {
     closedOff = true;
     cut();
@@ -98,19 +101,22 @@ public final class Relay implements Closeable {
     closedOff = false;
   }
 
-  /** From here on what the node says on this connection is lost. */
+  /** Drops all further bytes from the node on the current connections. */
   public synchronized void silence() {
     links.forEach(link -> link.silent = true);
   }
 
-  /** Breaks the connection that there is and the next ones, so many in all, in the middle of what the node answers. */
+  /**
+   * Breaks the current connection and the following ones, {@code times} in all, in the middle of
+   * the node's responses.
+   */
   public synchronized void breakSoon(int times) {
     breaksLeft = times;
     breaksMade = 0;
     bytesToBreak = STEP_BYTES;
   }
 
-  /** How many of those broke. The others do not any more. */
+  /** Cancels the remaining breaks, and returns how many were made. */
   public synchronized int breaksMade() {
     breaksLeft = 0;
     return breaksMade;
@@ -130,7 +136,7 @@ public final class Relay implements Closeable {
         link(listener.accept(), target);
         accepted.run();
       } catch (IOException e) {
-        // Closed; or the node is away, and the instance was told so by the end of its connection.
+        // The relay is closed, or the node is down and the client's connection was closed.
       }
     }
   }
@@ -168,13 +174,13 @@ public final class Relay implements Closeable {
         count = link.broken ? -1 : input.read(some);
       }
     } catch (IOException e) {
-      // Cut, or an end of the connection is gone: so is the other one, in a moment.
+      // The link was reset or one side has closed. The other side is closed below.
     } finally {
       over(link);
     }
   }
 
-  /** How many of these bytes of the node arrive. Where its time has come, the connection breaks after them. */
+  /** Returns how many of the node's bytes to forward. If a break is due, it follows those bytes. */
   private synchronized int passing(Link link, int count) {
     if (link.silent) {
       return 0;

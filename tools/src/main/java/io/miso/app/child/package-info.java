@@ -1,6 +1,6 @@
 /**
- * Other MISO processes of this machine, for the length of a run. In come commands and variables; out go the addresses that children tell, their last words,
- * and connections to them that break when somebody wants it.
+ * Runs other MISO processes on this machine for the duration of a run. It provides their addresses,
+ * their last output, and connections to them that can be broken on demand.
  */
 @NullMarked
 package io.miso.app.child;

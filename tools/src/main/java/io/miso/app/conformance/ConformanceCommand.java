@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code miso conformance}: an SDK against the scenarios. */
+/** {@code miso conformance}: tests an SDK against the scenarios. */
 @Command(
     name = "conformance",
     description = {
@@ -70,7 +70,10 @@ public final class ConformanceCommand implements Tool, Callable<Integer> {
     return run(chosen, bed);
   }
 
-  /** However the run ends; a signal is not to look like a run without failures, so it keeps its exit code. */
+  /**
+   * Cleans up however the run ends. A signal keeps its exit code, so that it does not look like
+   * success.
+   */
   private static void clear(TestBed bed, RunDirectory directory) {
     bed.close();
     directory.remove();

@@ -14,13 +14,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The nodes of a run, one for each instance that has its own; where one was killed, the next one takes its port. */
+/** The nodes of a run, one for each instance that has its own. A restarted node reuses the port. */
 final class Daemons implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
 
   /**
-   * Nothing goes out but by a sync, so that what a scenario has happen at the same time does: neither the interval nor a comparison of the
-   * nodes carries it over before. A first operation waits for the other node for longer than usual: on a busy machine two that have just started are slow.
+   * Only a sync replicates, so concurrent steps of a scenario stay concurrent: neither the
+   * replication interval nor anti-entropy transfers them earlier. The initial fetch waits longer
+   * than usual, because two nodes that have just started are slow on a busy machine.
    */
   static final Map<String, String> SETTINGS = Map.of(
       "miso.replication.repair-interval", "1 h",
@@ -39,7 +40,7 @@ final class Daemons implements AutoCloseable {
     this.directory = directory;
   }
 
-  /** Starts the node unless it runs, and waits until it is ready. */
+  /** Starts the node if it is not running, and waits until it is ready. */
   void ensure(Instance host) {
     if (running.containsKey(host)) {
       return;
@@ -94,7 +95,7 @@ final class Daemons implements AutoCloseable {
         .orElse("");
   }
 
-  /** What a node is told, whether it is a daemon or in a driver. */
+  /** Returns the environment of a node, whether it is a daemon or embedded in a driver. */
   static Map<String, String> variables(RunDirectory directory, Instance host, String seed) {
     Map<String, String> variables = NodeVariables.of(directory, host.label(), seed);
     variables.put("MISO_MIDDLEWARE_REPLICATION_DELAY_MS", AN_HOUR_MS);
@@ -102,7 +103,7 @@ final class Daemons implements AutoCloseable {
       variables.put("MISO_STORAGE_MODE", "sync");
       variables.put("MISO_DATA_DIR", directory.path().resolve("data").toString());
     } else {
-      // A node that was killed is to know nothing: scenarios tell by it what the others had.
+      // A killed node must lose its data, so that scenarios can check what its peers had.
       variables.put("MISO_STORAGE_MODE", "none");
     }
     return variables;

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process with the SDK under test that does what it is told: one instance of a function. It gets a command a line and answers each with a
- * line. What it writes to standard error goes to its log.
+ * A process that runs the SDK under test as one instance of a function. It reads one command per
+ * line and responds to each with a line. Its standard error goes to its log.
  */
 final class Driver implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
@@ -61,7 +61,7 @@ final class Driver implements AutoCloseable {
     reader.start();
   }
 
-  /** Starts a driver; its first line is still to come. */
+  /** Starts a driver, without waiting for its first line. */
   static Driver start(
       String name,
       List<String> command,
@@ -78,14 +78,14 @@ final class Driver implements AutoCloseable {
     }
   }
 
-  /** What it says of itself, once it is ready. */
+  /** The first line, with which a driver describes itself once it is ready. */
   record Greeting(
       String driver, Set<String> supports, @Nullable String node) {}
 
   /**
    * Waits for the first line.
    *
-   * @throws UserFailure where none comes: then the driver cannot be used at all
+   * @throws UserFailure if none arrives, in which case the driver is unusable
    */
   Greeting greeting() {
     try {
@@ -124,7 +124,7 @@ final class Driver implements AutoCloseable {
     }
   }
 
-  /** The answer to the last command. */
+  /** Returns the response to the last command. */
   Answer answer() {
     Map<String, @Nullable Object> line = next(ANSWER_LIMIT);
     while (!line.containsKey("id")) {
@@ -147,7 +147,10 @@ final class Driver implements AutoCloseable {
     throw new DriverFault(name + " sent neither 'answer' nor 'error'");
   }
 
-  /** The last value of each name that a watch told of; null before all that there was has been told. */
+  /**
+   * Returns the last value that a watch reported for each name, or null until its initial values
+   * are complete.
+   */
   @Nullable
   Map<String, @Nullable Object> told(long watch) {
     while (!lines.isEmpty()) {
@@ -222,13 +225,13 @@ final class Driver implements AutoCloseable {
     }
   }
 
-  /** Ends it as a crash does. */
+  /** Kills the driver, like a crash. */
   void kill() {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
   }
 
-  /** Closes its standard input, at which it has to end; by force where it does not. */
+  /** Closes the driver's standard input, which must make it exit, and kills it if it does not. */
   @Override
   public void close() {
     List<ProcessHandle> others = process.descendants().toList(); // of a shell, or of npm
@@ -244,13 +247,13 @@ final class Driver implements AutoCloseable {
     others.forEach(ProcessHandle::destroyForcibly);
   }
 
-  /** What came of a watch. */
+  /** The notifications of a watch so far. */
   private static final class Told {
     final Map<String, @Nullable Object> values = new TreeMap<>();
     boolean complete;
   }
 
-  /** A driver does not keep to the protocol, or is gone. Its scenario has failed. */
+  /** Thrown if a driver violates the protocol or has exited. Its scenario fails. */
   static final class DriverFault extends RuntimeException {
     private static final long serialVersionUID = 1;
 

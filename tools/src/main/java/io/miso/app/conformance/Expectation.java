@@ -8,13 +8,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command has to end in.
+ * The expected outcome of a command.
  *
  * @param value the answer, or the members that the error must have
  */
 record Expectation(Kind kind, @Nullable Object value) {
 
-  /** The word in scenarios is the name in lower case. */
+  /** Scenarios use these names in lower case. */
   enum Kind {
     /** Any answer but an error. */
     DONE,
@@ -22,7 +22,7 @@ record Expectation(Kind kind, @Nullable Object value) {
     GIVES,
     /** This list, its items in this order. */
     IN_ORDER,
-    /** This answer sooner or later; the command is repeated until then. */
+    /** This answer eventually. The command is repeated until then. */
     BECOMES,
     /** An error. */
     FAILS
@@ -30,7 +30,7 @@ record Expectation(Kind kind, @Nullable Object value) {
 
   static final Expectation DONE = new Expectation(Kind.DONE, null);
 
-  /** How the answer differs, for a person; empty where it does not. */
+  /** Describes how the answer differs, or returns empty if it matches. */
   Optional<String> difference(Driver.Answer answer) {
     boolean met = kind == Kind.FAILS ? isMetByError(answer.error()) : isMetByValue(answer);
     if (met) {
@@ -58,7 +58,7 @@ record Expectation(Kind kind, @Nullable Object value) {
             .allMatch(member -> isOneOf(member.getValue(), error.get(member.getKey())));
   }
 
-  /** Where a scenario has a list, any of it will do. */
+  /** A list in a scenario matches any of its items. */
   private static boolean isOneOf(@Nullable Object expected, @Nullable Object was) {
     return expected instanceof List<?> any ? any.contains(was) : Objects.equals(expected, was);
   }
@@ -72,7 +72,7 @@ record Expectation(Kind kind, @Nullable Object value) {
     };
   }
 
-  /** Elements of a set have no order; what is inside of them has. */
+  /** Ignores the order of a set's elements, but not the order within an element. */
   private static boolean same(@Nullable Object expected, @Nullable Object was) {
     if (expected instanceof List<?> these && was instanceof List<?> those) {
       return counted(these).equals(counted(those));

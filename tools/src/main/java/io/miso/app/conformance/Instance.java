@@ -3,7 +3,7 @@ package io.miso.app.conformance;
 import java.util.List;
 import java.util.Locale;
 
-/** Who can take part in a scenario: an instance of a function, at a node. */
+/** A participant of a scenario: an instance of a function on a node. */
 enum Instance {
   LEFT("conformance"),
   RIGHT("conformance"),
@@ -11,10 +11,10 @@ enum Instance {
   BESIDE("conformance"),
   /** An instance of another function at the node of {@link #LEFT}. */
   STRANGER("another-function"),
-  /** An instance of a function of its own, at a node that has everything on disk. */
+  /** An instance of a separate function, on a node in storage mode {@code sync}. */
   KEEPER("kept-function");
 
-  /** Those that have nodes of their own and a function in common. */
+  /** The instances that run the same function on different nodes. */
   static final List<Instance> PAIR = List.of(LEFT, RIGHT);
 
   private final String function;
@@ -32,7 +32,7 @@ enum Instance {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whose node it uses. */
+  /** Returns the instance whose node this one uses. */
   Instance host() {
     return this == RIGHT || this == KEEPER ? this : LEFT;
   }

@@ -15,33 +15,37 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What runner and driver say to each other: lines of JSON. The values in them are text, numbers, booleans, null, lists and maps. What JSON cannot tell, or not
- * every parser of it, has the form of an object with one member: {@value #BYTES} with base 64, {@value #INT64} with the digits of a whole
- * number, {@value #DOUBLE} with a number that has to reach the SDK as a double.
+ * The protocol between runner and driver: JSON lines of strings, numbers, booleans, null, lists and
+ * maps. A value that JSON or some JSON parsers cannot represent is an object with one member:
+ * {@value #BYTES} with base64, {@value #INT64} with the digits of an integer, or {@value #DOUBLE}
+ * with a number that must reach the SDK as a double.
  */
 public final class Protocol {
   public static final String BYTES = "$bytes";
   public static final String INT64 = "$int64";
   public static final String DOUBLE = "$double";
 
-  /** The types of CRDTs, as scenarios and commands name them; a driver tells which of them its SDK has. */
+  /**
+   * The CRDT types, as scenarios and commands name them. A driver reports which ones its SDK
+   * supports.
+   */
   public static final List<String> TYPES =
       Arrays.stream(CrdtKind.values()).map(CrdtKind::label).toList();
 
-  /** Up to here, and down to its negative, every parser reads whole numbers exactly. */
+  /** Every JSON parser reads integers up to this magnitude exactly. */
   private static final long EXACT = (1L << 53) - 1;
 
   private Protocol() {}
 
-  /** One line. */
+  /** Formats a value as one line. */
   public static String write(@Nullable Object value) {
     return ConfigValueFactory.fromAnyRef(value).render(ConfigRenderOptions.concise());
   }
 
   /**
-   * Reads an object.
+   * Parses an object.
    *
-   * @throws IllegalArgumentException if the line is none
+   * @throws IllegalArgumentException if the line is not a JSON object
    */
   public static Map<String, @Nullable Object> read(String line) {
     try {
@@ -54,7 +58,7 @@ public final class Protocol {
     }
   }
 
-  /** The form of a number that every parser reads as that number. */
+  /** Returns a form of the number that every parser reads exactly. */
   public static Object number(Number number) {
     if (number instanceof Double real) {
       return Double.isFinite(real) ? real : Map.of(DOUBLE, real.toString());
@@ -63,7 +67,7 @@ public final class Protocol {
     return Math.abs(whole) <= EXACT ? whole : Map.of(INT64, Long.toString(whole));
   }
 
-  /** The one form of equal values: equal numbers are equal objects in whatever form they came. */
+  /** Returns the canonical form of a value, in which equal numbers are equal objects. */
   static @Nullable Object canonical(@Nullable Object value) {
     if (value instanceof Number number) {
       return canonical(number);

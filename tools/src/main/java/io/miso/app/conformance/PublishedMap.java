@@ -25,14 +25,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The map from keys to names, as functions of the published prototype use it. The SDKs have another one, so the kit asks the node itself, and has
- * the SDK say what it sees of it.
+ * The legacy API's map from keys to names. The SDKs have a different map, so the runner calls the
+ * node itself, and then checks how the SDK sees the result.
  */
 record PublishedMap(
     ORMapServiceBlockingStub service,
     ServerlessFunctionBaseInformation function,
     StatefulObjectBaseInformation map) {
-  /** What scenarios have in place of a type. */
+  /** The name that scenarios use instead of a type. */
   static final String TYPE = "ORMapService";
 
   private static final long DEADLINE_SECONDS = 30;
@@ -99,7 +99,7 @@ record PublishedMap(
     };
   }
 
-  /** Each member is a key, and under it what is named: a type and the name. */
+  /** Sets entries. Each member is a key, with the type and name of a CRDT as its value. */
   private @Nullable Object set(Map<?, ?> names) {
     @Nullable Object last = null;
     for (Map.Entry<?, ?> entry : names.entrySet()) {

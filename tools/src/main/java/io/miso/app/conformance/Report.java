@@ -6,23 +6,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Tells what became of each scenario as soon as it is over, as rows of a table, and in the end how many of each there were. */
+/** Prints each scenario's outcome as a table row as soon as it ends, and finally the totals. */
 final class Report {
-  /** What became of a scenario. */
+  /** The outcome of a scenario. */
   sealed interface Outcome {
     record Passed() implements Outcome {}
 
     /**
-     * It was not run.
+     * The scenario was not run.
      *
-     * @param missing what the scenario needs and the driver does not support
+     * @param missing the required features that the driver does not support
      */
     record Skipped(Set<String> missing) implements Outcome {}
 
     /**
-     * Something came that the scenario does not say.
+     * A result differed from the scenario.
      *
-     * @param difference the first one: where, what was done, what was expected and what came
+     * @param difference the first difference, with its location, command, and expected and actual
+     *     result
      */
     record Failed(String difference) implements Outcome {}
   }
@@ -55,7 +56,7 @@ final class Report {
     }
   }
 
-  /** Tells the sums and returns the exit code. */
+  /** Prints the totals and returns the exit code. */
   int end(Duration elapsed) {
     out.printf(
         Locale.ROOT,

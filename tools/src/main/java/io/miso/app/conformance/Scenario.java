@@ -5,30 +5,30 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A story of a few instances and what each of them has to see.
+ * A sequence of steps by a few instances, with their expected results.
  *
  * @param where file and line
- * @param needs what a driver has to support; the types that are used are among it
- * @param instances those that take part
+ * @param needs the features that a driver must support, including the types used
+ * @param instances the participants
  */
 record Scenario(
     String where, String title, Set<String> needs, Set<Instance> instances, List<Step> steps) {
 
-  /** What happens in a scenario, one after the other. */
+  /** One step of a scenario. */
   sealed interface Step {
     /** File and line. */
     String where();
 
-    /** The line as it stands there. */
+    /** The step's source line. */
     String text();
   }
 
   /**
-   * One or several instances, one after the other, are told to do something.
+   * A command for one instance, or for several in sequence.
    *
-   * @param command as the driver gets it, but for its number
-   * @param breaks how often the connection breaks while it is done
-   * @param meanwhile what happens between the command and its answer
+   * @param command the command as the driver receives it, except for its id
+   * @param breaks how often the connection breaks while the command runs
+   * @param meanwhile the steps between the command and its response
    */
   record Ask(
       String where,
@@ -45,13 +45,13 @@ record Scenario(
     enum Kind {
       /** The connection breaks. The next one works. */
       CUT,
-      /** What the node says on this connection is lost from here on. */
+      /** All further bytes from the node on this connection are lost. */
       SILENCE,
       /** The node is killed. */
       KILL,
-      /** The node is told to end, and hands over what is pending. */
+      /** The node is stopped cleanly, and sends its pending changes. */
       STOP,
-      /** A node starts where one ended, and knows what that had on disk. */
+      /** A stopped node restarts, with the data that it had on disk. */
       START
     }
   }

@@ -18,14 +18,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Reads scenarios. {@code conformance/README.md} tells how they are written. */
+/** Reads scenarios. {@code conformance/README.md} describes their format. */
 record ScenarioFile(Path path, List<String> lines) {
   static final String ENDING = ".conf";
 
   /**
-   * Reads all files of a directory, by name.
+   * Reads all files of a directory, in name order.
    *
-   * @throws UserFailure where there is none, or one is not written as it should be; the message names file and line
+   * @throws UserFailure if there is none, or one is malformed; the message names the file and line
    */
   static List<Scenario> readAll(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** One scenario on the test bed, on an object of its own. */
+/** Runs one scenario on the test bed, with its own object. */
 final class ScenarioRun {
-  /** Asks not the driver, but what it told of a watch. */
+  /** The step that checks a watch's notifications instead of sending a command to the driver. */
   static final String TOLD = "told";
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -29,7 +29,7 @@ final class ScenarioRun {
   private final TestBed bed;
   private final Map<String, Object> nodeIds = new HashMap<>();
 
-  /** Of an answer that is asked for until it is right. */
+  /** The last mismatch of an answer that is polled until it matches. */
   private String lastDifference = "";
 
   ScenarioRun(Scenario scenario, TestBed bed) {
@@ -58,7 +58,10 @@ final class ScenarioRun {
     }
   }
 
-  /** Waits until each node knows that the other one runs the function: only then has a sync anybody to wait for. */
+  /**
+   * Waits until each node knows that the other runs the function. Before that, a sync has no peer
+   * to wait for.
+   */
   private void acquaint() {
     boolean acquainted = Stopwatch.await(
         PATIENCE, () -> Instance.PAIR.stream().filter(this::reachesTheOther).count() == 2);
@@ -68,7 +71,10 @@ final class ScenarioRun {
     }
   }
 
-  /** Without an expectation, what counts is that the other one of the pair has everything. */
+  /**
+   * Runs a sync without an expectation, which succeeds once the other node of the pair has
+   * everything.
+   */
   private void sync(Ask ask, Instance instance) {
     if (!Stopwatch.await(PATIENCE, () -> reachesTheOther(instance))) {
       throw new Difference(ask, instance, other(instance) + " did not acknowledge the sync");
@@ -154,7 +160,10 @@ final class ScenarioRun {
         : driver.ask(command);
   }
 
-  /** What the driver gets. A scenario has an object of its own unless a step names another one; the empty name is the default object. */
+  /**
+   * Returns the command for the driver. A scenario has its own object unless a step names another;
+   * the empty name is the default object.
+   */
   private Map<String, Object> command(Map<String, Object> written) {
     Map<String, Object> command = new TreeMap<>(written);
     command.putIfAbsent("object", scenario.where());
@@ -169,7 +178,7 @@ final class ScenarioRun {
     return (instance.host() == Instance.LEFT ? Instance.RIGHT : Instance.LEFT).label();
   }
 
-  /** Nodes by name, since a scenario cannot know their ids. */
+  /** Replaces nodes with their names, because a scenario cannot know their ids. */
   private Answer plain(Answer answer) {
     return answer.value() instanceof Map<?, ?> members && members.containsKey("acknowledged")
         ? new Answer(names(members), null)
@@ -201,7 +210,7 @@ final class ScenarioRun {
     }
   }
 
-  /** What came is not what the scenario says. */
+  /** Thrown if a result differs from the scenario. */
   private static final class Difference extends RuntimeException {
     private static final long serialVersionUID = 1;
 

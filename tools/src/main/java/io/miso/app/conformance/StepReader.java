@@ -17,46 +17,46 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Reads the steps of one scenario, and gathers what they need. */
+/** Reads the steps of one scenario, and collects the features that they need. */
 final class StepReader {
-  /** Of the pair, one after the other. */
+  /** Both instances of the pair, in sequence. */
   private static final String EVERYBODY = "everybody";
 
-  /** The instance is connected to a node that is a process of its own. Where drivers are nodes themselves, none has it. */
+  /** The instance is connected to a daemon. Embedded drivers lack this feature. */
   private static final String DAEMON = "daemon";
 
-  /** The SDK tells the kinds of errors apart. */
+  /** The SDK distinguishes the kinds of errors. */
   private static final String ERRORS = "errors";
 
-  /** Sets, registers and keys hold more than text. */
+  /** Elements, register values and keys can be other kinds than strings. */
   private static final String ELEMENTS = "elements";
 
-  /** The SDK tells what changes. */
+  /** The SDK supports watches. */
   private static final String WATCHES = "watches";
 
-  /** The SDK tells who else has a change. */
+  /** The SDK supports delivery reports. */
   private static final String DELIVERIES = "deliveries";
 
   private static final String BATCHES = "batches";
 
-  /** The SDK reads sets, and the keys of maps, range by range. */
+  /** The SDK reads a set's elements and a map's keys by range. */
   private static final String SCANS = "scans";
 
   private static final String SCAN = "scan";
 
-  /** The SDK has CRDTs be over at some time. */
+  /** The SDK supports expiry. */
   private static final String EXPIRY = "expiry";
 
-  /** A change is made so that the CRDT lasts for a time from then on. */
+  /** The member with which a write also sets a TTL. */
   private static final String LASTING = "lasting";
 
-  /** What is done about the end of a CRDT, or of all that there are in an object. */
+  /** The verbs for the expiry time of a CRDT or a whole object. */
   private static final Set<String> ENDS =
       Set.of("expireAfter", "expireAt", "expireObject", "persist", "expiresAt");
 
   private static final int DELIVERY_TIMEOUT_MS = 10_000;
 
-  /** What is done with a value; everything else is told by {@code do}. */
+  /** The verbs that take a value. All others are given by {@code do}. */
   private static final Set<String> VERBS = Set.of(
       "add",
       "subtract",
@@ -219,7 +219,10 @@ final class StepReader {
     }
   }
 
-  /** Whether it is about an element that is none; amounts and flags are no elements. */
+  /**
+   * Returns whether a command has an element that is not a string. Amounts and flags are not
+   * elements.
+   */
   private static boolean isMoreThanText(Map<String, Object> command) {
     Object value = command.get("value");
     String type = String.valueOf(
@@ -238,7 +241,8 @@ final class StepReader {
   }
 
   /**
-   * Text that is too long to be written out stands as {@code {"$repeat": x, times: 1000}}, an array in an array and so on as {@code {"$nested": x, times: 30}}.
+   * Expands abbreviations: {@code {"$repeat": x, times: 1000}} for a long string, and
+   * {@code {"$nested": x, times: 30}} for nested arrays.
    */
   private static Object value(Object written) {
     if (written instanceof List<?> items) {

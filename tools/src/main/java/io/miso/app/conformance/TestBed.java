@@ -18,9 +18,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes, drivers and the connections between them. They are started when first needed, and serve scenario after scenario. */
+/**
+ * The nodes, the drivers and the connections between them. They start on demand and are reused
+ * across scenarios.
+ */
 final class TestBed implements AutoCloseable {
-  /** A node is on the machine of its function: what these name must not be asked for it. Nothing listens there. */
+  /**
+   * Set to an address where nothing listens, because an SDK must not use a proxy for its local
+   * node.
+   */
   private static final List<String> PROXIES =
       List.of("http_proxy", "https_proxy", "all_proxy", "grpc_proxy", "HTTP_PROXY", "HTTPS_PROXY");
 
@@ -36,18 +42,21 @@ final class TestBed implements AutoCloseable {
   private final Map<Instance, Driver> drivers = new EnumMap<>(Instance.class);
   private final Map<Instance, Greeting> greetings = new EnumMap<>(Instance.class);
 
-  /** Of nodes in drivers. Where one ended, the next one takes its port: else the others go on looking for it. */
+  /**
+   * The addresses of embedded nodes. A restarted node reuses its port, or peers would keep dialling
+   * the old one.
+   */
   private final Map<Instance, String> addresses = new EnumMap<>(Instance.class);
 
   private int started;
   private boolean closed;
 
   /**
-   * Starts nothing yet.
+   * Creates the test bed without starting anything.
    *
    * @param command starts a driver
-   * @param embedded whether drivers are nodes themselves
-   * @param transcript is told every line between runner and drivers
+   * @param embedded whether the drivers embed their nodes
+   * @param transcript receives every line between runner and drivers
    */
   TestBed(
       RunDirectory directory,
@@ -63,7 +72,9 @@ final class TestBed implements AutoCloseable {
     this.daemons = new Daemons(directory);
   }
 
-  /** Has the nodes and drivers of these instances running and ready. */
+  /**
+   * Starts the nodes and drivers of these instances if necessary, and waits until they are ready.
+   */
   synchronized void prepare(Collection<Instance> instances) {
     requireOpen();
     List<Instance> starting = new ArrayList<>();
@@ -82,7 +93,7 @@ final class TestBed implements AutoCloseable {
     starting.forEach(this::greet);
   }
 
-  /** What fails once the run is being ended fails for that reason alone. */
+  /** Aborts if the run is being stopped, because any failure is then caused by the shutdown. */
   synchronized void requireOpen() {
     if (closed) {
       throw new UserFailure("stopped");
@@ -101,14 +112,14 @@ final class TestBed implements AutoCloseable {
     return present(relays, instance);
   }
 
-  /** Where the node of this instance answers. */
+  /** Returns the address of this instance's node. */
   Address node(Instance host) {
     return embedded
         ? Address.parse(present(addresses, host))
         : new Address("127.0.0.1", daemons.port(host));
   }
 
-  /** Ends a node without a word. */
+  /** Kills a node. */
   void kill(Instance host) {
     if (embedded) {
       driver(host).kill();
@@ -118,7 +129,7 @@ final class TestBed implements AutoCloseable {
     }
   }
 
-  /** Has a node end in order. */
+  /** Stops a node cleanly. */
   void stop(Instance host) {
     if (embedded) {
       discard(List.of(host));
@@ -127,12 +138,12 @@ final class TestBed implements AutoCloseable {
     }
   }
 
-  /** Starts a node where one ended. */
+  /** Restarts a node that was stopped or killed. */
   void restart(Instance host) {
     prepare(List.of(host));
   }
 
-  /** Ends these drivers, which may be in any state; the next scenario gets new ones. */
+  /** Stops these drivers, whatever their state. The next scenario gets new ones. */
   synchronized void discard(Collection<Instance> instances) {
     for (Instance instance : instances) {
       Driver driver = drivers.remove(instance);

@@ -1,5 +1,6 @@
 /**
- * Holds an SDK, in whatever language, against the scenarios of {@code conformance/}. Scenarios and the command of a driver come in; a row for each scenario leaves.
+ * Tests an SDK in any language against the scenarios in {@code conformance/}. It takes the
+ * scenarios and a driver's command line, and prints one row per scenario.
  */
 @NullMarked
 package io.miso.app.conformance;

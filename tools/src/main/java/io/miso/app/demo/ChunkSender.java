@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.LongStream;
 
-/** Sends chunks to the instances in turn, with a bounded number under way. A chunk is sent once; the first that fails ends it. */
+/**
+ * Sends chunks to the instances round-robin, with a bounded number in flight. Chunks are not
+ * retried, and the first failure stops the run.
+ */
 final class ChunkSender {
   private static final int UNDER_WAY_PER_FUNCTION = 4;
 
@@ -26,8 +29,8 @@ final class ChunkSender {
   /**
    * Sends all chunks.
    *
-   * @param progress is told how many are done, from several threads
-   * @throws UserFailure where a chunk fails; names it
+   * @param progress receives the number of completed chunks, from several threads
+   * @throws UserFailure if a chunk fails; the message names it
    */
   void send(List<long[]> chunks, IntConsumer progress) {
     int workers = Math.min(chunks.size(), functions.size() * UNDER_WAY_PER_FUNCTION);

@@ -15,16 +15,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processes of one run: nodes on loopback that know the first of them as their seed, and an instance of the function beside
- * each, or in the same process where the function is the node. Everything is taken down by {@link #close()}.
+ * The processes of one run: nodes on loopback with the first one as their seed, and one function
+ * instance per node, either as a separate process or with the node embedded. {@link #close()} stops
+ * all of them.
  */
 final class Cluster implements AutoCloseable {
   /**
-   * What one run is to be.
+   * The options of a run.
    *
-   * @param embedded functions are nodes themselves, no daemons
-   * @param secure nodes have certificates, and functions a token
-   * @param keep everything keeps running afterwards
+   * @param embedded whether the functions embed their nodes instead of using daemons
+   * @param secure whether nodes have certificates and functions a token
+   * @param keep whether everything keeps running afterwards
    */
   record Options(int nodes, boolean embedded, boolean secure, boolean keep) {}
 
@@ -53,9 +54,10 @@ final class Cluster implements AutoCloseable {
   record Member(String node, String grpc, String function, String http) {}
 
   /**
-   * Starts nodes and functions; the first node alone, as its address is the seed of the others, and all others side by side.
+   * Starts the nodes and functions. The first node starts alone, because its address is the others'
+   * seed, and the rest start in parallel.
    *
-   * @throws UserFailure where one does not become ready
+   * @throws UserFailure if a process does not become ready
    */
   List<Member> start(int nodes) {
     if (options.secure()) {
@@ -64,7 +66,7 @@ final class Cluster implements AutoCloseable {
     return options.embedded() ? startEmbedded(nodes) : startDaemons(nodes);
   }
 
-  /** The file with a token for commands; empty where they need none. */
+  /** Returns the token file for commands, or empty if they need none. */
   Optional<Path> operatorToken() {
     return Optional.ofNullable(proofs).map(Proofs::ofOperator);
   }
@@ -72,7 +74,7 @@ final class Cluster implements AutoCloseable {
   /**
    * Starts one daemon, without a function.
    *
-   * @param told the host that others are told to find it at
+   * @param told the host that the daemon advertises
    * @param withRedis whether the daemon opens a Redis port
    */
   Ports startDaemon(int number, String told, String seed, boolean withRedis) {
@@ -183,12 +185,12 @@ final class Cluster implements AutoCloseable {
     return address;
   }
 
-  /** What was started so far. */
+  /** Returns the processes started so far. */
   synchronized List<ChildProcess> processes() {
     return List.copyOf(processes);
   }
 
-  /** Lets all processes run on when this one ends. */
+  /** Lets all processes keep running after this one exits. */
   synchronized void keep() {
     processes.forEach(ChildProcess::keep);
     closed = true;

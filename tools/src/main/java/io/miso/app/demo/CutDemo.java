@@ -13,13 +13,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Two nodes that are cut apart, take changes on both sides, and agree once the cut is over. Each tells the other an address at which a relay of this
- * process listens, so that nothing goes between them that this process does not let through.
+ * Shows two nodes that are partitioned, accept writes on both sides, and converge when the
+ * partition heals. Each advertises the address of a relay in this process, which therefore controls
+ * all traffic between them.
  */
 record CutDemo(Progress progress, boolean withRedis) {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Five times as long as a change takes to the other node. */
+  /** Five times the usual replication delay. */
   private static final Duration APART = Duration.ofSeconds(1);
 
   private static final String NODES = "127.0.0.1";
@@ -35,9 +36,9 @@ record CutDemo(Progress progress, boolean withRedis) {
   }
 
   /**
-   * Shows it on a cluster that is still empty.
+   * Runs the demo on an empty cluster.
    *
-   * @throws UserFailure where the nodes do not agree in time
+   * @throws UserFailure if the nodes do not converge in time
    */
   List<Member> play(Cluster cluster) {
     progress.line(
@@ -102,13 +103,13 @@ record CutDemo(Progress progress, boolean withRedis) {
     return new Relay(InetAddress.getByName(host), port, port);
   }
 
-  /** An address of this machine at which no node listens. On macOS loopback has but one of IPv4. */
+  /** Returns a second loopback address, on which no node listens. macOS has only one for IPv4. */
   private static String otherLoopback() {
     for (String host : List.of("127.0.0.2", "::1")) {
       try (ServerSocket tried = new ServerSocket(0, 1, InetAddress.getByName(host))) {
         return tried.getInetAddress().getHostAddress();
       } catch (IOException e) {
-        // Then the next one.
+        // Try the next address.
       }
     }
     throw new UserFailure("this machine has no second loopback address (127.0.0.2 or ::1)");

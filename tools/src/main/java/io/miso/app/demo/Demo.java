@@ -16,7 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** One run of the demo: starts the cluster, has the work done, reads and compares the result on every node. */
+/** One run of the demo: starts the cluster, sends the work, and checks the result on every node. */
 final class Demo {
   private static final Duration ACQUAINTANCE_LIMIT = Duration.ofSeconds(30);
   private static final int SHOWN_LOG_LINES = 10;
@@ -33,7 +33,7 @@ final class Demo {
   /**
    * Runs the demo on these numbers.
    *
-   * @throws UserFailure where a process or a chunk fails or a sum is wrong
+   * @throws UserFailure if a process or a chunk fails, or a sum is wrong
    */
   void run(Workload workload) {
     Stopwatch total = Stopwatch.start();
@@ -46,9 +46,9 @@ final class Demo {
   }
 
   /**
-   * Has something done on a cluster, and takes it down.
+   * Runs work on a cluster, and then stops the cluster.
    *
-   * @param work what it starts it answers
+   * @param work returns the members that it started
    */
   void run(Function<Cluster, List<Member>> work) {
     RunDirectory directory = RunDirectory.create("miso-demo-");
@@ -69,7 +69,7 @@ final class Demo {
       }
     } catch (UserFailure e) {
       if (interrupted) {
-        return; // What failed is that the processes are being taken down.
+        return; // The failure was caused by the shutdown.
       }
       progress.endLine();
       explain(cluster, directory);
@@ -113,7 +113,10 @@ final class Demo {
     return members;
   }
 
-  /** Waits until each node knows all others to run the function: {@code sync} covers those it knows. */
+  /**
+   * Waits until each node knows that all others run the function, because {@code sync} waits only
+   * for known peers.
+   */
   private void awaitAcquaintance(List<FunctionClient> functions) {
     for (FunctionClient function : functions) {
       if (!Stopwatch.await(ACQUAINTANCE_LIMIT, () -> knowsOthers(function))) {
@@ -204,7 +207,7 @@ final class Demo {
     directory.remove();
   }
 
-  /** Shows the last output of what ended unasked or, where all still run, of every process. */
+  /** Shows the last output of the processes that exited unexpectedly, or of all if none did. */
   private static void explain(Cluster cluster, RunDirectory directory) {
     List<ChildProcess> all = cluster.processes();
     boolean someEnded = all.stream().anyMatch(process -> !process.isAlive());
@@ -223,7 +226,7 @@ final class Demo {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // Ctrl-C: the hook is at work.
+      // After Ctrl-C, the hook is already running.
     }
   }
 }

@@ -28,7 +28,7 @@ record FunctionClient(HttpClient http, String name, String address) {
         .build();
   }
 
-  /** Has a chunk summed and added; answers its sum. */
+  /** Sends a chunk to be summed and added, and returns its sum. */
   long reduce(long[] numbers) {
     return call(AllReduce.PATH, "POST", BodyPublishers.ofString(Numbers.text(numbers)));
   }
@@ -38,7 +38,10 @@ record FunctionClient(HttpClient http, String name, String address) {
     return call(AllReduce.PATH, "GET", BodyPublishers.noBody());
   }
 
-  /** Waits until all nodes that run the function have what this one has; answers how many others those are. */
+  /**
+   * Waits until all nodes that run the function have this node's data, and returns the number of
+   * peers.
+   */
   long sync() {
     return call(AllReduce.SYNC_PATH, "POST", BodyPublishers.noBody());
   }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     hidden = true,
     description = "Serve one instance of the demo's function.")
 public final class FunctionCommand implements Tool, Callable<Integer> {
-  /** The nodes are up; on a machine that does much else their first answer takes its time. */
+  /** Generous, because a running node's first response is slow on a busy machine. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
   @Option(names = "--supervised", required = true, paramLabel = "BASE")

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
-/** Where the integers of the demo come from. The text form is one decimal integer of up to 64 bits a line. */
+/**
+ * Generates or reads the demo's integers. The text format is one decimal integer of up to 64 bits
+ * per line.
+ */
 final class Numbers {
   private static final long SEED = 20_240_613;
   private static final int SHOWN_CHARACTERS = 40;
@@ -27,7 +30,8 @@ final class Numbers {
   /**
    * Reads a file.
    *
-   * @throws UserFailure where it cannot be read or a line is no integer; names the line
+   * @throws UserFailure if it cannot be read, or a line is not an integer; the message names the
+   *     line
    */
   static long[] read(Path file) {
     try (BufferedReader reader = TextFile.open(file)) {
@@ -41,9 +45,9 @@ final class Numbers {
   }
 
   /**
-   * Reads all lines; blank ones at the end, as editors and spreadsheets leave them, are none.
+   * Reads all lines, ignoring the trailing blank lines that editors and spreadsheets add.
    *
-   * @param source what to call it in an error
+   * @param source the input's name in error messages
    */
   static long[] read(BufferedReader reader, String source) throws IOException {
     long[] numbers = new long[1024];

@@ -9,14 +9,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Blocking calls made side by side, one thread each. */
+/** Runs blocking calls in parallel, one thread each. */
 final class Parallel {
   private Parallel() {}
 
   /**
-   * Makes all calls and answers their results in the same order.
+   * Makes all calls and returns their results in the same order.
    *
-   * @throws UserFailure of the first call in that order which failed
+   * @throws UserFailure the failure of the first call in that order that failed
    */
   static <T> List<T> call(List<Callable<T>> calls) {
     ExecutorService executor = Executors.newFixedThreadPool(calls.size(), Parallel::thread);

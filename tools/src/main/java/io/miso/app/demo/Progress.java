@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Tells how far the demo is: one line that counts up on a terminal, a line for every tenth part elsewhere. */
+/** Shows the demo's progress: one updating line on a terminal, and otherwise one line per tenth. */
 final class Progress {
   private final PrintStream out;
   private final boolean terminal;
@@ -29,7 +29,7 @@ final class Progress {
     }
   }
 
-  /** Tells that so many of all are done; safe to call from several threads, in any order. */
+  /** Shows how many items are done. Several threads may call this, in any order. */
   synchronized void count(String what, int done, int all) {
     int part = (int) (done * (terminal ? 100L : 10L) / all);
     if (part <= lastPart) {

@@ -33,7 +33,7 @@ record Proofs(Path directory, Authority authority) {
     return token("operator");
   }
 
-  /** Variables of a node that has a certificate of its own. */
+  /** Creates a certificate for a node, and returns the node's variables. */
   Map<String, String> ofNode(String name) {
     try {
       return Map.of(

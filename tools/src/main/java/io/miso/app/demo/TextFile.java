@@ -14,7 +14,10 @@ import java.nio.file.Path;
 final class TextFile {
   private TextFile() {}
 
-  /** Opens a file after its mark. What is no text in its encoding comes as the replacement character, and is no digit. */
+  /**
+   * Opens a file, skipping its byte-order mark. Invalid bytes become the replacement character,
+   * which is not a digit.
+   */
   static BufferedReader open(Path file) throws IOException {
     InputStream bytes = new BufferedInputStream(Files.newInputStream(file));
     try {
@@ -36,7 +39,7 @@ final class TextFile {
     return begins(start, 0xff, 0xfe) || begins(start, 0xfe, 0xff) ? 2 : 0;
   }
 
-  /** Of text that begins with an ASCII character, UTF-16 has a zero beside it. */
+  /** Detects UTF-16 by its mark, or by the zero byte next to a leading ASCII character. */
   private static Charset encodingOf(byte[] start) {
     if (begins(start, 0xff, 0xfe) || (start.length > 1 && start[0] != 0 && start[1] == 0)) {
       return StandardCharsets.UTF_16LE;

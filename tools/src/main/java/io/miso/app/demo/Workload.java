@@ -7,18 +7,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What the functions have to add up.
+ * The numbers that the functions add up.
  *
- * @param count of integers
- * @param sum of all of them, computed directly
+ * @param count the number of integers
+ * @param sum their sum, computed directly
  */
 record Workload(List<long[]> chunks, int count, long sum) {
 
   /**
-   * Cuts numbers into chunks; the last may be smaller.
+   * Splits numbers into chunks, of which the last may be smaller.
    *
-   * @throws UserFailure where a sum that the demo needs does not fit in 64 bits: of a chunk, of all chunks, or of those of one sign,
-   *     which is what a counter keeps
+   * @throws UserFailure if a required sum does not fit in 64 bits: that of a chunk, of all chunks,
+   *     or of all chunks with one sign, which a counter stores separately
    */
   static Workload of(long[] numbers, int chunkSize) {
     List<long[]> chunks = new ArrayList<>();

@@ -1,6 +1,6 @@
 /**
- * The demo: a function that adds up integers on several nodes, and two nodes that are cut apart. Numbers come in; processes are started, compared and taken
- * down, and a report leaves.
+ * The demos: a function that adds up integers on several nodes, and two nodes in a network
+ * partition. Each starts processes, compares their results, stops them and prints a report.
  */
 @NullMarked
 package io.miso.app.demo;

@@ -23,16 +23,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Commands as calls of the SDK, and what comes of them as answers. */
+/** Executes the runner's commands as SDK calls, and turns their results into responses. */
 final class Commands {
   private final Miso miso;
   private final Consumer<Map<String, @Nullable Object>> lines;
   private final ConcurrentHashMap<Object, Watch> watches = new ConcurrentHashMap<>();
 
   /**
-   * Commands of one driver.
+   * Creates the executor of one driver.
    *
-   * @param lines takes what is told unasked
+   * @param lines receives the watches' notifications
    */
   Commands(Miso miso, Consumer<Map<String, @Nullable Object>> lines) {
     this.miso = miso;
@@ -57,7 +57,7 @@ final class Commands {
     return line;
   }
 
-  /** Does it so often, without waiting for one before the next, and counts what became of them. */
+  /** Makes the call repeatedly without waiting in between, and counts the outcomes. */
   private static Map<String, Integer> repeated(Supplier<CompletionStage<?>> call, int times) {
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < times; i++) {
@@ -180,7 +180,7 @@ final class Commands {
     return error;
   }
 
-  /** Anything else is a fault of the driver or the SDK, and ends the process. */
+  /** Any other exception is a bug in the driver or the SDK, and ends the process. */
   private static MisoException cause(CompletionException e) {
     if (e.getCause() instanceof MisoException known) {
       return known;

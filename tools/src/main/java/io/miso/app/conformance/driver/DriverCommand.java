@@ -26,13 +26,16 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The driver of the Java SDK: one instance of a function that does what it is told on standard input, a line for a command. */
+/**
+ * The driver of the Java SDK: one instance of a function that executes commands from standard
+ * input, one per line.
+ */
 @Command(
     name = "conformance-driver",
     hidden = true,
     description = "Run the conformance runner's commands with the Java SDK.")
 public final class DriverCommand implements Tool, Callable<Integer> {
-  /** A node that is started again takes its time on a busy machine. The runner waits for a minute. */
+  /** Generous, because a node restarts slowly on a busy machine. The runner waits for a minute. */
   private static final Duration PATIENCE = Duration.ofSeconds(50);
 
   @Option(names = "--embedded", description = "Embed a node instead of using a daemon.")
@@ -69,7 +72,7 @@ public final class DriverCommand implements Tool, Callable<Integer> {
 
   private static int embed(PrintStream answers) throws IOException {
     Map<String, String> environment = System.getenv();
-    // As the daemons of the runner have them.
+    // The same settings as the runner's daemons.
     NodeSettings settings = NodeSettings.from(NodeEnvironment.of(environment)
         .overrides()
         .withFallback(ConfigFactory.parseMap(Map.of(

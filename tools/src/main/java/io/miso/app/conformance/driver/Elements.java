@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Elements as values of the protocol, and back. */
+/** Converts between elements and protocol values. */
 final class Elements {
 
   private Elements() {}

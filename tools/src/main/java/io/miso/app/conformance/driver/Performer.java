@@ -31,17 +31,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Does commands about one CRDT with the SDK, by its type. Each method is what a user of that type would write. */
+/**
+ * Executes commands on one CRDT with the SDK. Each method is written as a user of that type would
+ * write it.
+ */
 final class Performer {
   private static final ElementType<Element> ANY = ElementType.ELEMENT;
 
   /**
-   * What is to be done.
+   * The action of a command.
    *
-   * @param verb {@code do} of the command
-   * @param value what it is done with
-   * @param to a node, for a transfer
-   * @param watching has what is told, for a watch
+   * @param verb the command's {@code do}
+   * @param value its argument
+   * @param to the target node of a transfer
+   * @param watching delivers the notifications of a watch
    */
   record Deed(String verb, @Nullable Object value, @Nullable String to, Watching watching) {
     IllegalArgumentException unknown() {
@@ -52,7 +55,7 @@ final class Performer {
   private Performer() {}
 
   /**
-   * Does something with a CRDT, or with a field of maps in it.
+   * Performs an action on a CRDT, or on a map field nested in it.
    *
    * @param path the type and key of each field, outermost first
    */
@@ -162,7 +165,7 @@ final class Performer {
     };
   }
 
-  /** What is done about the time at which it is over. */
+  /** Performs the actions on the expiry time. */
   private static CompletionStage<?> end(Expiring crdt, Deed deed) {
     return switch (deed.verb) {
       case "expireAfter" -> crdt.expireAfterAsync(Duration.ofMillis(whole(deed.value)));

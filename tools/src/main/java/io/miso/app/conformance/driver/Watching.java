@@ -19,10 +19,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch that a command asks for: what it tells becomes lines that nobody asked for.
+ * A watch that a command requests. Its notifications become unsolicited output lines.
  *
- * @param watches all that there are, by their numbers
- * @param lines takes what is told
+ * @param watches all open watches, by number
+ * @param lines receives the notifications
  */
 record Watching(
     ConcurrentHashMap<Object, Watch> watches,
@@ -37,7 +37,7 @@ record Watching(
     return begin(watched.watch(telling(value -> change(name, type, false, plain.apply(value)))));
   }
 
-  /** Watches an object, or what has names that begin alike. */
+  /** Watches an object, or its CRDTs with a name prefix. */
   CompletionStage<?> of(StatefulObject object) {
     Watcher<CrdtChange> watcher = telling(change -> {
       String type = ValueLines.label(change.crdt().type());

@@ -1,6 +1,6 @@
 /**
- * The driver of the Java SDK, and an example of one. Commands come in as lines of JSON and become calls of the SDK; answers and what watches tell leave in
- * the same form.
+ * The driver of the Java SDK, which also serves as an example. It turns JSON lines into SDK calls,
+ * and writes responses and watch notifications as JSON lines.
  */
 @NullMarked
 package io.miso.app.conformance.driver;
