@@ -82,7 +82,7 @@ public final class LogGroup {
   /** Returns the first unread entries, in the order of their ids. */
   public List<AppendLog.Entry> unread(int max) {
     LogCursor cursor = cursor();
-    if (mayHaveLateEntries()) {
+    if (mayHaveSkippedEntries(cursor)) {
       return unreadAfter(cursor).take(max, LogId.MAX);
     }
     List<AppendLog.Entry> all = log.entriesAfter(cursor.last());
@@ -96,13 +96,15 @@ public final class LogGroup {
         + unreadAfter(cursor).take(Integer.MAX_VALUE, cursor.last()).size();
   }
 
-  private boolean mayHaveLateEntries() {
-    return log.context().replicas().size() > 1;
+  /** Returns false if only the entries above the last read id are unread. Others can arrive late, and a copied log can have equal ids from one replica. */
+  private boolean mayHaveSkippedEntries(LogCursor cursor) {
+    return log.context().replicas().size() > 1
+        || log.entries(cursor.last(), cursor.last()).size() > 1;
   }
 
   private UnreadEntries unreadAfter(LogCursor cursor) {
     return new UnreadEntries(
-        log, cursor.passed(), mayHaveLateEntries() ? cursor.floor() : cursor.last());
+        log, cursor.passed(), mayHaveSkippedEntries(cursor) ? cursor.floor() : cursor.last());
   }
 
   private LogCursor cursor() {

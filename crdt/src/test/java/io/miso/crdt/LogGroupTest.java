@@ -49,6 +49,15 @@ class LogGroupTest {
   }
 
   @Test
+  void copiedEntriesWithEqualIds_areReadOneByOne() {
+    AppendLog copy = appended(CREATED, A, 5);
+    copy = appended(copy.appendCopy(A, copy.entries().get(0)).state(), A, 6);
+
+    assertThat(unread(read(copy, A, 1))).containsExactly(5L, 6L);
+    assertThat(unread(read(read(copy, A, 1), A, 1))).containsExactly(6L);
+  }
+
+  @Test
   void movedGroup_readsExactlyTheEntriesAboveItsId() {
     AppendLog log = CREATED;
     for (int ms = 1; ms <= 40; ms++) {
