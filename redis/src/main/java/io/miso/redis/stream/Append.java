@@ -2,6 +2,7 @@ package io.miso.redis.stream;
 
 import io.miso.crdt.AppendLog;
 import io.miso.crdt.LogId;
+import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
@@ -75,11 +76,24 @@ final class Append {
     }
     Value fields = Value.array(
         IntStream.range(firstField, call.size()).mapToObj(call::value).toList());
-    AppendLog after = call.db()
-        .edit(key, AppendLog.empty(), (log, writer) -> log.append(writer, id(log, writer), fields));
+    AppendLog after =
+        call.db().edit(key, AppendLog.empty(), (log, writer) -> appendAndTrim(log, writer, fields));
     call.notify(EventClass.STREAM, "xadd", key);
-    trimming.apply(key, after);
+    if (after.size() <= before.size()) {
+      call.notify(EventClass.STREAM, "xtrim", key);
+    }
     return StreamReplies.id(after.lastId());
+  }
+
+  /** Makes one mutation of both steps, so that the limit for elements applies to the trimmed stream. */
+  private Mutation<AppendLog> appendAndTrim(AppendLog log, ReplicaId writer, Value fields) {
+    Mutation<AppendLog> appended = log.append(writer, id(log, writer), fields);
+    int count = trimming.count(appended.state());
+    if (count == 0) {
+      return appended;
+    }
+    Mutation<AppendLog> trimmed = appended.state().trim(writer, count);
+    return new Mutation<>(trimmed.state(), appended.delta().join(trimmed.delta()));
   }
 
   private LogId id(AppendLog log, ReplicaId writer) {

@@ -17,6 +17,9 @@ final class Trimming {
   private static final int DEFAULT_LIMIT = 100 * BLOCK_ENTRIES;
   private static final long ABSENT = -1;
 
+  /** A stream that keeps this many entries is not trimmed in blocks. If it is capped at the limit for elements, it could never fill another block. */
+  private static final int MIN_EXACT_LENGTH = 1000;
+
   private final Call call;
   private long maxLength = ABSENT;
   private @Nullable LogId minId;
@@ -91,14 +94,23 @@ final class Trimming {
 
   /** Trims a stream, and returns the number of removed entries. */
   int apply(Key key, AppendLog log) {
-    int count = isRequested() ? excess(log) : 0;
-    count = isApproximate && count > 0 ? wholeBlocks(log, count) : count;
+    int count = count(log);
     if (count > 0) {
-      int removed = count;
-      call.db().edit(key, AppendLog.empty(), (state, writer) -> state.trim(writer, removed));
+      call.db().edit(key, AppendLog.empty(), (state, writer) -> state.trim(writer, count));
       call.notify(EventClass.STREAM, "xtrim", key);
     }
     return count;
+  }
+
+  /** Returns the number of entries to remove. */
+  int count(AppendLog log) {
+    int excess = isRequested() ? excess(log) : 0;
+    if (!isApproximate || excess == 0) {
+      return excess;
+    }
+    long max = limit == ABSENT ? DEFAULT_LIMIT : limit;
+    int allowed = max == 0 ? excess : (int) Math.min(excess, max);
+    return log.size() - excess >= MIN_EXACT_LENGTH ? allowed : wholeBlocks(log, allowed);
   }
 
   private int excess(AppendLog log) {
@@ -106,9 +118,7 @@ final class Trimming {
     return (int) Math.max(0, log.size() - kept);
   }
 
-  private int wholeBlocks(AppendLog log, int excess) {
-    long max = limit == ABSENT ? DEFAULT_LIMIT : limit;
-    int allowed = max == 0 ? excess : (int) Math.min(excess, max);
+  private static int wholeBlocks(AppendLog log, int allowed) {
     long fitting = BLOCK_BYTES / log.entries().get(0).payload().weight();
     int block = (int) Math.max(1, Math.min(BLOCK_ENTRIES, fitting));
     // Blocks start at the first entry that was ever added, so the first one can be incomplete.

@@ -65,6 +65,21 @@ class StreamClientsTest {
     }
   }
 
+  @Test
+  void streamThatIsCappedAtTheElementLimit_acceptsEntries() {
+    try (TestNode node = TestNode.start(Map.of("miso.limits.elements-per-crdt", 1000));
+        TestClient client = node.connect(function)) {
+      Transcript.check(client, """
+          EVAL "for i = 1, 1000 do redis.call('xadd', 's', i, 'f', 'v') end" 0 => nil
+          XADD s MAXLEN 1000 1001 f v => 1001-0
+          XADD s MAXLEN ~ 1000 1002 f v => 1002-0
+          XADD s MINID 4 1003 f v => 1003-0
+          XRANGE s - + COUNT 1 => [[4-0, [f, v]]]
+          """);
+      assertThat(client.call("XADD s 1004 f v")).contains("element limit reached");
+    }
+  }
+
   private static void awaitReply(TestClient client, String command, String part) {
     client.callUntil(command, reply -> reply.contains(part));
   }
