@@ -1,5 +1,6 @@
 package io.miso.redis.pubsub;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.Deadlines;
@@ -32,7 +33,9 @@ record InferredEvent(EventClass type, String name) {
     }
     boolean isWritten =
         now.withMetadata(earlier.deadlines(), earlier.writeTimes()).digest() != earlier.digest();
-    if (isWritten) {
+    if (isWritten && now instanceof AppendLog log) {
+      events.addAll(ofStream(earlier instanceof AppendLog old ? old : AppendLog.empty(), log));
+    } else if (isWritten) {
       events.add(ofContent(earlier, now));
     }
     if (now.endMs() != earlier.endMs() && now.endMs() != Deadlines.NEVER) {
@@ -43,6 +46,25 @@ record InferredEvent(EventClass type, String name) {
     return events;
   }
 
+  /** Raises nothing for a group's reads. They are writes too, so consumers that read after each event would wake each other for ever. */
+  private static List<InferredEvent> ofStream(AppendLog before, AppendLog after) {
+    List<String> names = new ArrayList<>(2);
+    long added = Math.max(0, after.entriesAdded() - before.entriesAdded());
+    if (added > 0 || !after.lastId().equals(before.lastId())) {
+      names.add("xadd");
+    }
+    if (after.size() - before.size() < added) {
+      names.add("xdel");
+    }
+    int moreGroups = after.groups().size() - before.groups().size();
+    if (moreGroups != 0) {
+      names.add(moreGroups > 0 ? "xgroup-create" : "xgroup-destroy");
+    }
+    return names.stream()
+        .map(name -> new InferredEvent(EventClass.STREAM, name))
+        .toList();
+  }
+
   private static InferredEvent ofContent(Crdt<?> before, Crdt<?> after) {
     boolean hasShrunk = size(after) < size(before);
     return switch (after.type()) {
@@ -50,7 +72,6 @@ record InferredEvent(EventClass type, String name) {
       case OR_SET, GSET, RW_SET -> new InferredEvent(EventClass.SET, hasShrunk ? "srem" : "sadd");
       case SORTED_SET -> new InferredEvent(EventClass.SORTED_SET, hasShrunk ? "zrem" : "zadd");
       case LIST -> new InferredEvent(EventClass.LIST, hasShrunk ? "lrem" : "rpush");
-      case LOG -> new InferredEvent(EventClass.STREAM, hasShrunk ? "xdel" : "xadd");
       case HYPER_LOG_LOG -> new InferredEvent(EventClass.STRING, "pfadd");
       default -> new InferredEvent(EventClass.STRING, "set");
     };

@@ -123,6 +123,20 @@ class TwoNodesTest {
     assertEvent("SET k v", "set");
   }
 
+  @Test
+  void changeToAStream_raisesXaddOnTheOtherNode_exactlyIfItAddsEntries() {
+    there.call("CONFIG SET notify-keyspace-events Et");
+    there.call("PSUBSCRIBE __keyevent@0__:*");
+
+    assertEvent("XGROUP CREATE k g $ MKSTREAM", "xgroup-create");
+    assertEvent("XADD k 1 f v", "xadd");
+    assertEvent("XADD k 2 f v", "xadd");
+    Stream.of("XREADGROUP GROUP g c STREAMS k >", "WAIT 1 0").forEach(here::call);
+    assertEvent("XGROUP DESTROY k g", "xgroup-destroy");
+    assertEvent("XADD k MAXLEN 1 3 f v", "xadd");
+    assertThat(there.next()).endsWith(":xdel, k]");
+  }
+
   private void assertEvent(String command, String event) {
     here.call(command);
     assertThat(there.next()).as(command).endsWith(":" + event + ", k]");
