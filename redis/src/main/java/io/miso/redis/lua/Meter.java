@@ -42,7 +42,12 @@ public final class Meter {
 
   /** Starts the time limit of a run. */
   public void start(Duration limit) {
-    startNanos = nanoTime.getAsLong();
+    start(limit, nanoTime.getAsLong());
+  }
+
+  /** Starts a run whose time counts from an earlier reading of the clock. */
+  public void start(Duration limit, long sinceNanos) {
+    startNanos = sinceNanos;
     maxMillis = limit.toMillis();
     unrooted = 0;
     keptByHost = 0;

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,12 @@ final class Sandbox {
 
   private static final Object[] NO_ARGUMENTS = {};
 
+  /** The start of a transaction's first script. Its scripts share one time limit, because no other command runs between them. */
+  private record Start(long nanos) {}
+
   final Vm vm;
+  private final LongSupplier nanoTime;
+  private final Runnable resetSettings;
 
   /** The first random state of each command that has not committed, by the identity of its arguments. A repeated run gets the same numbers. */
   private final Map<byte[][], Long> seeds = new WeakHashMap<>();
@@ -34,8 +40,9 @@ final class Sandbox {
   private @Nullable Rand48 random;
 
   private Sandbox(ScriptLimits limits) {
-    vm = new Vm(limits.nanoTime(), limits.memoryBytes());
-    Libraries.install(vm, this::random);
+    nanoTime = limits.nanoTime();
+    vm = new Vm(nanoTime, limits.memoryBytes());
+    resetSettings = Libraries.install(vm, this::random);
     LuaTable globals = vm.globals();
     globals.function("pcall", Sandbox::protectedCall);
     globals.put("server", ServerApi.create(vm, this::run));
@@ -78,7 +85,7 @@ final class Sandbox {
         .withStatus();
   }
 
-  /** Runs a script, which finds its arguments in the globals {@code KEYS} and {@code ARGV}. */
+  /** Runs a script, which finds its arguments in the globals {@code KEYS} and {@code ARGV}. Unlike a library, it leaves no state behind. */
   Reply evaluate(ScriptRun started, Script script) {
     return execute(started, () -> {
       vm.globals().define("KEYS", started.keys(vm));
@@ -88,6 +95,7 @@ final class Sandbox {
       } finally {
         vm.globals().define("KEYS", NIL);
         vm.globals().define("ARGV", NIL);
+        resetSettings.run();
       }
     });
   }
@@ -104,7 +112,8 @@ final class Sandbox {
 
   private Reply execute(ScriptRun started, Supplier<Reply> body) {
     run = started;
-    vm.meter().start(ScriptLimits.RUN_TIME);
+    Start first = started.call.attachment(Start.class, () -> new Start(nanoTime.getAsLong()));
+    vm.meter().start(ScriptLimits.RUN_TIME, first.nanos());
     try {
       return vm.meter().observed(started.watchdog::check, body);
     } finally {

@@ -2,7 +2,9 @@ package io.miso.redis.scripting;
 
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Command;
+import io.miso.redis.command.EventClass;
 import io.miso.redis.command.Flag;
+import io.miso.redis.context.KeyspaceListener;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.lua.LuaTable;
 import io.miso.redis.lua.Meter;
@@ -22,6 +24,7 @@ final class ScriptRun {
   final Watchdog watchdog;
   private final int keyCount;
   private final Call.Invoker invoker;
+  private final boolean reportsMisses;
 
   /** The protocol of the commands that the script calls. */
   int protocol = 2;
@@ -31,6 +34,8 @@ final class ScriptRun {
     this.watchdog = new Watchdog(context, call);
     this.keyCount = keyCount;
     invoker = call.invoker(isReadOnly);
+    KeyspaceListener listener = context.keyspaceListener();
+    reportsMisses = listener != null && listener.wants(call.db().object(), EventClass.KEY_MISS);
   }
 
   /** Checks the number of keys of {@code EVAL} or {@code FCALL}, and returns it. */
@@ -60,11 +65,11 @@ final class ScriptRun {
     return table;
   }
 
-  /** Executes a command. The memory of a write counts until the script ends, because the transaction keeps it. */
+  /** Executes a command. The memory of a write, message or event counts until the script ends, because the transaction keeps it. */
   Reply invoke(byte[][] args, Meter meter) {
     meter.checkTime();
     Command command = call.find(args);
-    if (command != null && (command.has(Flag.WRITE) || command.has(Flag.PUBSUB))) {
+    if (command != null && leavesEffects(command)) {
       long bytes = WRITE_BYTES;
       for (byte[] arg : args) {
         bytes += arg.length + Long.BYTES;
@@ -72,5 +77,11 @@ final class ScriptRun {
       meter.allocateForRun(bytes);
     }
     return invoker.invoke(args, protocol);
+  }
+
+  private boolean leavesEffects(Command command) {
+    return command.has(Flag.WRITE)
+        || command.has(Flag.PUBSUB)
+        || (reportsMisses && command.has(Flag.READONLY));
   }
 }

@@ -13,30 +13,36 @@ final class Watchdog implements BusyScript {
   /** A poll visits every connection. The script gets this multiple of its duration before the next one. */
   private static final long PAUSE_FACTOR = 10;
 
+  /** The schedule of polls, which the scripts of a transaction share. */
+  private static final class Polls {
+    private long elapsedMs;
+    private long nextPollMs = 1;
+    private boolean hasPolled;
+  }
+
   private final ServerContext context;
   private final Call call;
-  private long elapsedMs;
-  private long nextPollMs = 1;
-  private boolean hasPolled;
+  private final Polls polls;
   private boolean isKilled;
 
   Watchdog(ServerContext context, Call call) {
     this.context = context;
     this.call = call;
+    this.polls = call.attachment(Polls.class, Polls::new);
   }
 
   /** Serves the other clients if that is due. Throws {@link DiscardedException} if one of them kills the script. */
   void check(long runMs) {
-    if (hasPolled) {
-      hasPolled = false;
-      nextPollMs = runMs + Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (runMs - elapsedMs));
-    } else if (runMs >= nextPollMs) {
+    if (polls.hasPolled) {
+      polls.hasPolled = false;
+      polls.nextPollMs = runMs + Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (runMs - polls.elapsedMs));
+    } else if (runMs >= polls.nextPollMs) {
       long thresholdMs =
           Long.parseLong(context.config().get(call.client().function(), "busy-reply-threshold"));
       if (thresholdMs == 0) {
-        nextPollMs = Long.MAX_VALUE;
+        polls.nextPollMs = Long.MAX_VALUE;
       } else if (runMs < thresholdMs) {
-        nextPollMs = thresholdMs;
+        polls.nextPollMs = thresholdMs;
       } else {
         poll(runMs);
       }
@@ -44,8 +50,8 @@ final class Watchdog implements BusyScript {
   }
 
   private void poll(long runMs) {
-    elapsedMs = runMs;
-    hasPolled = true;
+    polls.elapsedMs = runMs;
+    polls.hasPolled = true;
     context.serveOthers(this);
     if (isKilled) {
       throw DiscardedException.of(
@@ -74,7 +80,7 @@ final class Watchdog implements BusyScript {
 
   @Override
   public long elapsedMs() {
-    return elapsedMs;
+    return polls.elapsedMs;
   }
 
   @Override

@@ -53,6 +53,8 @@ final class LimitsTest {
         BIG
             + "local s, t = big(), {} for i = 1, 99 do t[i] = select(2, coroutine.resume(coroutine.create(function() assert(false, s) end))) end",
         BIG + "local s = big() s:gsub('.', s)",
+        BIG
+            + "local p = '[' .. big() .. ']\\0' local function f(n) if n > 0 then string.gsub('x', p, function() f(n - 1) end) end end f(20)",
         BIG + "local s = big() load(function() return s end)",
         "local t = {} for i = 1, 15 do t = {t, t, t, t} end cmsgpack.pack(t)",
         "local t = {} for i = 1, 50 do t = {t, t} end cjson.encode(t)",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +68,23 @@ final class BusyScriptTest {
     assertThat(runner.next()).isEqualTo("next");
     assertThat(other.call("GET k")).isEqualTo("nil");
     assertThat(other.call("SCRIPT KILL")).startsWith("NOTBUSY");
+  }
+
+  @Test
+  void shortScriptsOfOneTransaction_shareTheirTime() {
+    String script =
+        "redis.call('set', 'k', 'v') local stop = os.clock() + 0.001 repeat until os.clock() > stop";
+    int count = 3000;
+    runner.sendRaw("MULTI\r\n" + ("EVAL \"" + script + "\" 0\r\n").repeat(count));
+    IntStream.rangeClosed(0, count).forEach(i -> runner.next());
+    other.call("GET k");
+    other.call("CONFIG SET lua-time-limit 100");
+    runner.send("EXEC");
+
+    assertThat(other.callUntil("EXISTS k", reply -> !reply.equals("0"))).startsWith("BUSY");
+    assertThat(other.call("SCRIPT KILL")).isEqualTo("OK");
+    assertThat(runner.next()).startsWith("EXECABORT").contains("Script killed");
+    assertThat(other.call("GET k")).isEqualTo("nil");
   }
 
   @Test

@@ -56,6 +56,23 @@ final class ScriptCommandsTest {
   }
 
   @Test
+  void jsonSettings_lastForOneScript() {
+    String encode = "return cjson.encode(1234.5)";
+
+    assertThat(redis.call("EVAL_RO", "cjson.encode_number_precision(1) " + encode, "0"))
+        .isEqualTo("1e+03");
+    assertThat(eval(encode)).isEqualTo("1234.5");
+  }
+
+  @Test
+  void keysOfPendingMissEvents_countAsMemory() {
+    redis.call("CONFIG SET notify-keyspace-events Em");
+
+    assertThat(eval("local key = ('k'):rep(2^20) for i = 1, 300 do redis.call('get', key) end"))
+        .contains("bytes of memory");
+  }
+
+  @Test
   void error_keepsEarlierWritesAndNamesTheLine() {
     assertThat(eval("redis.call('set', 'k', 'v')\nredis.call('incr', 'k')"))
         .matches(

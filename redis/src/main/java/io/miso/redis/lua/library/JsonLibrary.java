@@ -7,6 +7,8 @@ import io.miso.redis.lua.LimitExceededException;
 import io.miso.redis.lua.Lua;
 import io.miso.redis.lua.LuaTable;
 import io.miso.redis.lua.Userdata;
+import java.util.ArrayList;
+import java.util.List;
 
 /** One instance of the library {@code cjson}, with its settings. */
 final class JsonLibrary {
@@ -19,10 +21,12 @@ final class JsonLibrary {
 
   /** The current value of a setting, in the form in which scripts see it. */
   static final class Setting {
+    private final Object initial;
     private Object value;
 
-    private Setting(Object value) {
-      this.value = value;
+    private Setting(Object initial) {
+      this.initial = initial;
+      this.value = initial;
     }
 
     int integer() {
@@ -61,19 +65,31 @@ final class JsonLibrary {
     }
   }
 
-  final Setting convertsSparseArrays = new Setting(false);
-  final Setting sparseRatio = new Setting(2.0);
-  final Setting safeArrayLength = new Setting(10.0);
-  final Setting encodeDepth = new Setting((double) MAX_DEPTH);
-  final Setting decodeDepth = new Setting((double) MAX_DEPTH);
-  final Setting precision = new Setting((double) MAX_PRECISION);
-  final Setting encodesInvalidNumbers = new Setting(false);
-  final Setting decodesInvalidNumbers = new Setting(true);
-  private final Setting keepsBuffer = new Setting(true);
+  private final List<Setting> settings = new ArrayList<>();
+  final Setting convertsSparseArrays = setting(false);
+  final Setting sparseRatio = setting(2.0);
+  final Setting safeArrayLength = setting(10.0);
+  final Setting encodeDepth = setting((double) MAX_DEPTH);
+  final Setting decodeDepth = setting((double) MAX_DEPTH);
+  final Setting precision = setting((double) MAX_PRECISION);
+  final Setting encodesInvalidNumbers = setting(false);
+  final Setting decodesInvalidNumbers = setting(true);
+  private final Setting keepsBuffer = setting(true);
 
   private JsonLibrary() {}
 
-  static void install(LuaTable library) {
+  private Setting setting(Object initial) {
+    Setting setting = new Setting(initial);
+    settings.add(setting);
+    return setting;
+  }
+
+  /** Restores the default settings. */
+  void reset() {
+    settings.forEach(setting -> setting.value = setting.initial);
+  }
+
+  static JsonLibrary install(LuaTable library) {
     JsonLibrary json = new JsonLibrary();
     library.put("_NAME", "cjson");
     library.put("_VERSION", "2.1.0");
@@ -108,6 +124,7 @@ final class JsonLibrary {
       install(another);
       return another;
     });
+    return json;
   }
 
   private static Args only(Args args) {

@@ -10,11 +10,11 @@ public final class Libraries {
   private Libraries() {}
 
   /**
-   * Adds the libraries to the globals.
+   * Adds the libraries to the globals. Returns an action that restores the settings which scripts can change.
    *
    * @param random the generator of the current run
    */
-  public static void install(Vm vm, Supplier<Rand48> random) {
+  public static Runnable install(Vm vm, Supplier<Rand48> random) {
     LuaTable globals = vm.globals();
     BaseLibrary.install(globals);
     ChunkLibrary.install(globals);
@@ -24,11 +24,12 @@ public final class Libraries {
     MathLibrary.install(library(vm, "math"), random);
     CoroutineLibrary.install(library(vm, "coroutine"));
     BitLibrary.install(library(vm, "bit"));
-    JsonLibrary.install(library(vm, "cjson"));
+    JsonLibrary json = JsonLibrary.install(library(vm, "cjson"));
     MessagePackLibrary.install(library(vm, "cmsgpack"));
     StructLibrary.install(library(vm, "struct"));
     double start = vm.meter().seconds();
     library(vm, "os").function("clock", args -> vm.meter().seconds() - start);
+    return json::reset;
   }
 
   private static LuaTable library(Vm vm, String name) {

@@ -63,9 +63,14 @@ final class StringSearch {
     return NIL;
   }
 
+  /** Returns the pattern for a matcher that lives while Lua code runs. It can be a copy of the argument. */
+  private static String keptPattern(Args args) {
+    return args.meter().counted(StringFormat.untilZero(args.string(2)));
+  }
+
   static Builtin iterator(Args args) {
     String text = args.string(1);
-    String pattern = args.meter().counted(StringFormat.untilZero(args.string(2)));
+    String pattern = keptPattern(args);
     PatternMatcher matcher = new PatternMatcher(args.meter(), text, pattern, false);
     return new Builtin(
         call -> matcher.findNext() ? matcher.captures(true) : Lua.results(), text, pattern);
@@ -73,7 +78,9 @@ final class StringSearch {
 
   static Object replace(Args args) {
     String text = args.string(1);
-    PatternMatcher matcher = new PatternMatcher(args.meter(), text, args.string(2), true);
+    String pattern = keptPattern(args);
+    args.vm().hold(pattern);
+    PatternMatcher matcher = new PatternMatcher(args.meter(), text, pattern, true);
     Object replacement = args.get(3) instanceof Double ? args.string(3) : args.get(3);
     int max = args.integer(4, Integer.MAX_VALUE);
     args.check(
