@@ -1,10 +1,13 @@
 package io.miso.app.doctor;
 
-import io.miso.app.connection.InlineRedisClient;
+import io.miso.app.redisclient.RedisConnection;
+import io.miso.app.redisclient.Request;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Security;
+import io.miso.redis.resp.Reply;
 import io.miso.surroundings.Address;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -65,23 +68,24 @@ record RedisCheck(NodeSettings settings, boolean isRunning, Duration limit) {
       InetAddress asked = host.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : host;
       return isRunning && settings.redis().tls().isPresent()
           ? CHECK.ok(subject + " is in use, probably by the running node; its TLS was not checked")
-          : ofOccupant(
-              subject, new InlineRedisClient(new Address(asked.getHostAddress(), port), limit));
+          : ofOccupant(subject, new Address(asked.getHostAddress(), port));
     }
   }
 
   /** Sends no token, because the port may belong to another program. */
-  private Finding ofOccupant(String subject, InlineRedisClient client) {
-    try {
-      String pong = client.call("PING");
-      if (pong.equals("PONG") && client.call("INFO server").contains("server_name:miso\r\n")) {
-        return CHECK.ok("a MISO node answers PING on " + subject);
-      }
-      if (pong.startsWith("NOAUTH") && isRunning && settings.security().isOn()) {
+  private Finding ofOccupant(String subject, Address address) {
+    try (RedisConnection occupant = RedisConnection.open(address, limit)) {
+      if (!(occupant.call(Request.of("PING")) instanceof Reply.Failure failure)) {
+        if ("miso".equals(occupant.info().get("server_name"))) {
+          return CHECK.ok("a MISO node answers PING on " + subject);
+        }
+      } else if (failure.text().startsWith("NOAUTH")
+          && isRunning
+          && settings.security().isOn()) {
         return CHECK.ok(subject + " answers, and requires a token");
       }
       return CHECK.fault(subject + " is in use by another Redis server", FREE_IT);
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       return CHECK.fault(
           subject + " is in use by a program that does not answer PING (" + e.getMessage() + ")",
           FREE_IT);

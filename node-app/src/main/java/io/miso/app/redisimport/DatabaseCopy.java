@@ -1,7 +1,11 @@
 package io.miso.app.redisimport;
 
 import io.miso.app.process.Stopwatch;
-import io.miso.app.redisimport.Replies.UnexpectedReplyException;
+import io.miso.app.redisclient.RedisConnection;
+import io.miso.app.redisclient.Replies;
+import io.miso.app.redisclient.Replies.UnexpectedReplyException;
+import io.miso.app.redisclient.ReplyReader;
+import io.miso.app.redisclient.Request;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;

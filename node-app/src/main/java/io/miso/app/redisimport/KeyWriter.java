@@ -1,6 +1,8 @@
 package io.miso.app.redisimport;
 
-import io.miso.app.redisimport.Replies.UnexpectedReplyException;
+import io.miso.app.redisclient.RedisConnection;
+import io.miso.app.redisclient.Replies.UnexpectedReplyException;
+import io.miso.app.redisclient.Request;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.miso.app.redisimport;
 
+import io.miso.app.redisclient.Replies;
+import io.miso.app.redisclient.Request;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;

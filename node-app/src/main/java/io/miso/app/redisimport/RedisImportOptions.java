@@ -1,6 +1,8 @@
 package io.miso.app.redisimport;
 
 import io.miso.app.connection.Proof;
+import io.miso.app.redisclient.RedisConnection;
+import io.miso.app.redisclient.RedisUrl;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
@@ -13,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -99,7 +100,7 @@ public final class RedisImportOptions {
     try {
       Address address =
           new Address("127.0.0.1", port.isEmpty() ? RedisUrl.DEFAULT_PORT : Address.port(port));
-      return new RedisUrl(false, "", "", address, OptionalInt.empty());
+      return RedisUrl.of(address);
     } catch (IllegalArgumentException e) {
       throw new UserFailure(
           PORT + " is '" + port + "', which is not a port. Name the node's Redis port with --to",

@@ -1,6 +1,9 @@
 package io.miso.app.redisimport;
 
-import io.miso.app.redisimport.Replies.UnexpectedReplyException;
+import io.miso.app.redisclient.RedisConnection;
+import io.miso.app.redisclient.Replies;
+import io.miso.app.redisclient.Replies.UnexpectedReplyException;
+import io.miso.app.redisclient.Request;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;

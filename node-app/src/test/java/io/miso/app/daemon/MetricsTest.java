@@ -6,8 +6,9 @@ import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import com.typesafe.config.ConfigFactory;
-import io.miso.app.connection.InlineRedisClient;
 import io.miso.app.process.Stopwatch;
+import io.miso.app.redisclient.RedisConnection;
+import io.miso.app.redisclient.Request;
 import io.miso.crdt.CrdtType;
 import io.miso.node.MisoNode;
 import io.miso.node.operation.CrdtKey;
@@ -18,6 +19,7 @@ import io.miso.redis.RedisPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -61,9 +63,12 @@ final class MetricsTest {
       Metrics metrics = new Metrics(true);
       metrics.include(port);
       metrics.areOf(node);
-      InlineRedisClient client = new InlineRedisClient(port.address(), Duration.ofSeconds(30));
-      client.call("PING");
-      client.call("NOTHING");
+      for (String command : List.of("PING", "NOTHING")) {
+        try (RedisConnection client =
+            RedisConnection.open(port.address(), Duration.ofSeconds(30))) {
+          client.call(Request.of(command));
+        }
+      }
 
       String page = page(metrics, 200)
           .lines()

@@ -82,13 +82,13 @@ final class RedisCheckTest {
   }
 
   private static void serve(ServerSocket server, String reply, int requests) {
-    for (int i = 0; i < requests; i++) {
-      try (Socket client = server.accept()) {
-        client.getOutputStream().write((reply + "\r\n").getBytes(StandardCharsets.UTF_8));
-        client.getInputStream().readAllBytes();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+    try (Socket client = server.accept()) {
+      client
+          .getOutputStream()
+          .write((reply + "\r\n").repeat(requests).getBytes(StandardCharsets.UTF_8));
+      client.getInputStream().readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -3,6 +3,7 @@ package io.miso.app.redisimport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.app.redisclient.Request;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,10 @@
 package io.miso.app.redisimport;
 
 import com.typesafe.config.ConfigFactory;
+import io.miso.app.redisclient.RedisConnection;
+import io.miso.app.redisclient.RedisUrl;
+import io.miso.app.redisclient.Replies;
+import io.miso.app.redisclient.Request;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.redis.RedisPort;

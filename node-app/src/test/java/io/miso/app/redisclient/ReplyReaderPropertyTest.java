@@ -1,4 +1,4 @@
-package io.miso.app.redisimport;
+package io.miso.app.redisclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;

@@ -1,11 +1,10 @@
-package io.miso.app.redisimport;
+package io.miso.app.redisclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.surroundings.Address;
-import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,14 +44,5 @@ final class RedisUrlTest {
         .isInstanceOf(Misuse.class)
         .hasMessageNotContaining("secret")
         .hasNoCause();
-  }
-
-  @Test
-  void target_isOnLoopbackByDefault() {
-    assertThat(RedisImportOptions.target(null, Map.of())).hasToString("127.0.0.1:6379");
-    assertThat(RedisImportOptions.target(null, Map.of("MISO_REDIS_PORT", "7000")))
-        .hasToString("127.0.0.1:7000");
-    assertThatThrownBy(() -> RedisImportOptions.target(null, Map.of("MISO_REDIS_PORT", "off")))
-        .hasMessageContaining("--to");
   }
 }

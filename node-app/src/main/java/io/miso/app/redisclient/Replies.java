@@ -1,4 +1,4 @@
-package io.miso.app.redisimport;
+package io.miso.app.redisclient;
 
 import io.miso.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
@@ -8,44 +8,44 @@ import java.util.List;
 import java.util.Map;
 
 /** Takes replies apart. Every method throws {@link UnexpectedReplyException} for an error reply, or a reply of another kind. */
-final class Replies {
+public final class Replies {
 
   /** The server's error text, or why a reply cannot be used. The connection remains usable. */
-  static final class UnexpectedReplyException extends RuntimeException {
+  public static final class UnexpectedReplyException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    UnexpectedReplyException(String reason) {
+    public UnexpectedReplyException(String reason) {
       super(reason, null, false, false);
     }
 
-    String reason() {
+    public String reason() {
       return String.valueOf(getMessage());
     }
   }
 
   private Replies() {}
 
-  static byte[] bytes(Reply reply) {
+  public static byte[] bytes(Reply reply) {
     return as(Reply.Bulk.class, reply).bytes();
   }
 
   /** Returns a simple or bulk string, with one character per byte. */
-  static String text(Reply reply) {
+  public static String text(Reply reply) {
     return reply instanceof Reply.Status status
         ? status.text()
         : new String(bytes(reply), StandardCharsets.ISO_8859_1);
   }
 
-  static long number(Reply reply) {
+  public static long number(Reply reply) {
     return as(Reply.Int.class, reply).value();
   }
 
-  static List<Reply> array(Reply reply) {
+  public static List<Reply> array(Reply reply) {
     return Collections.unmodifiableList(as(Reply.Array.class, reply).elements());
   }
 
   /** Returns an array that has at least a number of elements. */
-  static List<Reply> array(Reply reply, int minSize) {
+  public static List<Reply> array(Reply reply, int minSize) {
     List<Reply> elements = array(reply);
     if (elements.size() < minSize) {
       throw new UnexpectedReplyException("the server sent an incomplete reply");
@@ -54,7 +54,7 @@ final class Replies {
   }
 
   /** Returns an array of alternating names and values as a map. */
-  static Map<String, Reply> fields(Reply reply) {
+  public static Map<String, Reply> fields(Reply reply) {
     List<Reply> elements = array(reply);
     Map<String, Reply> fields = new HashMap<>();
     for (int i = 0; i + 1 < elements.size(); i += 2) {

@@ -1,4 +1,4 @@
-package io.miso.app.redisimport;
+package io.miso.app.redisclient;
 
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.surroundings.Address;
@@ -14,22 +14,27 @@ import java.util.regex.Pattern;
  * @param user empty for the default user
  * @param password empty for none
  */
-record RedisUrl(
+public record RedisUrl(
     boolean isTls, String user, String password, Address address, OptionalInt database) {
 
-  static final int DEFAULT_PORT = 6379;
+  public static final int DEFAULT_PORT = 6379;
 
   /** The credentials end at the last {@code @}, so a password needs no escapes except for {@code %}. */
   private static final Pattern FORM = Pattern.compile(
       "(?:redis|valkey)(?<tls>s?)://(?:(?<login>.*)@)?(?<address>[^/@?#]+)(?:/(?<database>[0-9]{0,9}))?",
       Pattern.DOTALL);
 
+  /** Returns the URL of a server without TLS or a login. */
+  public static RedisUrl of(Address address) {
+    return new RedisUrl(false, "", "", address, OptionalInt.empty());
+  }
+
   /**
    * Parses the value of an option.
    *
    * @throws Misuse if it is not a URL of a Redis server
    */
-  static RedisUrl parse(String option, String text) {
+  public static RedisUrl parse(String option, String text) {
     Matcher url = FORM.matcher(text);
     if (!url.matches()) {
       throw malformed(option);
@@ -62,7 +67,7 @@ record RedisUrl(
   }
 
   /** Returns this URL with a user and a password for those that it lacks. */
-  RedisUrl withDefaults(String defaultUser, String defaultPassword) {
+  public RedisUrl withDefaults(String defaultUser, String defaultPassword) {
     return new RedisUrl(
         isTls,
         user.isEmpty() ? defaultUser : user,

@@ -1,7 +1,8 @@
-package io.miso.app.redisimport;
+package io.miso.app.redisclient;
 
 import io.miso.app.terminal.UserFailure;
 import io.miso.redis.resp.Reply;
+import io.miso.surroundings.Address;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -12,17 +13,19 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** A blocking RESP2 connection with pipelining. If it fails after it was opened, methods throw an {@link UncheckedIOException} that names the server. */
-final class RedisConnection implements Closeable {
-  private static final int CONNECT_TIMEOUT_MS = 10_000;
-  private static final int READ_TIMEOUT_MS = 60_000;
+public final class RedisConnection implements Closeable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
   private static final int BUFFER_BYTES = 64 * 1024;
 
   /** The size limit of a reply that has no values. */
@@ -41,15 +44,27 @@ final class RedisConnection implements Closeable {
   }
 
   /** Connects without logging in. With TLS, the certificate must be valid for the URL's host. */
-  static RedisConnection open(RedisUrl url, Supplier<SSLSocketFactory> tls) throws IOException {
+  public static RedisConnection open(RedisUrl url, Supplier<SSLSocketFactory> tls)
+      throws IOException {
+    return open(url, url.isTls() ? tls.get() : null, CONNECT_TIMEOUT, READ_TIMEOUT);
+  }
+
+  /** Connects without TLS or a login. The timeout applies to connecting, and to each read. */
+  public static RedisConnection open(Address address, Duration timeout) throws IOException {
+    return open(RedisUrl.of(address), null, timeout, timeout);
+  }
+
+  private static RedisConnection open(
+      RedisUrl url, @Nullable SSLSocketFactory tls, Duration connectTimeout, Duration readTimeout)
+      throws IOException {
     Socket plain = new Socket(Proxy.NO_PROXY);
     try {
-      plain.connect(
-          new InetSocketAddress(url.address().host(), url.address().port()), CONNECT_TIMEOUT_MS);
+      plain.connect(new InetSocketAddress(url.address().host(), url.address().port()), (int)
+          connectTimeout.toMillis());
       plain.setTcpNoDelay(true);
-      plain.setSoTimeout(CONNECT_TIMEOUT_MS);
-      Socket socket = url.isTls() ? secure(plain, url, tls.get()) : plain;
-      socket.setSoTimeout(READ_TIMEOUT_MS);
+      plain.setSoTimeout((int) connectTimeout.toMillis());
+      Socket socket = tls == null ? plain : secure(plain, url, tls);
+      socket.setSoTimeout((int) readTimeout.toMillis());
       return new RedisConnection(url, socket);
     } catch (IOException | RuntimeException e) {
       plain.close();
@@ -74,7 +89,7 @@ final class RedisConnection implements Closeable {
    * @param advice what to do if the server refuses
    * @throws UserFailure if the server does not accept commands afterwards
    */
-  void logIn(String advice) {
+  public void logIn(String advice) {
     try {
       authenticate(advice);
     } catch (UncheckedIOException e) {
@@ -101,7 +116,7 @@ final class RedisConnection implements Closeable {
   }
 
   /** Queues a request. The next {@link #receive} sends it. */
-  void send(Request request) {
+  public void send(Request request) {
     try {
       request.writeTo(out);
     } catch (IOException e) {
@@ -110,7 +125,7 @@ final class RedisConnection implements Closeable {
   }
 
   /** Returns the reply to the oldest unanswered request; see {@link ReplyReader#read}. */
-  Reply receive(long maxBytes) {
+  public Reply receive(long maxBytes) {
     try {
       out.flush();
       return in.read(maxBytes);
@@ -119,18 +134,18 @@ final class RedisConnection implements Closeable {
     }
   }
 
-  Reply receive() {
+  public Reply receive() {
     return receive(MAX_REPLY_BYTES);
   }
 
   /** Sends a request and returns its reply. No other request may be unanswered. */
-  Reply call(Request request) {
+  public Reply call(Request request) {
     send(request);
     return receive();
   }
 
   /** Returns the fields of {@code INFO}; none if the server refuses that command. */
-  Map<String, String> info() {
+  public Map<String, String> info() {
     Map<String, String> fields = new HashMap<>();
     if (call(Request.of("INFO")) instanceof Reply.Bulk text) {
       Replies.text(text)
@@ -142,11 +157,11 @@ final class RedisConnection implements Closeable {
     return fields;
   }
 
-  RedisUrl url() {
+  public RedisUrl url() {
     return url;
   }
 
-  SocketAddress remoteAddress() {
+  public SocketAddress remoteAddress() {
     return socket.getRemoteSocketAddress();
   }
 

@@ -1,4 +1,4 @@
-package io.miso.app.redisimport;
+package io.miso.app.redisclient;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A command with its arguments. */
-final class Request {
+public final class Request {
   private static final byte[] LINE_END = {'\r', '\n'};
 
   private final List<byte[]> words = new ArrayList<>();
 
   /** Creates a request from byte arrays, and from strings and numbers, which are sent as UTF-8. */
-  static Request of(Object... words) {
+  public static Request of(Object... words) {
     return new Request().add(words);
   }
 
   /** Appends arguments, as in {@link #of}. */
-  Request add(Object... more) {
+  public Request add(Object... more) {
     for (Object word : more) {
       words.add(
           word instanceof byte[] bytes ? bytes : word.toString().getBytes(StandardCharsets.UTF_8));
@@ -27,7 +27,7 @@ final class Request {
   }
 
   /** Returns the length of the longest argument. */
-  int maxWordBytes() {
+  public int maxWordBytes() {
     return words.stream().mapToInt(word -> word.length).max().orElse(0);
   }
 

@@ -1,4 +1,4 @@
-package io.miso.app.redisimport;
+package io.miso.app.redisclient;
 
 import io.miso.redis.resp.Reply;
 import java.io.EOFException;
@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads RESP2 replies from a blocking stream. A reply that exceeds the size limit is skipped without being kept. */
-final class ReplyReader {
+public final class ReplyReader {
 
   /** Stands for a reply that was skipped. No server sends it, because it has a line break. */
-  static final Reply TOO_LARGE = new Reply.Failure("the reply is too large\n");
+  public static final Reply TOO_LARGE = new Reply.Failure("the reply is too large\n");
 
   private static final int MAX_LINE_CHARS = 64 * 1024;
   private static final int MAX_DEPTH = 8;
