@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.grpc.node.v1.StatusResponse;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletionStage;
 
@@ -11,6 +12,9 @@ public interface AttachedServer {
 
   /** Returns the number of commands so far, for the node's status. */
   long operations();
+
+  /** Adds the server's description to the node's status. */
+  void describe(StatusResponse.Builder status);
 
   /** Stops listening. The stage completes when the commands that have arrived are finished. */
   CompletionStage<?> drain();

@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.grpc.node.v1.StatusResponse;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,13 @@ final class AttachedServers {
 
   long operations() {
     return servers.stream().mapToLong(AttachedServer::operations).sum();
+  }
+
+  /** Returns the node's status with the descriptions of the servers. */
+  StatusResponse describedIn(StatusResponse status) {
+    StatusResponse.Builder described = status.toBuilder();
+    servers.forEach(server -> server.describe(described));
+    return described.build();
   }
 
   /** Drains and then stops the servers. The stage completes within a second, and never fails. */

@@ -487,7 +487,7 @@ public final class LocalOperations implements NodeOperations {
     if (switches.leaving) {
       return left();
     }
-    return status.report(operations.sum() + attached.operations());
+    return status.report(operations.sum() + attached.operations()).thenApply(attached::describedIn);
   }
 
   private static <T> CompletionStage<T> left() {

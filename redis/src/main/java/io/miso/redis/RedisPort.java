@@ -1,5 +1,7 @@
 package io.miso.redis;
 
+import io.miso.grpc.node.v1.RedisStatus;
+import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.AttachedServer;
 import io.miso.node.MisoNode;
 import io.miso.node.actor.EventLoops;
@@ -66,7 +68,7 @@ public final class RedisPort {
         .join();
     RedisPort port =
         new RedisPort(server, new Address(settings.host(), socket.socket().getLocalPort()));
-    node.attach(new Attachment(server, loop, requested));
+    node.attach(new Attachment(server, loop, requested, port.address()));
     return port;
   }
 
@@ -134,12 +136,22 @@ public final class RedisPort {
   }
 
   /** Passes the node's requests to the event loop. A loop that has stopped has closed its sockets. */
-  private record Attachment(Server server, SocketLoop loop, InetSocketAddress socketAddress)
+  private record Attachment(
+      Server server, SocketLoop loop, InetSocketAddress socketAddress, Address bound)
       implements AttachedServer {
 
     @Override
     public long operations() {
       return server.context().statistics().commandsSinceStart();
+    }
+
+    @Override
+    public void describe(StatusResponse.Builder status) {
+      NodeSettings.Redis settings = server.context().settings();
+      status.setRedis(RedisStatus.newBuilder()
+          .setAddress(bound.toString())
+          .setFunction(settings.function())
+          .setTls(settings.tls().isPresent()));
     }
 
     @Override

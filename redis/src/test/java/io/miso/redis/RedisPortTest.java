@@ -29,6 +29,20 @@ final class RedisPortTest {
   }
 
   @Test
+  void statusOfTheNode_hasTheBoundAddress() {
+    TestNode node = TestNode.shared();
+
+    assertThat(node.node()
+            .operations()
+            .status()
+            .toCompletableFuture()
+            .join()
+            .getRedis()
+            .getAddress())
+        .isEqualTo(node.port().address().toString());
+  }
+
+  @Test
   void pipelineInSyncMode_isAnsweredInOrder_andReadFromDiskAfterARestart() {
     int count = 2000;
     try (TestNode node = TestNode.start(TestNode.storage(directory, "sync"));

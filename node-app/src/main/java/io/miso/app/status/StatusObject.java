@@ -4,6 +4,7 @@ import io.miso.app.terminal.JsonLine;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.node.v1.RedisStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,11 +24,20 @@ record StatusObject(StatusResponse status) {
     all.put("uptimeMs", status.getUptimeMs());
     all.put("operations", status.getOperations());
     all.put("storage", storage());
+    all.put("redis", status.hasRedis() ? redis(status.getRedis()) : null);
     all.put("heapFull", status.getHeap().getFull());
     all.put("functions", functions());
     all.put("peers", status.getPeersList().stream().map(StatusObject::peer).toList());
     all.put("limits", limits());
     return all;
+  }
+
+  private static Map<String, Object> redis(RedisStatus redis) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    members.put("address", redis.getAddress());
+    members.put("function", redis.getFunction());
+    members.put("tls", redis.getTls());
+    return members;
   }
 
   private Map<String, Object> storage() {

@@ -8,6 +8,7 @@ import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LagBucket;
 import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.node.v1.RedisStatus;
 import io.miso.grpc.node.v1.ReplicationLag;
 import io.miso.grpc.node.v1.SecurityStatus;
 import io.miso.grpc.node.v1.StatusResponse;
@@ -40,6 +41,9 @@ public record StatusPage(StatusResponse status) {
     lines.add("uptime     " + uptime(Duration.ofMillis(status.getUptimeMs())));
     lines.add("operations " + status.getOperations());
     lines.add("storage    " + storage());
+    if (status.hasRedis()) {
+      lines.add("redis      " + redis(status.getRedis()));
+    }
     security().ifPresent(each -> lines.add("security   " + each));
     if (status.getHeap().getFull()) {
       lines.add("heap       " + heap());
@@ -64,6 +68,11 @@ public record StatusPage(StatusResponse status) {
       lines.add(title);
       lines.addAll(table.lines("  "));
     }
+  }
+
+  private static String redis(RedisStatus redis) {
+    return redis.getAddress() + (redis.getTls() ? " with TLS" : "") + ", default function "
+        + redis.getFunction();
   }
 
   private String storage() {

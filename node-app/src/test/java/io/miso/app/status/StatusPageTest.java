@@ -10,9 +10,11 @@ import io.miso.grpc.node.v1.LimitStatus;
 import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
+import io.miso.grpc.node.v1.RedisStatus;
 import io.miso.grpc.node.v1.ReplicationLag;
 import io.miso.grpc.node.v1.StatusResponse;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class StatusPageTest {
@@ -43,6 +45,25 @@ final class StatusPageTest {
     assertThat(new StatusPage(idle).lines()).doesNotContain("bulk transfers");
     assertThat(String.join("\n", new StatusPage(catchingUp).lines()))
         .containsPattern("f +from +edge-2 +250 +1,?000 +25 %");
+  }
+
+  @Test
+  void redisPort_isShown_onlyIfItIsOn() {
+    StatusResponse off = StatusResponse.getDefaultInstance();
+    StatusResponse on = off.toBuilder()
+        .setRedis(RedisStatus.newBuilder()
+            .setAddress("127.0.0.1:6379")
+            .setFunction("cache")
+            .setTls(true))
+        .build();
+
+    assertThat(new StatusPage(off).lines()).noneMatch(line -> line.startsWith("redis"));
+    assertThat(new StatusObject(off).all()).containsEntry("redis", null);
+    assertThat(new StatusPage(on).lines())
+        .contains("redis      127.0.0.1:6379 with TLS, default function cache");
+    assertThat(new StatusObject(on).all())
+        .containsEntry(
+            "redis", Map.of("address", "127.0.0.1:6379", "function", "cache", "tls", true));
   }
 
   @Test
