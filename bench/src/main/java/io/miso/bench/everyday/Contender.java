@@ -12,7 +12,7 @@ final class Contender {
   private static final int PEER_SAMPLE = 2_000;
 
   private static final Duration QUIET_STEP = Duration.ofMillis(50);
-  private static final int MAX_QUIET_STEPS = 6;
+  private static final int MAX_QUIET_STEPS = 200;
 
   /** The result of one turn. CPU times are in microseconds per operation. */
   record Result(double perSecond, double serverCpu, double clientCpu) {}
@@ -55,7 +55,7 @@ final class Contender {
         clientCpu.toNanos() / 1e3 / operations);
   }
 
-  /** Gives commits and replication up to 300 ms to finish, so that they do not slow down the other contender's turn. */
+  /** Gives commits, checkpoints and replication up to 10 s to finish, so that they do not slow down the other contender's turn. */
   private void awaitQuiet() throws InterruptedException {
     for (int step = 0; step < MAX_QUIET_STEPS; step++) {
       Duration before = cpu();
