@@ -2,15 +2,24 @@ package io.miso.node.storage;
 
 import io.miso.node.engine.table.CrdtHandle;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.function.Predicate;
 
 /** The replicas whose checkpoints lack journal entries. Adding and removing take constant time. Not thread-safe. */
 final class DirtyReplicas {
   private static final int MIN_TRIMMED = 1_024;
 
+  /** Grouping fewer replicas saves nothing, and grouping more at once would delay a commit. */
+  private static final int MIN_GROUPED = 4_096;
+
+  private static final int MAX_GROUPED = 65_536;
+
   private final ArrayList<CrdtHandle> replicas = new ArrayList<>();
   private int peak;
   private int cursor;
+
+  /** The replicas from the cursor to this index are grouped by object. */
+  private int groupedUntil;
 
   int size() {
     return replicas.size();
@@ -42,9 +51,18 @@ final class DirtyReplicas {
   boolean visitNeedingEntriesBefore(long position, Predicate<CrdtHandle> visitor) {
     boolean any = false;
     for (int left = replicas.size(); left > 0; left--) {
-      cursor = cursor < replicas.size() ? cursor : 0;
+      if (cursor >= replicas.size()) {
+        cursor = 0;
+        groupedUntil = 0;
+      }
+      if (cursor >= groupedUntil && needsEntryBefore(replicas.get(cursor), position)) {
+        // Grouping may move this replica beyond the steps that are left, and then the next call
+        // finds it.
+        any = true;
+        groupByObject();
+      }
       CrdtHandle replica = replicas.get(cursor++);
-      if (replica.checkpointState().neededEntry() < position) {
+      if (needsEntryBefore(replica, position)) {
         any = true;
         if (!visitor.test(replica)) {
           break;
@@ -52,5 +70,29 @@ final class DirtyReplicas {
       }
     }
     return any;
+  }
+
+  private static boolean needsEntryBefore(CrdtHandle replica, long position) {
+    return replica.checkpointState().neededEntry() < position;
+  }
+
+  /** Reorders the next replicas. Checkpoints of one object share the update of its count, and are neighbours in the store. */
+  private void groupByObject() {
+    int count = Math.min(MAX_GROUPED, replicas.size() - cursor);
+    groupedUntil = cursor + count;
+    if (count < MIN_GROUPED) {
+      return;
+    }
+    CrdtHandle[] before = replicas.subList(cursor, groupedUntil).toArray(new CrdtHandle[0]);
+    long[] order = new long[count];
+    for (int i = 0; i < count; i++) {
+      order[i] = (long) before[i].key().object().objectId().hashCode() << Integer.SIZE | i;
+    }
+    Arrays.sort(order);
+    for (int i = 0; i < count; i++) {
+      CrdtHandle replica = before[(int) order[i]];
+      replicas.set(cursor + i, replica);
+      replica.checkpointState().setDirtyIndex(cursor + i);
+    }
   }
 }

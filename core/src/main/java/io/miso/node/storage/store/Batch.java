@@ -2,7 +2,9 @@ package io.miso.node.storage.store;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Changes that a {@link KeyValueStore} applies atomically and in order. A batch may be written again. Not thread-safe. */
 public final class Batch {
@@ -17,21 +19,27 @@ public final class Batch {
     void deleteRange(byte[] from, byte[] to) throws IOException;
   }
 
-  private interface Change {
-    void applyTo(Target target) throws IOException;
-  }
+  /**
+   * @param value null for a deletion
+   * @param to the end of a deleted range; null for one key
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Change(byte[] key, byte @Nullable [] value, byte @Nullable [] to) {}
+
+  /** Sorting a smaller batch saves less than it costs. */
+  private static final int MIN_SORTED = 256;
 
   private final List<Change> changes = new ArrayList<>();
   private long bytes;
 
   public Batch put(byte[] key, byte[] value) {
     requireKey(key);
-    return add(target -> target.put(key, value), key.length + (long) value.length);
+    return add(new Change(key, value, null), key.length + (long) value.length);
   }
 
   public Batch delete(byte[] key) {
     requireKey(key);
-    return add(target -> target.delete(key), key.length);
+    return add(new Change(key, null, null), key.length);
   }
 
   /**
@@ -45,9 +53,7 @@ public final class Batch {
     if (to == null) {
       throw new IllegalArgumentException("cannot delete a range without an upper bound: " + range);
     }
-    return range.isEmpty()
-        ? this
-        : add(target -> target.deleteRange(from, to), from.length + (long) to.length);
+    return range.isEmpty() ? this : add(new Change(from, null, to), from.length + (long) to.length);
   }
 
   public boolean isEmpty() {
@@ -60,8 +66,32 @@ public final class Batch {
   }
 
   public void applyTo(Target target) throws IOException {
+    apply(changes, target);
+  }
+
+  /** Has the same effect as {@link #applyTo}, but passes a large batch in the order of its keys, which a store inserts faster. */
+  void applyInKeyOrder(Target target) throws IOException {
+    if (changes.size() < MIN_SORTED || changes.stream().anyMatch(change -> change.to() != null)) {
+      applyTo(target);
+      return;
+    }
+    List<Change> sorted = new ArrayList<>(changes);
+    // The sort is stable, so the changes of one key keep their order.
+    sorted.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+    apply(sorted, target);
+  }
+
+  private static void apply(List<Change> changes, Target target) throws IOException {
     for (Change change : changes) {
-      change.applyTo(target);
+      byte[] value = change.value();
+      byte[] to = change.to();
+      if (value != null) {
+        target.put(change.key(), value);
+      } else if (to != null) {
+        target.deleteRange(change.key(), to);
+      } else {
+        target.delete(change.key());
+      }
     }
   }
 

@@ -77,7 +77,7 @@ final class RocksDatabase implements Database {
   @Override
   public void write(Batch batch) throws IOException {
     try (WriteBatch changes = new WriteBatch()) {
-      batch.applyTo(new BatchTarget(changes));
+      batch.applyInKeyOrder(new BatchTarget(changes));
       db.write(synced, changes);
     } catch (RocksDBException e) {
       throw writeFailure(e);
