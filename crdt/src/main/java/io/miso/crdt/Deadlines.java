@@ -259,8 +259,8 @@ public final class Deadlines {
 
   long weight() {
     long weight = observed == null ? 0 : observed.weight();
-    for (Lifetime each : lifetimes) {
-      weight += each.weight();
+    for (int i = 0; i < lifetimes.size(); i++) {
+      weight += lifetimes.get(i).weight();
     }
     return weight;
   }

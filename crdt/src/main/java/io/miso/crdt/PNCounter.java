@@ -3,6 +3,7 @@ package io.miso.crdt;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A counter that can be incremented, decremented (Shapiro et al. 2011, section 3.1.3) and deleted.
@@ -32,6 +33,31 @@ public final class PNCounter extends CausalCrdt<PNCounter, Tallies> {
   public static PNCounter of(
       Collection<CounterEntry> additions, Collection<CounterEntry> subtractions) {
     return EMPTY.create(Tallies.of(additions, subtractions), CausalContext.empty());
+  }
+
+  /**
+   * Returns the counter to which only one replica has added.
+   *
+   * @param timeMs the time of its last addition
+   * @throws IllegalArgumentException if the total is not positive
+   */
+  public static PNCounter ofOnlyAdder(ReplicaId replica, long total, long timeMs) {
+    return new PNCounter(
+        Tallies.EMPTY.counted(Tallies.ADDED, replica, total),
+        CausalContext.empty(),
+        Deadlines.NONE,
+        WriteTimes.of(replica, timeMs));
+  }
+
+  /** Returns the replica if this counter has the form of {@link #ofOnlyAdder}, and otherwise null. Most counters and most deltas have that form. */
+  public @Nullable ReplicaId onlyAdder() {
+    ReplicaId adder = store().onlyAdder();
+    return adder != null
+            && deadlines().isEmpty()
+            && context().isEmpty()
+            && (writeTimes().isEmpty() || writeTimes().hasOnly(adder))
+        ? adder
+        : null;
   }
 
   /** Returns each replica's additions, sorted by replica. */

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store of a counter: an immutable table with one row per replica, in ascending order. For each direction, {@link #ADDED} and {@link #SUBTRACTED}, a row has
@@ -87,6 +88,12 @@ abstract sealed class Tallies extends Store<Tallies> {
     long[] cells = new long[COLUMNS * rows()];
     Arrays.setAll(cells, index -> cell(index / COLUMNS, index % COLUMNS));
     return cells;
+  }
+
+  /** Returns the replica if the table has one row, with nothing but additions. */
+  @Nullable
+  ReplicaId onlyAdder() {
+    return null;
   }
 
   /** Returns 0 if the replica has no row. */
@@ -431,6 +438,12 @@ abstract sealed class Tallies extends Store<Tallies> {
           && addedRemoved >= other.addedRemoved
           && subtracted >= other.subtracted
           && subtractedRemoved >= other.subtractedRemoved;
+    }
+
+    @Override
+    @Nullable
+    ReplicaId onlyAdder() {
+      return addedRemoved == 0 && subtracted == 0 ? replica : null;
     }
 
     @Override

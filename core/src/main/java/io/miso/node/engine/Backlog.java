@@ -80,6 +80,14 @@ final class Backlog {
   /** @param evicted the number of the object's evicted replicas, if it was not known */
   private record Loaded(int evicted, StoredName name) {}
 
+  /** Work that continues on a name, whose place in the object can be prefetched. */
+  record Resumption(ObjectCore object, int hash, Runnable work) implements Runnable {
+    @Override
+    public void run() {
+      work.run();
+    }
+  }
+
   private final ObjectCore object;
   private final Shard shard;
   private final Map<String, Name> names = new HashMap<>(2);
@@ -111,8 +119,12 @@ final class Backlog {
     }
   }
 
+  boolean isOf(String function) {
+    return object.function.name.equals(function);
+  }
+
   void forgetFetches(String function) {
-    if (object.function.name.equals(function)) {
+    if (isOf(function)) {
       names.values().forEach(entry -> entry.fetched = false);
     }
   }
@@ -125,6 +137,7 @@ final class Backlog {
   boolean admit(String name, Request request, boolean writes) {
     Name entry = names.get(name);
     if (entry == null || !entry.isBlocked()) {
+      boolean endsPassivity = endsPassivity(name);
       if (needsLoad(name)) {
         if (!shard.throttle.holdsLoad(object, name)) {
           entry = load(name, shard.workers.loader());
@@ -137,7 +150,7 @@ final class Backlog {
       } else if (needsUnreachablePeer(name)) {
         request.refuse(INCOMPLETE);
         return false;
-      } else if (!object.isFetched(name) && !fetchesAtOnce(name, request)) {
+      } else if (endsPassivity || (!object.isFetched(name) && !fetchesAtOnce(name, request))) {
         if (shard.fetches >= Shard.MAX_FETCHES) {
           request.refuse(new Refused(
               Reason.BUSY,
@@ -145,7 +158,9 @@ final class Backlog {
               "too many operations are waiting for an initial fetch from peers; try again"));
           return false;
         }
-        entry = fetch(name, mode(name, request));
+        // A fetch that asks a peer must serve later reads too.
+        RestoreMode mode = mode(name, request);
+        entry = fetch(name, mode == RestoreMode.READS && endsPassivity ? RestoreMode.NEAR : mode);
       } else if (entry != null && entry.damaged != null) {
         request.refuse(new Refused(
             Reason.UNAVAILABLE,
@@ -154,6 +169,7 @@ final class Backlog {
         return false;
       } else if (writes
           && (entry == null || !entry.overdue)
+          && shard.throttle.mayHold()
           && shard.throttle.holds(object, name)) {
         entry = throttle(name);
         entry.loaded = true;
@@ -280,6 +296,14 @@ final class Backlog {
     return () -> unpin(name);
   }
 
+  /** Returns true if a request may create the name, although this node has promised a peer to create none. */
+  private boolean endsPassivity(String name) {
+    if (!shard.scope.replication().isPassive(object.function.name) || name.equals(WHOLE_OBJECT)) {
+      return false;
+    }
+    return object.replicas.ofName(name).stream().noneMatch(object::isSurelyLive);
+  }
+
   private boolean needsUnreachablePeer(String name) {
     return shard.scope.durability().isIncomplete()
         && !object.isFetched(name)
@@ -294,14 +318,28 @@ final class Backlog {
   private boolean fetchesAtOnce(String name, Request request) {
     RestoreMode mode = mode(name, request);
     // An incomplete node must not serve a name for which no peer was asked.
-    if (shard.scope.durability().isIncomplete()
-        || !shard.scope.replication().restoresAtOnce(object.key().function(), mode)) {
+    if (shard.scope.durability().isIncomplete() || needsPeer(name, mode)) {
       return false;
     }
     if (mode != RestoreMode.READS && !name.equals(WHOLE_OBJECT)) {
       object.fetched(name);
     }
     return true;
+  }
+
+  private boolean needsPeer(String name, RestoreMode mode) {
+    Replication replication = shard.scope.replication();
+    String function = object.function.name;
+    return !(mode == RestoreMode.NEAR && isNew(name) && replication.skipsFetchOfNewName(function))
+        && !replication.restoresAtOnce(function, mode);
+  }
+
+  /** A passive peer still changes the names that exist. */
+  private boolean isNew(String name) {
+    CrdtHandle any = object.replicas.any(name);
+    return any == null
+        ? !name.equals(WHOLE_OBJECT)
+        : any.published().version() == 0 && any.namesakes().isEmpty();
   }
 
   /** Returns true if an admitted request leaves a new name's fetch to a later request. */
@@ -365,10 +403,11 @@ final class Backlog {
     entry.fetching = true;
     entry.loaded = true;
     shard.fetches++;
+    int hash = object.replicas.hash(name);
     shard.scope.replication().restore(object.key(), name, mode, new Replication.FetchEnd() {
       @Override
       public void run() {
-        shard.tell(() -> fetchEnded(name, entry, true));
+        shard.tell(new Resumption(object, hash, () -> fetchEnded(name, entry, true)));
       }
 
       @Override
@@ -420,7 +459,7 @@ final class Backlog {
 
   private void resume(String name, Name entry, Consumer<Request> action) {
     entry.pins++;
-    if (!entry.loading) {
+    if (!entry.loading && !entry.afterLoad.isEmpty()) {
       List<Runnable> joins = List.copyOf(entry.afterLoad);
       entry.afterLoad.clear();
       joins.forEach(Runnable::run);

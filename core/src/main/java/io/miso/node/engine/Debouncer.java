@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.DeltaSeries;
-import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
-import io.miso.node.engine.replica.Additions;
+import io.miso.node.engine.replica.CounterRun;
 import io.miso.node.engine.table.LocalChange;
+import io.miso.node.engine.table.RecordPrefetcher;
 import io.miso.node.engine.table.Replication;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class Debouncer {
     private @Nullable Versions versions;
 
     /** The last of the additions since the previous delta. Its delta contains theirs. */
-    private @Nullable Additions additions;
+    private @Nullable CounterRun additions;
 
     /** The version before the first of these additions. */
     private long beforeAdditions;
@@ -60,17 +60,17 @@ final class Debouncer {
       versions = versions == null ? laterVersions : versions.and(laterVersions);
     }
 
-    void add(Additions latest) {
+    void add(CounterRun latest, long from) {
       // After a gap, a peer's state or a purge lies between the two additions.
-      if (additions == null || additions.version() != latest.version() - 1) {
+      if (additions == null || additions.version() != from) {
         joinAdditions();
-        beforeAdditions = latest.version() - 1;
+        beforeAdditions = from;
       }
       additions = latest;
     }
 
     private void joinAdditions() {
-      Additions last = additions;
+      CounterRun last = additions;
       if (last != null) {
         additions = null;
         add(last.delta(), new Versions(beforeAdditions, last.version()));
@@ -83,6 +83,7 @@ final class Debouncer {
         older.newer = this;
       }
       replica.object.newestUnsent = this;
+      replica.object.function.unsent++;
     }
 
     private void unlink() {
@@ -96,16 +97,21 @@ final class Debouncer {
       }
       older = null;
       newer = null;
+      replica.object.function.unsent--;
     }
 
     private Delta toDelta() {
+      if (deltas == null && additions != null) {
+        return new Delta(
+            additions.delta(), sinceMs, new Versions(beforeAdditions, additions.version()));
+      }
       joinAdditions();
       return new Delta(requireNonNull(deltas).join(), sinceMs, requireNonNull(versions));
     }
   }
 
-  /** Deltas are built and encoded in groups of about this size, so that they are garbage before a collection has to copy them. */
-  private static final int MAX_PUBLISHED = 1_000;
+  /** Deltas are built and encoded in groups of about this size, so that a group stays in the CPU's cache until it is encoded. */
+  private static final int MAX_PUBLISHED = 256;
 
   /** Receives the prefetched values, so that the compiler cannot remove the loads. */
   @SuppressWarnings("UnusedVariable")
@@ -146,7 +152,7 @@ final class Debouncer {
     List<Replica> tombstones = new ArrayList<>();
     for (int i = 0; i < replicas.size(); i++) {
       if (i % Prefetcher.MAX_BATCH == 0) {
-        prefetchPending(replicas.subList(i, Math.min(replicas.size(), i + Prefetcher.MAX_BATCH)));
+        prefetchPending(replicas, i);
       }
       Replica replica = replicas.get(i);
       if (replica.pending != null) {
@@ -183,11 +189,15 @@ final class Debouncer {
     send(shard, replicas);
   }
 
-  private static void prefetchPending(List<Replica> group) {
+  private static void prefetchPending(List<Replica> replicas, int from) {
+    int end = Math.min(replicas.size(), from + Prefetcher.MAX_BATCH);
     long sum = 0;
-    for (Replica each : group) {
-      Pending pending = each.pending;
-      sum += pending == null ? 0 : pending.index;
+    for (int i = from; i < end; i++) {
+      sum += replicas.get(i).usage + replicas.get(i).object.usage;
+    }
+    for (int i = from; i < end; i++) {
+      Pending pending = replicas.get(i).pending;
+      sum += pending == null ? 0 : pending.index + pending.sinceMs;
     }
     sink = sum;
   }
@@ -219,10 +229,12 @@ final class Debouncer {
   /** Runs on any thread. Building the deltas only now spares the event loop, and they become garbage at once. */
   private static void publish(Replication replication, List<Pending> changes) {
     List<LocalChange> needed = new ArrayList<>();
+    RecordPrefetcher records =
+        changes.size() < Prefetcher.MIN_BATCH ? null : new RecordPrefetcher();
     boolean hasPrevious = false;
     for (int i = 0; i < changes.size(); i++) {
-      if (i % Prefetcher.MAX_BATCH == 0) {
-        prefetch(changes.subList(i, Math.min(changes.size(), i + Prefetcher.MAX_BATCH)));
+      if (records != null && i % RecordPrefetcher.GROUP == 0) {
+        prefetch(changes, i, records);
       }
       Pending change = changes.get(i);
       if (needed.size() >= MAX_PUBLISHED && !change.joinsPrevious) {
@@ -240,22 +252,18 @@ final class Debouncer {
     }
   }
 
-  /** Loads what a log record is made of into the CPU's cache; see {@link Prefetcher}. */
-  private static void prefetch(List<Pending> group) {
+  private static void prefetch(List<Pending> changes, int from, RecordPrefetcher records) {
+    int end = Math.min(changes.size(), from + RecordPrefetcher.GROUP);
     long sum = 0;
-    for (Pending each : group) {
-      sum += each.replica.published().version() + each.replica.durable().version();
+    for (int i = from; i < end; i++) {
+      sum += changes.get(i).replica.hashCode();
     }
-    for (Pending each : group) {
-      sum += each.replica.key().name().length();
-    }
-    for (Pending each : group) {
-      sum += each.additions == null ? 0 : each.additions.weight();
-    }
-    for (Pending each : group) {
-      ReplicaId writer = each.replica.published().replica();
-      sum += writer == null ? 0 : writer.birth();
+    for (int i = from; i < end; i++) {
+      Replica replica = changes.get(i).replica;
+      sum += replica.usage;
+      records.add(replica.key(), replica.durable());
     }
     sink = sum;
+    records.prefetch();
   }
 }

@@ -47,6 +47,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -423,15 +424,12 @@ public final class Engine {
    * @param report is complete before {@code joined} runs
    */
   public void join(Collection<Incoming> states, JoinReport report, Runnable joined) {
-    Map<ObjectKey, List<Incoming>> byObject = new LinkedHashMap<>();
+    Map<Shard, ShardJoin> parts = new LinkedHashMap<>();
     for (Incoming state : states) {
-      byObject
-          .computeIfAbsent(state.key().object(), object -> new ArrayList<>())
-          .add(state);
+      parts.computeIfAbsent(shard(state.key().object()), ShardJoin::new).add(state);
     }
-    Runnable next = countdown(byObject.size() + 1, joined);
-    byObject.forEach(
-        (key, ofObject) -> onObject(key, object -> object.join(ofObject, report, next)));
+    Runnable next = countdown(parts.size() + 1, joined);
+    parts.values().forEach(part -> part.start(report, next));
     next.run();
   }
 
@@ -595,6 +593,25 @@ public final class Engine {
       }
       scope.durability().whenSaved(flushed);
     });
+  }
+
+  /** Checks that no request of a function waits, and that replication has all its local changes. The result may arrive on any thread. */
+  public void checkIdle(String function, Consumer<Boolean> result) {
+    AtomicBoolean isIdle = new AtomicBoolean(true);
+    Runnable next = countdown(shards.length, () -> {
+      if (isIdle.get()) {
+        // Changes that have left their debouncer reach replication after a commit.
+        scope.durability().whenSaved(() -> result.accept(true));
+      } else {
+        result.accept(false);
+      }
+    });
+    for (Shard shard : shards) {
+      shard.tell(() -> {
+        isIdle.compareAndSet(true, shard.isIdle(function));
+        next.run();
+      });
+    }
   }
 
   /** Marks a function's replicas as stale, because it no longer runs here. Their next use fetches them again. */

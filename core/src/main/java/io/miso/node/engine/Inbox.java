@@ -93,10 +93,9 @@ final class Inbox {
   private void prefetch(Object[] batch) {
     for (Object entry : batch) {
       if (entry instanceof Request.OnCrdt request) {
-        ObjectCore object = shard.find(request.key().object());
-        if (object != null) {
-          shard.prefetcher.add(object, request.hash());
-        }
+        shard.prefetcher.add(request.key().object(), request.hash());
+      } else if (entry instanceof Backlog.Resumption resumption) {
+        shard.prefetcher.add(resumption.object(), resumption.hash());
       }
     }
     shard.prefetcher.prefetch();

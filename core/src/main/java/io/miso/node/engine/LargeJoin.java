@@ -77,6 +77,9 @@ final class LargeJoin {
     if (theirs.weight() > MAX_WEIGHT_ON_LOOP) {
       return true;
     }
+    if (theirs.context().isEmpty()) {
+      return false;
+    }
     long dots = 0;
     for (DotRange range : theirs.context().ranges()) {
       dots += Math.min(MAX_DOTS_ON_LOOP, range.last() - range.first()) + 1;

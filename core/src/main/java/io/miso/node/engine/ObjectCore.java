@@ -138,7 +138,14 @@ final class ObjectCore {
     return (replica.isFetched() || (isBlind && acceptsBlindWrites()))
         && !isPinned(replica.key().name())
         && !Backlog.isSlowToUnpack(latest)
+        && (isSurelyLive(replica) || !scope().replication().isPassive(function.name))
         && !(writes && shard().throttle.mayHold());
+  }
+
+  /** Returns false if the replica has no content, or may have expired before its timer has run. */
+  boolean isSurelyLive(CrdtHandle replica) {
+    Published latest = replica.published();
+    return latest.isLive() && latest.nextMs() > shard().clock.millis();
   }
 
   private boolean acceptsBlindWrites() {
@@ -227,22 +234,11 @@ final class ObjectCore {
         joined.run();
       }
     };
-    prefetch(states);
     List<String> names = new ArrayList<>(states.size());
     for (Incoming state : states) {
       names.add(state.key().name());
     }
     whenLoaded(names, () -> LargeJoin.prepare(this, states, joinAll));
-  }
-
-  private void prefetch(List<Incoming> states) {
-    for (int i = 0; i < states.size(); i++) {
-      shard().prefetcher.add(this, ObjectReplicas.hash(states.get(i).key()));
-      if ((i + 1) % Prefetcher.MAX_BATCH == 0) {
-        shard().prefetcher.prefetch();
-      }
-    }
-    shard().prefetcher.prefetch();
   }
 
   private boolean joinNow(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {

@@ -4,9 +4,10 @@ import io.miso.crdt.CellPrefetcher;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
-import io.miso.node.engine.replica.Additions;
+import io.miso.node.engine.replica.CounterRun;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.ObjectReplicas;
+import io.miso.node.operation.ObjectKey;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +30,30 @@ final class Prefetcher {
   @SuppressWarnings("UnusedVariable")
   private long sink;
 
-  private final ObjectReplicas[] objects = new ObjectReplicas[MAX_BATCH];
+  private final RecentObjects recent;
+
+  /** Null where only the hash of the object's key is known. */
+  private final @Nullable ObjectCore[] cores = new ObjectCore[MAX_BATCH];
+
+  private final int[] objectHashes = new int[MAX_BATCH];
   private final int[] hashes = new int[MAX_BATCH];
   private final @Nullable Value[] members = new Value[MAX_BATCH];
   private final CellPrefetcher cells = new CellPrefetcher(MAX_BATCH);
   private int size;
 
+  Prefetcher(RecentObjects recent) {
+    this.recent = recent;
+  }
+
   /** Adds a name, by its {@link ObjectReplicas#hash}, to the next batch of at most {@link #MAX_BATCH}. */
+  void add(ObjectKey object, int hash) {
+    if (size == 0 || hashes[size - 1] != hash) {
+      objectHashes[size] = RecentObjects.hash(object);
+      hashes[size++] = hash;
+    }
+  }
+
+  /** Like the method above, for a caller that has the object. */
   void add(ObjectCore object, int hash) {
     add(object, hash, null);
   }
@@ -43,7 +61,7 @@ final class Prefetcher {
   /** Like the method above, for an operation on one field or member. */
   void add(ObjectCore object, int hash, @Nullable Value member) {
     if (size == 0 || hashes[size - 1] != hash || member != null) {
-      objects[size] = object.replicas;
+      cores[size] = object;
       members[size] = member;
       hashes[size++] = hash;
     }
@@ -52,36 +70,63 @@ final class Prefetcher {
   /** Prefetches for the requests that were added since the last call. */
   void prefetch() {
     if (size >= MIN_BATCH) {
+      ObjectReplicas[] objects = new ObjectReplicas[size];
       Replica[] replicas = new Replica[size];
       Value[] theirMembers = new Value[size];
-      int count = find(replicas, theirMembers);
+      int count = find(objects, loadObjects(objects), replicas, theirMembers);
       load(replicas, count);
       loadCells(replicas, theirMembers, count);
     }
-    Arrays.fill(objects, 0, size, null);
+    Arrays.fill(cores, 0, size, null);
     Arrays.fill(members, 0, size, null);
     size = 0;
+  }
+
+  /** Moves the names whose objects are known to the front, and returns how many those are. */
+  private int loadObjects(ObjectReplicas[] objects) {
+    for (int i = 0; i < size; i++) {
+      cores[i] = cores[i] == null ? recent.candidate(objectHashes[i]) : cores[i];
+    }
+    long sum = 0;
+    int count = 0;
+    for (int i = 0; i < size; i++) {
+      ObjectCore object = cores[i];
+      if (object != null) {
+        sum += object.usage + (object.actor() == null ? 0 : 1);
+        objects[count] = object.replicas;
+        members[count] = members[i];
+        hashes[count++] = hashes[i];
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      sum += objects[i].key().objectId().length();
+    }
+    sink = sum;
+    return count;
   }
 
   private void load(Replica[] replicas, int count) {
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      sum += replicas[i].key().type().number()
-          + replicas[i].published().version()
-          + (replicas[i].isQueued() ? 1 : 0);
+      sum += replicas[i].key().name().length();
     }
     for (int i = 0; i < count; i++) {
-      Published latest = replicas[i].published();
-      ReplicaId writer = latest.likelyWriter();
-      sum += latest.nextMs() + (writer == null ? 0 : writer.birth()) + (latest.isPacked() ? 0 : 1);
+      sum += replicas[i].usage + (replicas[i].isQueued() ? 1 : 0);
     }
     for (int i = 0; i < count; i++) {
-      sum += replicas[i].key().name().isEmpty() ? 0 : 1;
+      sum += replicas[i].published().version() + (replicas[i].published().expires() ? 1 : 0);
+    }
+    for (int i = 0; i < count; i++) {
+      ReplicaId writer = replicas[i].published().likelyWriter();
+      sum += writer == null ? 0 : writer.nodeHigh() + writer.birth();
+    }
+    for (int i = 0; i < count; i++) {
+      sum += replicas[i].published().nextMs() + (replicas[i].published().isPacked() ? 0 : 1);
     }
     for (int i = 0; i < count; i++) {
       Published latest = replicas[i].published();
       // The next write of a run does not read the state, and building it would undo the saving.
-      if (!latest.isPacked() && !continuesRun(latest)) {
+      if (!continuesRun(latest) && !latest.isPacked()) {
         Crdt<?> state = latest.state();
         sum += (state.writeTimes().isEmpty() ? 0 : 1)
             + (state.context().isEmpty() ? 0 : 1)
@@ -106,22 +151,25 @@ final class Prefetcher {
   }
 
   private static boolean continuesRun(Published latest) {
-    return latest instanceof Additions || latest.isIncomplete();
+    return latest instanceof CounterRun || latest.isIncomplete();
   }
 
   /** Finds most of the replicas by their hashes, and returns how many. */
-  private int find(Replica[] found, @Nullable Value[] theirMembers) {
-    int open = size;
+  private int find(
+      ObjectReplicas[] objects, int names, Replica[] found, @Nullable Value[] theirMembers) {
+    int open = names;
     int count = 0;
     @Nullable Object[] probes = new Object[open];
     for (int step = 0; step < PROBES; step++) {
       for (int i = 0; i < open; i++) {
         probes[i] = objects[i].probe(hashes[i], step);
       }
-      // Without a branch on the loaded value, so that the loads overlap.
+      // A separate loop, because a mispredicted comparison would hold back the later loads.
+      long sum = 0;
       for (int i = 0; i < open; i++) {
-        sink += probes[i] == null ? 0 : probes[i].hashCode();
+        sum += probes[i] == null ? 0 : probes[i].hashCode();
       }
+      sink = sum;
       int left = 0;
       for (int i = 0; i < open; i++) {
         if (probes[i] instanceof Replica replica && replica.hashCode() == hashes[i]) {

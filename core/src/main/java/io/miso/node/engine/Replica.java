@@ -6,8 +6,8 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
 import io.miso.node.engine.debounce.Versions;
-import io.miso.node.engine.replica.Additions;
 import io.miso.node.engine.replica.Changes;
+import io.miso.node.engine.replica.CounterRun;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
@@ -184,9 +184,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   }
 
   @Override
-  public void replicate(Additions latest) {
+  public void replicate(CounterRun latest, long from) {
     if (isReplicated()) {
-      requireNonNull(pending).add(latest);
+      requireNonNull(pending).add(latest, from);
     }
   }
 

@@ -55,6 +55,9 @@ final class Shard {
     /** The current {@link CrdtTable#era}. Fetches of earlier eras are void. Any thread reads it. */
     volatile int era;
 
+    /** The number of replicas whose changes wait in a debouncer. */
+    int unsent;
+
     private Function(Shard shard, String name, FunctionUse use) {
       this.shard = shard;
       this.name = name;
@@ -73,7 +76,8 @@ final class Shard {
   final ExpiryQueue expiries;
   final Throttle throttle;
   final Sweeper sweeper;
-  final Prefetcher prefetcher = new Prefetcher();
+  private final RecentObjects recent = new RecentObjects();
+  final Prefetcher prefetcher = new Prefetcher(recent);
   final Evictor evictor;
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
@@ -199,16 +203,15 @@ final class Shard {
     if (stopped) {
       throw new TransactionRefusedException(STOPPED);
     }
-    Function function = functions.get(key.function());
-    if (function == null && uses.local(key.function()).isEmpty()) {
-      throw new TransactionRefusedException(new Refused(
-          Reason.LIMIT,
-          NameFields.FUNCTION,
-          "function limit reached: this node has " + scope.settings().limits().functions()
-              + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
-    }
-    ObjectCore object = function == null ? null : function.objects.get(key.objectId());
+    ObjectCore object = find(key);
     if (object == null) {
+      if (!functions.containsKey(key.function()) && uses.local(key.function()).isEmpty()) {
+        throw new TransactionRefusedException(new Refused(
+            Reason.LIMIT,
+            NameFields.FUNCTION,
+            "function limit reached: this node has " + scope.settings().limits().functions()
+                + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
+      }
       object = open(key);
     }
     object.function.use.touch(clock.millis());
@@ -239,6 +242,13 @@ final class Shard {
     next.run();
   }
 
+  /** Returns true if a function has neither waiting requests nor changes in a debouncer. */
+  boolean isIdle(String name) {
+    Function function = functions.get(name);
+    return function == null
+        || (function.unsent == 0 && waiting.stream().noneMatch(each -> each.isOf(name)));
+  }
+
   /** Starts a new era of a function, in which each of its names needs a new fetch. */
   void forgetFetches(String name, int era) {
     Function function = functions.get(name);
@@ -251,21 +261,35 @@ final class Shard {
 
   @Nullable
   ObjectCore find(ObjectKey key) {
-    Function function = functions.get(key.function());
-    return function == null ? null : function.objects.get(key.objectId());
+    ObjectCore object = recent.get(key);
+    if (object == null) {
+      Function function = functions.get(key.function());
+      object = function == null ? null : function.objects.get(key.objectId());
+      if (object != null) {
+        recent.put(object);
+      }
+    }
+    return object;
   }
 
   /** Returns an object, and creates it if necessary. {@link ObjectCore#release} must follow. */
   ObjectCore open(ObjectKey key) {
+    ObjectCore known = find(key);
+    if (known != null) {
+      return known;
+    }
     Function function = functions.computeIfAbsent(
         key.function(), name -> new Function(this, name, uses.joined(name)));
-    return function.objects.computeIfAbsent(
-        key.objectId(), id -> new ObjectCore(function, new ObjectKey(function.name, id)));
+    ObjectCore object = new ObjectCore(function, new ObjectKey(function.name, key.objectId()));
+    function.objects.put(key.objectId(), object);
+    recent.opened();
+    return object;
   }
 
   void remove(ObjectCore object) {
     Function function = object.function;
     if (function.objects.remove(object.key().objectId(), object)) {
+      recent.removed(object);
       scope.table().close(object.replicas);
       if (function.objects.isEmpty()) {
         functions.remove(function.name);
@@ -285,8 +309,12 @@ final class Shard {
   }
 
   Debouncer debouncer(Duration interval) {
-    return debouncers.computeIfAbsent(
-        interval, same -> new Debouncer(this, actor, interval, () -> debouncers.remove(interval)));
+    Debouncer debouncer = debouncers.get(interval);
+    if (debouncer == null) {
+      debouncer = new Debouncer(this, actor, interval, () -> debouncers.remove(interval));
+      debouncers.put(interval, debouncer);
+    }
+    return debouncer;
   }
 
   /** Runs blocking work on a worker, and passes its result back to the loop. A failure to read the disk stops the node. */

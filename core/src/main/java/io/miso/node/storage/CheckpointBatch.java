@@ -80,7 +80,7 @@ final class CheckpointBatch {
       @Nullable Crdt<?> delta,
       long position)
       throws IOException {
-    Crdt<?> state = published.state();
+    Crdt<?> state = published.unretainedState();
     Checkpoint before = find(key);
     Checkpoint.Parts parts = putParts(key, before, state, delta, position);
     RecordBuffer body = new RecordBuffer(128);

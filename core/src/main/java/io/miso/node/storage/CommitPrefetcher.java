@@ -1,8 +1,8 @@
 package io.miso.node.storage;
 
-import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.RecordPrefetcher;
 import io.miso.node.engine.table.Unsaved;
 import java.util.List;
 
@@ -11,7 +11,9 @@ import java.util.List;
  * for memory. Following the references of a whole group, one level at a time, makes the waits overlap.
  */
 final class CommitPrefetcher {
-  private static final int GROUP = 64;
+  private static final int GROUP = RecordPrefetcher.GROUP;
+
+  private final RecordPrefetcher records = new RecordPrefetcher();
 
   /** Receives the loaded values, so that the compiler cannot remove the loads. */
   @SuppressWarnings("UnusedVariable")
@@ -47,27 +49,28 @@ final class CommitPrefetcher {
     sink = sum;
   }
 
+  /** Prefetches what a checkpoint is made of, if a group begins at the index. */
+  void beforeCheckpointing(List<CrdtHandle> replicas, int index) {
+    if (index % GROUP != 0) {
+      return;
+    }
+    beforeCompleting(replicas, index);
+    for (int i = index; i < Math.min(replicas.size(), index + GROUP); i++) {
+      records.add(replicas.get(i).key(), replicas.get(i).durable());
+    }
+    records.prefetch();
+  }
+
   /** Prefetches what a journal record is made of, if a group begins at the index. */
   void beforeEncoding(List<CrdtHandle> replicas, List<Unsaved.Change> changes, int index) {
     if (index % GROUP != 0) {
       return;
     }
     int end = Math.min(replicas.size(), index + GROUP);
-    long sum = 0;
+    beforeCompleting(replicas, index);
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).key().type().number()
-          + (replicas.get(i).checkpointState().isReleased() ? 1 : 0);
+      records.add(replicas.get(i).key(), changes.get(i).published());
     }
-    for (int i = index; i < end; i++) {
-      sum += replicas.get(i).key().name().length();
-    }
-    for (int i = index; i < end; i++) {
-      ReplicaId writer = changes.get(i).published().replica();
-      sum += writer == null ? 0 : writer.birth();
-    }
-    for (int i = index; i < end; i++) {
-      sum += changes.get(i).published().weight() + changes.get(i).published().prefetchValue();
-    }
-    sink = sum;
+    records.prefetch();
   }
 }

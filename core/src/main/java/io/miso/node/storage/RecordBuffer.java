@@ -14,6 +14,9 @@ import java.util.Arrays;
 final class RecordBuffer {
   private static final int MAX_VARINT_BYTES = 10;
 
+  /** A larger buffer grows by half, to waste less memory. */
+  private static final int DOUBLING_BYTES = 1 << 20;
+
   private byte[] bytes;
   private int size;
 
@@ -107,7 +110,11 @@ final class RecordBuffer {
 
   private void reserve(int more) {
     if (bytes.length - size < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), 32 + size + size / 2));
+      bytes = Arrays.copyOf(
+          bytes,
+          Math.max(
+              Math.addExact(size, more),
+              32 + (size < DOUBLING_BYTES ? 2 * size : size + size / 2)));
     }
   }
 }

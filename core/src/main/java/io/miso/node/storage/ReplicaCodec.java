@@ -76,10 +76,9 @@ final class ReplicaCodec {
       @Nullable Crdt<?> state,
       @Nullable ReplicaId writer,
       List<SessionRecords.Saved> sessions) {
-    List<CounterEntry> additions = state instanceof PNCounter any ? any.additions() : List.of();
+    ReplicaId onlyAdder = state instanceof PNCounter any ? any.onlyAdder() : null;
     PNCounter counter = state instanceof PNCounter plain
-            && plain.deadlines().isEmpty()
-            && entriesHaveAllTimes(plain, additions)
+            && (onlyAdder != null || (plain.deadlines().isEmpty() && entriesHaveAllTimes(plain)))
         ? plain
         : null;
     ReplicaId onlyWriter = counter == null && state != null ? CompactStates.writerOf(state) : null;
@@ -89,8 +88,11 @@ final class ReplicaCodec {
     if (writer != null) {
       writeReplica(out, writer);
     }
-    if (counter != null) {
-      writeEntries(out, additions, counter.writeTimes());
+    if (counter != null && onlyAdder != null) {
+      writeEntry(out.putVarint(1), onlyAdder, counter.value(), 0, counter.writeTimes());
+      out.putVarint(0);
+    } else if (counter != null) {
+      writeEntries(out, counter.additions(), counter.writeTimes());
       writeEntries(out, counter.subtractions(), counter.writeTimes());
     } else if (state != null && onlyWriter != null) {
       writeReplica(out, onlyWriter);
@@ -133,7 +135,8 @@ final class ReplicaCodec {
   }
 
   /** The form of a counter stores write times with the entries, so it cannot hold the time of a replica without one. */
-  private static boolean entriesHaveAllTimes(PNCounter counter, List<CounterEntry> additions) {
+  private static boolean entriesHaveAllTimes(PNCounter counter) {
+    List<CounterEntry> additions = counter.additions();
     WriteTimes times = counter.writeTimes();
     int found = 0;
     for (int i = 0; i < additions.size(); i++) {
@@ -152,29 +155,60 @@ final class ReplicaCodec {
     out.putVarint(entries.size());
     for (int i = 0; i < entries.size(); i++) {
       CounterEntry entry = entries.get(i);
-      long timeMs = times.get(entry.replica());
-      writeReplica(out, entry.replica());
-      out.putVarint(entry.total()).putVarint(entry.removed()).putSigned(timeMs - lastTimeMs);
-      lastTimeMs = timeMs;
+      writeEntry(out, entry.replica(), entry.total(), entry.removed(), times);
     }
   }
 
+  private void writeEntry(
+      RecordBuffer out, ReplicaId replica, long total, long removed, WriteTimes times) {
+    long timeMs = times.get(replica);
+    writeReplica(out, replica);
+    out.putVarint(total).putVarint(removed).putSigned(timeMs - lastTimeMs);
+    lastTimeMs = timeMs;
+  }
+
+  private record TimedEntry(CounterEntry entry, long timeMs) {}
+
   private PNCounter readCounter(CodedInputStream in) throws IOException {
+    List<TimedEntry> additions = readEntries(in);
+    List<TimedEntry> subtractions = readEntries(in);
+    if (additions.size() == 1
+        && subtractions.isEmpty()
+        && additions.get(0).entry().removed() == 0) {
+      TimedEntry only = additions.get(0);
+      return PNCounter.ofOnlyAdder(only.entry().replica(), only.entry().total(), only.timeMs());
+    }
     Map<ReplicaId, Long> times = new TreeMap<>();
-    PNCounter counter = PNCounter.of(readEntries(in, times), readEntries(in, times));
+    PNCounter counter = PNCounter.of(split(additions, times), split(subtractions, times));
     return counter.withMetadata(counter.deadlines(), WriteTimes.of(times));
   }
 
-  private List<CounterEntry> readEntries(CodedInputStream in, Map<ReplicaId, Long> times)
-      throws IOException {
-    List<CounterEntry> entries = new ArrayList<>(1);
-    for (int left = in.readRawVarint32(); left > 0; left--) {
-      ReplicaId replica = readReplica(in);
-      entries.add(new CounterEntry(replica, in.readRawVarint64(), in.readRawVarint64()));
-      lastTimeMs += in.readSInt64();
-      times.put(replica, lastTimeMs);
+  private static List<CounterEntry> split(List<TimedEntry> timed, Map<ReplicaId, Long> times) {
+    List<CounterEntry> entries = new ArrayList<>(timed.size());
+    for (TimedEntry each : timed) {
+      entries.add(each.entry());
+      times.put(each.entry().replica(), each.timeMs());
     }
     return entries;
+  }
+
+  private List<TimedEntry> readEntries(CodedInputStream in) throws IOException {
+    int count = in.readRawVarint32();
+    if (count <= 1) {
+      return count == 1 ? List.of(readEntry(in)) : List.of();
+    }
+    List<TimedEntry> entries = new ArrayList<>();
+    while (entries.size() < count) {
+      entries.add(readEntry(in));
+    }
+    return entries;
+  }
+
+  private TimedEntry readEntry(CodedInputStream in) throws IOException {
+    CounterEntry entry =
+        new CounterEntry(readReplica(in), in.readRawVarint64(), in.readRawVarint64());
+    lastTimeMs += in.readSInt64();
+    return new TimedEntry(entry, lastTimeMs);
   }
 
   /** Writes the node's index plus one, its id if the index is new, and the generation. */

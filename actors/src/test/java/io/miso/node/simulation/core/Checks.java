@@ -5,6 +5,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.EWFlag;
 import io.miso.crdt.GSet;
 import io.miso.crdt.ORSet;
+import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
@@ -48,6 +49,9 @@ final class Checks {
   /** By the state that each led to, until it is acknowledged. */
   private final IdentityHashMap<Crdt<?>, Change> changes = new IdentityHashMap<>();
 
+  /** The engine stores a counter with one adder as fields, so the state in a result is only equal to the published one. */
+  private final Map<Crdt<?>, Change> flatChanges = new HashMap<>();
+
   Checks(World world) {
     this.world = world;
   }
@@ -55,11 +59,17 @@ final class Checks {
   /** The change that an update made, which led to this very state; null where it made none: then the state is that of an earlier one, which may be told later. */
   @Nullable
   Change changeTo(Crdt<?> state, Update update) {
-    Change change = changes.get(state);
+    Change change = changesLike(state).get(state);
     if (change == null || isIdle(update, change.before())) {
       return null;
     }
-    return changes.remove(state);
+    return changesLike(state).remove(state);
+  }
+
+  private Map<Crdt<?>, Change> changesLike(Crdt<?> state) {
+    return state instanceof PNCounter counter && counter.onlyAdder() != null
+        ? flatChanges
+        : changes;
   }
 
   /** For runs whose history would not fit in memory: what comes later is not checked against what was before. */
@@ -67,6 +77,7 @@ final class Checks {
     asked.clear();
     writers.clear();
     changes.clear();
+    flatChanges.clear();
   }
 
   /** A node on an old copy of its disk may give an id to one CRDT that it gave to another since (docs/adr/0030). */
@@ -185,7 +196,8 @@ final class Checks {
 
   private void wrote(NodeLife life, CrdtKey key, Published before, Published after) {
     ReplicaId replica = after.replica();
-    changes.put(after.state(), new Change(before.state(), after.state(), replica));
+    changesLike(after.state())
+        .put(after.state(), new Change(before.state(), after.state(), replica));
     if (replica != null) {
       life.whenSaved(() -> wroteUnder(life, key, replica));
     }

@@ -8,6 +8,7 @@ import io.miso.crdt.GCounter;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
+import io.miso.node.engine.table.Unsaved;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A run continues a live counter without deadlines to which its writer has added before. It
  * changes neither the counter's size nor its writer, and stays far from an overflow.
  */
-public final class Additions extends Published {
+final class Additions extends Published implements CounterRun {
   /** The bound of the value and of the writer's total before a run. No sum can overflow then. */
-  private static final long MAX_VALUE = 1L << 60;
+  static final long MAX_VALUE = 1L << 60;
 
   /** Storage writes the whole state after a run, which must be about as cheap as writing a delta. */
-  static final long MAX_WEIGHT = 512;
+  static final long MAX_WEIGHT = Unsaved.MAX_SMALL_WEIGHT;
 
   private final long value;
   private final long writtenAtMs;
@@ -71,11 +72,12 @@ public final class Additions extends Published {
     return false;
   }
 
-  long value() {
+  @Override
+  public long value() {
     return value;
   }
 
-  /** Returns the delta of the last addition, which contains those of all earlier additions by the same writer. */
+  @Override
   public Crdt<?> delta() {
     Crdt<?> state = transientState();
     ReplicaId writer = requireNonNull(replica());

@@ -12,7 +12,6 @@ import io.miso.node.engine.types.ExpiryRefusals;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
@@ -317,7 +316,7 @@ public final class Changes {
   private ReplicaId writer() {
     ReplicaId known = replica;
     if (known == null || !scope.births().valid(known)) {
-      known = scope.births().next(KeyHash.of(key), state()::digestOf);
+      known = scope.nextId(key, state());
     }
     return change.mayWriteAs(known) ? known : scope.births().fresh(this::eventsOf);
   }

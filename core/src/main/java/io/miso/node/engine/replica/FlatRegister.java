@@ -8,6 +8,7 @@ import io.miso.crdt.Crdt;
 import io.miso.crdt.DotRange;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
+import io.miso.node.engine.table.Unsaved;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * again. A write therefore leaves one object beside its value for the garbage collector to copy, instead of nine.
  */
 final class FlatRegister extends Published {
-
-  /** A larger value gains nothing, and has to be released when the state is packed. */
-  private static final long MAX_WEIGHT = 512;
 
   private final long sequence;
   private final long stamp;
@@ -29,27 +27,26 @@ final class FlatRegister extends Published {
   /** Null once the state was packed, because the encoding has its own copy. */
   private @Nullable Value value;
 
-  private FlatRegister(Published before, Changes changes, Cell cell, long version, long quietAtMs) {
-    super(before, CountingRegister.empty(), version, changes.replica(), quietAtMs);
-    ReplicaId writer = requireNonNull(changes.replica());
-    this.sequence = changes.state().context().max(writer);
+  private FlatRegister(Published before, Crdt<?> state, Cell cell, Succession next) {
+    super(before, CountingRegister.empty(), next);
+    ReplicaId writer = requireNonNull(next.replica());
+    this.sequence = state.context().max(writer);
     this.stamp = cell.stamp();
-    this.writtenAtMs = changes.state().writeTimes().get(writer);
+    this.writtenAtMs = state.writeTimes().get(writer);
     this.isAssignment = cell.kind() == Cell.Kind.ASSIGNMENT;
-    this.weight = (short) changes.state().weight();
+    this.weight = (short) state.weight();
     this.value = cell.value();
   }
 
-  /** Returns the result of local changes, or null if it does not have this form. */
-  static @Nullable FlatRegister after(
-      Published before, Changes changes, long version, long quietAtMs) {
-    ReplicaId writer = changes.replica();
-    Cell cell = writer != null && changes.state() instanceof CountingRegister register
+  /** Returns the version with a state, or null if the state does not have this form. */
+  static @Nullable FlatRegister of(Published before, Crdt<?> state, Succession next) {
+    ReplicaId writer = next.replica();
+    Cell cell = writer != null && state instanceof CountingRegister register
         ? register.onlyCellOf(writer)
         : null;
-    return cell == null || changes.state().weight() > MAX_WEIGHT
+    return cell == null || state.weight() > Unsaved.MAX_SMALL_WEIGHT
         ? null
-        : new FlatRegister(before, changes, cell, version, quietAtMs);
+        : new FlatRegister(before, state, cell, next);
   }
 
   @Override
@@ -74,7 +71,7 @@ final class FlatRegister extends Published {
   @Override
   public Crdt<?> peek(long timeMs) {
     markUsed();
-    return isIncomplete() ? transientState() : state();
+    return unretainedState();
   }
 
   @Override

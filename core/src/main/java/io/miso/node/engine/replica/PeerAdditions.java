@@ -4,8 +4,6 @@ import io.miso.crdt.CounterEntry;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.PNCounter;
 import io.miso.crdt.ReplicaId;
-import io.miso.crdt.WriteTimes;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,20 +28,17 @@ final class PeerAdditions extends Published {
 
   /** Returns the version after joining a peer's state, or null if that state cannot be part of a run. */
   static @Nullable PeerAdditions after(Published before, Crdt<?> theirs, long quietAtMs) {
-    if (!(theirs instanceof PNCounter counter)
-        || counter.weight() > Additions.MAX_WEIGHT
-        || !before.isLive()
-        || before.expires()) {
+    if (!(theirs instanceof PNCounter counter) || !before.isLive() || before.expires()) {
       return null;
     }
-    List<CounterEntry> entries = counter.additions();
-    if (entries.size() != 1 || entries.get(0).replica().equals(before.replica())) {
+    ReplicaId adder = counter.onlyAdder();
+    if (adder == null || adder.equals(before.replica())) {
       return null;
     }
-    CounterEntry entry = entries.get(0);
-    long timeMs = counter.writeTimes().get(entry.replica());
+    CounterEntry entry = new CounterEntry(adder, counter.value(), 0);
+    long timeMs = counter.writeTimes().get(adder);
     ReplicaId writer = knownWriter(before, entry, timeMs);
-    return writer != null && delta(writer, entry.total(), timeMs).equals(counter)
+    return writer != null
         ? new PeerAdditions(before, writer, entry.total(), timeMs, quietAtMs)
         : null;
   }
@@ -64,11 +59,6 @@ final class PeerAdditions extends Published {
     return null;
   }
 
-  private static PNCounter delta(ReplicaId writer, long total, long timeMs) {
-    PNCounter counter = PNCounter.of(List.of(new CounterEntry(writer, total, 0)), List.of());
-    return counter.withMetadata(counter.deadlines(), WriteTimes.of(writer, timeMs));
-  }
-
   @Override
   public ReplicaId likelyWriter() {
     return writer;
@@ -76,6 +66,6 @@ final class PeerAdditions extends Published {
 
   @Override
   Crdt<?> complete(Crdt<?> base) {
-    return Crdt.join(base, delta(writer, total, writtenAtMs));
+    return Crdt.join(base, PNCounter.ofOnlyAdder(writer, total, writtenAtMs));
   }
 }

@@ -16,7 +16,13 @@ import org.jspecify.annotations.Nullable;
  * One version of a replica's state, with its metadata. Immutable to its readers, and thread-safe.
  * An idle state can be {@link #pack packed} into its encoding, which the next reader decodes.
  */
-public sealed class Published permits Additions, Assignments, PeerAdditions, FlatRegister {
+public sealed class Published
+    permits Additions, Assignments, PeerAdditions, FlatCounter, FlatRegister {
+
+  /** The metadata that changes from one version to the next; see the constructor of {@link Published}. */
+  record Succession(
+      long version, long joinedVersion, @Nullable ReplicaId replica, long quietAtMs) {}
+
   private static final VarHandle STATE = handle("state", Object.class);
   private static final VarHandle INCOMPLETE = handle("incomplete", boolean.class);
 
@@ -107,18 +113,17 @@ public sealed class Published permits Additions, Assignments, PeerAdditions, Fla
     this.quietAtMs = quietAtMs;
   }
 
-  /** Creates a live version without deadlines after local changes. {@link #complete} builds its state from the base. */
-  Published(
-      Published before, Crdt<?> base, long version, @Nullable ReplicaId replica, long quietAtMs) {
+  /** Creates a live version without deadlines. {@link #complete} builds its state from the base. */
+  Published(Published before, Crdt<?> base, Succession next) {
     this.state = base;
     this.incomplete = true;
     this.expiring = null;
     this.live = true;
     this.restored = before.restored;
-    this.version = version;
-    this.joinedVersion = before.joinedVersion;
-    this.replica = replica;
-    this.quietAtMs = quietAtMs;
+    this.version = next.version();
+    this.joinedVersion = next.joinedVersion();
+    this.replica = next.replica();
+    this.quietAtMs = next.quietAtMs();
   }
 
   private static VarHandle handle(String field, Class<?> type) {
@@ -131,11 +136,12 @@ public sealed class Published permits Additions, Assignments, PeerAdditions, Fla
 
   /** Returns the result of local changes, whose visible part is already known. */
   Published after(Changes changes, long nextVersion, long nextQuietAtMs) {
-    Published flat = FlatRegister.after(this, changes, nextVersion, nextQuietAtMs);
+    Crdt<?> changed = changes.state();
+    Published flat =
+        flat(changed, new Succession(nextVersion, joinedVersion, changes.replica(), nextQuietAtMs));
     if (flat != null) {
       return flat;
     }
-    Crdt<?> changed = changes.state();
     Expiring visible = null;
     if (changed.expires()) {
       visible = new Expiring(changes.nowMs(), ExpiryTimer.nextMs(changed, changes.nowMs()));
@@ -143,6 +149,25 @@ public sealed class Published permits Additions, Assignments, PeerAdditions, Fla
     }
     return new Published(
         changed, restored, nextVersion, joinedVersion, changes.replica(), nextQuietAtMs, visible);
+  }
+
+  /** Returns the result of joining a peer's state. */
+  Published afterJoin(Crdt<?> joined, Succession next) {
+    Published flat = flat(joined, next);
+    return flat != null
+        ? flat
+        : new Published(
+            joined,
+            restored,
+            next.version(),
+            next.joinedVersion(),
+            next.replica(),
+            next.quietAtMs());
+  }
+
+  private @Nullable Published flat(Crdt<?> nextState, Succession next) {
+    Published counter = FlatCounter.of(this, nextState, next);
+    return counter != null ? counter : FlatRegister.of(this, nextState, next);
   }
 
   /** Returns the state of an absent replica. */
@@ -179,7 +204,7 @@ public sealed class Published permits Additions, Assignments, PeerAdditions, Fla
 
   /** Returns true if the weight is above the limit. A run of additions can often answer without reading the state. */
   public boolean isHeavierThan(long limit) {
-    boolean isSmallRun = this instanceof Additions || this instanceof PeerAdditions;
+    boolean isSmallRun = this instanceof CounterRun || this instanceof PeerAdditions;
     return !(isSmallRun && limit >= Additions.MAX_WEIGHT) && weight() > limit;
   }
 
@@ -215,6 +240,11 @@ public sealed class Published permits Additions, Assignments, PeerAdditions, Fla
     Object now = STATE.getAcquire(this);
     Crdt<?> base = now instanceof byte[] packed ? decode(packed) : (Crdt<?>) now;
     return needsCompletion ? complete(base) : base;
+  }
+
+  /** Like {@link #state}, but does not keep a state that it has to build. A packed state is still decoded only once. */
+  public Crdt<?> unretainedState() {
+    return isIncomplete() ? transientState() : state();
   }
 
   /** Returns the complete state or its encoding. All threads get the same instance, because watches compare states by identity. */
@@ -299,6 +329,11 @@ public sealed class Published permits Additions, Assignments, PeerAdditions, Fla
   /** Returns true if reading the state has to decode it. */
   public boolean isPacked() {
     return !isIncomplete() && STATE.getAcquire(this) instanceof byte[];
+  }
+
+  /** Returns true if {@link #pack} would save memory. */
+  public boolean isWorthPacking() {
+    return !isPacked();
   }
 
   /** Replaces the state by its encoding until the next read. */

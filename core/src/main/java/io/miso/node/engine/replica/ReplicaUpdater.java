@@ -52,8 +52,12 @@ public final class ReplicaUpdater {
     /** Queues a local delta for the peers. */
     void replicate(Crdt<?> delta, Versions versions);
 
-    /** Queues the delta of the latest addition for the peers. */
-    void replicate(Additions latest);
+    /**
+     * Queues the delta of the latest addition for the peers.
+     *
+     * @param from the version before the addition
+     */
+    void replicate(CounterRun latest, long from);
 
     /** Returns true if a peer needs the delta of a local change. */
     boolean needsDeltas();
@@ -100,7 +104,15 @@ public final class ReplicaUpdater {
       UpdateRules rules,
       ReplicationIntervals intervals,
       NodeClock clock,
-      Environment environment) {}
+      Environment environment) {
+
+    /** Returns an id for a replica that has none. The key's hash matters only once replicas have been dropped. */
+    ReplicaId nextId(CrdtKey key, Crdt<?> state) {
+      return births.knowsDropped()
+          ? births.next(KeyHash.of(key), state::digestOf)
+          : births.fresh(state::digestOf);
+    }
+  }
 
   private final Target target;
   private final Scope scope;
@@ -145,11 +157,21 @@ public final class ReplicaUpdater {
   }
 
   StepResult change(Update update) {
-    Additions added = update instanceof Update.CounterAdd add ? tryAdd(add.amount()) : null;
-    if (added != null) {
+    Published added = null;
+    if (update instanceof Update.CounterAdd add && createsCounter(add)) {
+      Refused refused = target.refuseCreation(add);
+      if (refused != null) {
+        return StepResult.of(refused);
+      }
+      added = newCounter(add.amount());
+    } else if (update instanceof Update.CounterAdd add) {
+      added = tryAdd(add.amount());
+    }
+    if (added instanceof CounterRun run) {
+      long from = target.published().version();
       target.publish(added, null);
-      target.replicate(added);
-      return new StepResult.Count(added.value());
+      target.replicate(run, from);
+      return new StepResult.Count(run.value());
     }
     StepResult assigned =
         update instanceof Update.RegisterAssign assign ? tryAssign(assign.value()) : null;
@@ -163,10 +185,32 @@ public final class ReplicaUpdater {
   }
 
   /** Returns null if the addition needs {@link Changes}, for example because it may be refused. */
-  private @Nullable Additions tryAdd(long amount) {
-    return mayContinueWriting()
-        ? Additions.after(target.published(), amount, scope.clock().millis(), quietAtMs())
-        : null;
+  private @Nullable Published tryAdd(long amount) {
+    if (!mayContinueWriting()) {
+      return null;
+    }
+    return target.published() instanceof FlatCounter flat
+        ? flat.plus(amount, scope.clock().millis(), quietAtMs())
+        : Additions.after(target.published(), amount, scope.clock().millis(), quietAtMs());
+  }
+
+  private boolean createsCounter(Update.CounterAdd add) {
+    return target.published().version() == 0
+        && key().type() == CrdtType.PNCOUNTER
+        && add.amount() > 0
+        && target.refuseType() == null
+        && scope.environment().writeRefusal().isEmpty();
+  }
+
+  private Published newCounter(long amount) {
+    Published before = target.published();
+    ReplicaId writer = scope.nextId(key(), before.state());
+    return new FlatCounter(
+        before,
+        new Published.Succession(nextVersion(before), 0, writer, quietAtMs()),
+        writer,
+        amount,
+        scope.clock().millis());
   }
 
   /** Returns null, and applies nothing, if the assignment needs {@link Changes}. A delta would cost as much as the state that a run saves. */
@@ -277,7 +321,11 @@ public final class ReplicaUpdater {
     }
     publish(next, isJoin ? delta : null);
     sendWithheldTombstone(before);
-    target.replicate(delta, new Versions(before.version(), next.version()));
+    if (next instanceof FlatCounter flat && flat.isLocal()) {
+      target.replicate(flat, before.version());
+    } else {
+      target.replicate(delta, new Versions(before.version(), next.version()));
+    }
   }
 
   /** Joins a peer's state or delta. */
@@ -288,8 +336,11 @@ public final class ReplicaUpdater {
   /** Joins a peer's delta without building the result, if it only adds to a counter. Otherwise returns false, and changes nothing. */
   public boolean tryJoinAdditions(Crdt<?> theirs) {
     Published before = target.published();
-    Published next = before.replica() == null && scope.births().knowsDropped()
-        ? null
+    if (before.replica() == null && scope.births().knowsDropped()) {
+      return false;
+    }
+    Published next = before instanceof FlatCounter flat
+        ? flat.joined(theirs, quietAtMs())
         : PeerAdditions.after(before, theirs, quietAtMs());
     if (next != null) {
       target.publish(next, theirs);
@@ -318,7 +369,7 @@ public final class ReplicaUpdater {
     }
     long version = nextVersion(before);
     publish(
-        new Published(joined, before.restored(), version, version, replica, quietAtMs()),
+        before.afterJoin(joined, new Published.Succession(version, version, replica, quietAtMs())),
         joined.equals(all) ? theirs : null);
     sendWithheldTombstone(before);
   }
@@ -373,7 +424,7 @@ public final class ReplicaUpdater {
       return known;
     }
     Published before = target.published();
-    ReplicaId fresh = scope.births().next(KeyHash.of(key()), before.state()::digestOf);
+    ReplicaId fresh = scope.nextId(key(), before.state());
     long version = nextVersion(before);
     // An empty delta keeps the versions that peers receive contiguous.
     Crdt<?> empty = key().type().empty();

@@ -231,7 +231,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   /** Returns true if the state may be replaced by its encoding. Watches compare states by identity, so theirs may not. */
   public final boolean mayPack() {
     Published latest = published;
-    return !latest.isPacked()
+    return latest.isWorthPacking()
         && latest == durable()
         && !isWatched()
         && latest.weight() <= StoredReplicas.MAX_BYTES;

@@ -83,7 +83,10 @@ public final class CrdtTable {
 
   /** Returns the written replicas of all types under a name that are in memory. */
   public List<CrdtHandle> here(ObjectKey object, String name) {
-    ObjectReplicas replicas = replicasOf(object);
+    return written(replicasOf(object), name);
+  }
+
+  private static List<CrdtHandle> written(@Nullable ObjectReplicas replicas, String name) {
     List<CrdtHandle> all = replicas == null ? List.of() : replicas.ofName(name);
     if (all.size() > 1) {
       return all.stream().filter(CrdtTable::isWritten).toList();
@@ -222,14 +225,12 @@ public final class CrdtTable {
   /** Returns false if a name has no replica in memory or on disk. Does not read the disk. */
   public boolean mayHave(ObjectKey object, String name) {
     ObjectReplicas before = replicasOf(object);
-    if (!here(object, name).isEmpty()) {
+    if (!written(before, name).isEmpty()) {
       return true;
     }
     // An object is closed and opened again only after its replicas have left memory.
-    boolean isAllHere =
-        before != null && !before.hasEverEvicted() && before.equals(replicasOf(object));
-    return !isAllHere
-        && !evictedTypes(object.function()).isEmpty()
+    return !evictedTypes(object.function()).isEmpty()
+        && (before == null || before.hasEverEvicted() || !before.equals(replicasOf(object)))
         && stored.mayContain(object, name);
   }
 

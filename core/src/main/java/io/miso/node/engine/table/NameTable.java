@@ -3,9 +3,10 @@ package io.miso.node.engine.table;
 import com.dynatrace.hash4j.hashing.Hasher64;
 import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.node.operation.ObjectKey;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class NameTable {
   private static final Hasher64 HASHER = Hashing.komihash5_0();
+  private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Object[].class);
   private static final Object REMOVED = new Object();
   private static final int MIN_CAPACITY = 2;
 
-  private volatile AtomicReferenceArray<@Nullable Object> slots =
-      new AtomicReferenceArray<>(MIN_CAPACITY);
+  private volatile @Nullable Object[] slots = new Object[MIN_CAPACITY];
 
   private int size;
 
@@ -44,16 +45,16 @@ final class NameTable {
   /** Returns the entry that a lookup examines in one of its steps, without examining it. */
   @Nullable
   Object probe(int hash, int step) {
-    AtomicReferenceArray<@Nullable Object> table = slots;
-    return table.get((hash + step) & (table.length() - 1));
+    @Nullable Object[] table = slots;
+    return table[(hash + step) & (table.length - 1)];
   }
 
   @Nullable
   CrdtHandle get(String name, int hash) {
-    AtomicReferenceArray<@Nullable Object> table = slots;
-    int mask = table.length() - 1;
+    @Nullable Object[] table = slots;
+    int mask = table.length - 1;
     for (int index = hash & mask; ; index = (index + 1) & mask) {
-      Object entry = table.get(index);
+      Object entry = read(table, index);
       if (entry == null) {
         return null;
       }
@@ -67,7 +68,7 @@ final class NameTable {
 
   /** Adds a replica whose name is not present. */
   void add(CrdtHandle replica) {
-    if (2 * (used + 1) > slots.length()) {
+    if (2 * (used + 1) > slots.length) {
       resize(size + 1);
     }
     used += insert(slots, replica) ? 1 : 0;
@@ -76,14 +77,14 @@ final class NameTable {
 
   /** Replaces an entry by another replica of the same name, or removes it if that is null. Does nothing if it is not present. */
   void replace(CrdtHandle replica, @Nullable CrdtHandle successor) {
-    AtomicReferenceArray<@Nullable Object> table = slots;
-    int mask = table.length() - 1;
+    @Nullable Object[] table = slots;
+    int mask = table.length - 1;
     for (int index = replica.hashCode() & mask;
-        table.get(index) != null;
+        read(table, index) != null;
         index = (index + 1) & mask) {
-      if (replica.equals(table.get(index))) {
-        table.set(index, successor == null ? REMOVED : successor);
-        if (successor == null && --size < table.length() / 16) {
+      if (replica.equals(read(table, index))) {
+        SLOT.setVolatile(table, index, successor == null ? REMOVED : successor);
+        if (successor == null && --size < table.length / 16) {
           resize(size);
         }
         return;
@@ -93,15 +94,15 @@ final class NameTable {
 
   /** Returns the entries. It may include some that are removed meanwhile, and miss some that are added. */
   Iterator<CrdtHandle> iterator() {
-    AtomicReferenceArray<@Nullable Object> table = slots;
+    @Nullable Object[] table = slots;
     return new Iterator<>() {
       private int index;
       private @Nullable CrdtHandle next;
 
       @Override
       public boolean hasNext() {
-        while (next == null && index < table.length()) {
-          next = table.get(index++) instanceof CrdtHandle replica ? replica : null;
+        while (next == null && index < table.length) {
+          next = read(table, index++) instanceof CrdtHandle replica ? replica : null;
         }
         return next != null;
       }
@@ -124,19 +125,26 @@ final class NameTable {
     while (3L * capacity < 8L * entries) {
       capacity *= 2;
     }
-    AtomicReferenceArray<@Nullable Object> table = new AtomicReferenceArray<>(capacity);
+    @Nullable Object[] table = new Object[capacity];
     iterator().forEachRemaining(replica -> insert(table, replica));
     used = size;
     slots = table;
   }
 
   /** Returns true if the replica took an empty slot rather than a marker's. */
-  private static boolean insert(AtomicReferenceArray<@Nullable Object> table, CrdtHandle replica) {
-    int mask = table.length() - 1;
+  private static boolean insert(@Nullable Object[] table, CrdtHandle replica) {
+    int mask = table.length - 1;
     int index = replica.hashCode() & mask;
-    while (table.get(index) instanceof CrdtHandle) {
+    while (read(table, index) instanceof CrdtHandle) {
       index = (index + 1) & mask;
     }
-    return table.getAndSet(index, replica) == null;
+    return SLOT.getAndSet(table, index, replica) == null;
+  }
+
+  /** Reads with acquire semantics, in a form that the compiler inlines more readily than a {@link VarHandle}. */
+  private static @Nullable Object read(@Nullable Object[] table, int index) {
+    Object entry = table[index];
+    VarHandle.acquireFence();
+    return entry;
   }
 }

@@ -98,7 +98,7 @@ public interface StoredReplicas {
 
   /** Returns the digest of a state. It is never 0, which means "absent" to peers. */
   static long digestOf(Published state) {
-    long digest = state.state().digest();
+    long digest = state.unretainedState().digest();
     return digest == 0 ? 1 : digest;
   }
 

@@ -32,7 +32,7 @@ public record CopyDigest(
 
   /** Null where nothing was written. */
   public static @Nullable CopyDigest of(CrdtKey key, long hash, Published latest) {
-    Crdt<?> state = latest.state();
+    Crdt<?> state = latest.unretainedState();
     if (state.isEmpty()) {
       return null;
     }

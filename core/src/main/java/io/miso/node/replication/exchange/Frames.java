@@ -190,12 +190,17 @@ public final class Frames {
     List<CrdtAddress> whole = new ArrayList<>(addresses.size());
     @Nullable ObjectKey object = null;
     for (CrdtAddress each : addresses) {
-      if (object == null || !each.getFunction().isEmpty()) {
-        object = ObjectKey.of(each.getFunction(), each.getObjectId());
-      }
+      object = object(each, object);
       whole.add(address(object, each.getName()));
     }
     return whole;
+  }
+
+  /** Returns the object of a {@link #shortAddress short address}, given that of the previous one. */
+  public static ObjectKey object(CrdtAddress address, @Nullable ObjectKey before) {
+    return before == null || !address.getFunction().isEmpty()
+        ? ObjectKey.of(address.getFunction(), address.getObjectId())
+        : before;
   }
 
   public static CrdtAddress address(ObjectKey object, String name) {

@@ -7,12 +7,14 @@ import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
 import io.miso.node.replication.outbox.PeerTraffic;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Answers a peer's {@link FetchRequest} at once. A name that needs a commit or a transfer is deferred, so that it does not delay the others. */
 record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link) {
@@ -57,9 +59,10 @@ record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link)
     if (request.getAddressesCount() > MAX_NAMES) {
       return false;
     }
-    for (CrdtAddress address : Frames.spelledOut(request.getAddressesList())) {
-      if (address.getName().isEmpty()
-          || copies.mayHave(Frames.object(address), address.getName())) {
+    @Nullable ObjectKey object = null;
+    for (CrdtAddress address : request.getAddressesList()) {
+      object = Frames.object(address, object);
+      if (address.getName().isEmpty() || copies.mayHave(object, address.getName())) {
         return false;
       }
     }

@@ -1,5 +1,6 @@
 package io.miso.node.replication.fetch;
 
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +14,17 @@ public final class FetchTarget {
   /** The functions on which this node has caught up with the peer. */
   final Set<String> caughtUp = ConcurrentHashMap.newKeySet();
 
+  /** The functions in which the peer has promised to be passive. */
+  final Set<String> passive = ConcurrentHashMap.newKeySet();
+
+  /** This node's promises to the peer, by function. */
+  final Map<String, Promise> promises = new ConcurrentHashMap<>();
+
   volatile boolean connected;
+
+  /** True if the failure detector suspected the peer at the last heartbeat. */
+  volatile boolean suspected;
+
   volatile boolean near = true;
 
   /** True from a missed deadline until the peer's next answer. */
@@ -35,6 +46,11 @@ public final class FetchTarget {
   /** Returns true if a fetch in mode {@code near} asks the peer. */
   public boolean isNearAndResponsive() {
     return near && !silent;
+  }
+
+  /** Returns true if the peer has no name of the function that this node lacks, and says so before it creates one. */
+  boolean isPassive(String function) {
+    return passive.contains(function) && connected && !suspected && isCaughtUp(function);
   }
 
   public boolean isCaughtUp(String function) {

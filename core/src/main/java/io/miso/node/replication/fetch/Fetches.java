@@ -84,12 +84,57 @@ public final class Fetches {
     }
   }
 
+  /** See {@link io.miso.node.engine.table.Replication#skipsFetchOfNewName}. */
+  public boolean skipsFetchOfNewName(String function) {
+    FunctionView view = scope.view().get();
+    List<NodeId> holders = view.holdingPeers(function);
+    // A promise covers only a peer's own names, but the peer may have those of any other holder.
+    for (int i = 0; i < holders.size(); i++) {
+      FetchTarget peer = scope.peers().apply(holders.get(i));
+      if (peer == null || !peer.isPassive(function)) {
+        return false;
+      }
+    }
+    if (holders.isEmpty() || !view.wantsHere(function) || scope.heap().isFull()) {
+      return false;
+    }
+    scope.events().restored(Restored.NOTHING);
+    return true;
+  }
+
+  /** See {@link io.miso.node.engine.table.Replication#isPassive}. */
+  public boolean isPassive(String function) {
+    List<NodeId> holders = scope.view().get().holdingPeers(function);
+    for (int i = 0; i < holders.size(); i++) {
+      FetchTarget peer = scope.peers().apply(holders.get(i));
+      if (peer != null && peer.promises.containsKey(function)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Adds the peers that have this node's promise to be passive. */
+  private Selection withPromises(Selection selection, String function) {
+    if (!isPassive(function)) {
+      return selection;
+    }
+    List<FetchTarget> peers = new ArrayList<>(selection.peers());
+    for (NodeId holder : scope.view().get().holdingPeers(function)) {
+      FetchTarget peer = scope.peers().apply(holder);
+      if (peer != null && peer.promises.containsKey(function) && !peers.contains(peer)) {
+        peers.add(peer);
+      }
+    }
+    return new Selection(peers, Math.max(nearDeadlineMs, selection.deadlineMs()));
+  }
+
   private CompletableFuture<Void> firstRound(String function) {
     return scope.firstRound().apply(function).toCompletableFuture();
   }
 
   private void start(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
-    Selection selection = select(object.function(), mode);
+    Selection selection = withPromises(select(object.function(), mode), object.function());
     if (selection.peers().isEmpty()) {
       scope.events().restored(Restored.NOTHING);
       end.unanswered();

@@ -1,6 +1,7 @@
 package io.miso.node.replication.log;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -30,7 +31,7 @@ public final class LogCodec {
     }
     return EncodedStates.newBuilder()
         .setCount(records.size())
-        .setRecords(ByteString.copyFrom(entry.encode()))
+        .setRecords(UnsafeByteOperations.unsafeWrap(entry.encode()))
         .build();
   }
 

@@ -97,6 +97,11 @@ public final class Peer {
       given.run();
     }
 
+    /** Checks, through the actor, that all local writes to the function have reached its outbox, and that no request waits. */
+    default void checkIdle(String function, Consumer<Boolean> result) {
+      result.accept(false);
+    }
+
     /** The peer offers its rights in a counter. */
     default void offered(CrdtKey key) {}
   }
@@ -192,6 +197,15 @@ public final class Peer {
         bulk.restartIfYoung(function);
       }
       return antiEntropy.progress(function, bulk.nextCompleted(function));
+    }
+
+    @Override
+    public void checkDelivered(String function, Consumer<Boolean> result) {
+      effects.checkIdle(
+          function,
+          isIdle -> result.accept(isIdle
+              && !antiEntropy.withheld().isFull()
+              && !outbox.undelivered().has(function)));
     }
   }
 
@@ -511,7 +525,8 @@ public final class Peer {
         frame.getCatchUpRequest().getFunctionsMap().keySet().forEach(this::beginCoverage);
         fetches.take(frame, nowMs);
       }
-      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP -> fetches.take(frame, nowMs);
+      case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP, PASSIVE_REQUEST, PASSIVE ->
+        fetches.take(frame, nowMs);
       case RIGHTS_REQUEST -> give(frame.getRightsRequest());
       case RIGHTS_ANSWER -> rights.answered(frame.getRightsAnswer());
       case RIGHTS_OFFER -> effects.offered(RightsExchange.counter(frame.getRightsOffer()));

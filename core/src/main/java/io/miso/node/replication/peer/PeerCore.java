@@ -509,6 +509,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
+    public void checkIdle(String function, Consumer<Boolean> result) {
+      scope.objects().checkIdle(function, isIdle -> runner.tell(core -> result.accept(isIdle)));
+    }
+
+    @Override
     public void offered(CrdtKey key) {
       scope.objects().offered(key, identity.id());
     }

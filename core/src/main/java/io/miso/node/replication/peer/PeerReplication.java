@@ -197,6 +197,16 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
+  public boolean skipsFetchOfNewName(String function) {
+    return fetches.isDone() && fetches.join().skipsFetchOfNewName(function);
+  }
+
+  @Override
+  public boolean isPassive(String function) {
+    return fetches.isDone() && fetches.join().isPassive(function);
+  }
+
+  @Override
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void held(String function) {
     held.thenAccept(told -> told.accept(function));

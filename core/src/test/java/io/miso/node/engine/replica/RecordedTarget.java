@@ -72,7 +72,7 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
   }
 
   @Override
-  public void replicate(Additions latest) {
+  public void replicate(CounterRun latest, long from) {
     replicated.add(latest.delta());
   }
 
