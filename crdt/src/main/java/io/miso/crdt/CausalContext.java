@@ -100,11 +100,20 @@ public final class CausalContext {
     }
     if (dots.size() == 2) {
       Iterator<Dot> both = dots.iterator();
-      return of(both.next()).join(of(both.next()));
+      return of(both.next(), both.next());
     }
     List<DotRange> ranges = new ArrayList<>(dots.size());
     dots.forEach(dot -> ranges.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence())));
     return ofRanges(ranges);
+  }
+
+  /** The delta of an overwrite has two dots of one replica. */
+  private static CausalContext of(Dot one, Dot other) {
+    if (!one.replica().equals(other.replica()) || other.sequence() - one.sequence() < 2) {
+      return of(one).join(of(other));
+    }
+    long[] runs = {one.sequence(), one.sequence(), other.sequence(), other.sequence()};
+    return new CausalContext(new ReplicaId[] {one.replica()}, new long[][] {runs});
   }
 
   /**

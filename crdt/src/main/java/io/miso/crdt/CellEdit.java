@@ -40,7 +40,7 @@ final class CellEdit<S extends CellCrdt<S>> {
 
   /** Returns the stored instance of a key, which the garbage collector need not copy again. */
   private static Value stored(@Nullable Slot slot, Value key) {
-    return slot == null ? key : slot.cells().get(0).write().key();
+    return slot == null ? key : slot.first().write().key();
   }
 
   static Cell assignment(@Nullable Slot replaced, Value key, long clock, Value value) {

@@ -126,7 +126,7 @@ record CellIndex(
     Slot first = slots.get(hash);
     Slot before = Collisions.find(first, name);
     List<Live<Cell>> cells = cellsAfter(before, removed, added);
-    Slot after = cells.isEmpty() ? null : new Slot(hash, name, cells, Trie.empty());
+    Slot after = cells.isEmpty() ? null : Slot.of(hash, name, cells);
     Slot head = after == null ? Collisions.minus(first, name) : Collisions.plus(first, after);
     return new CellIndex(
         head == null ? slots.minus(hash) : slots.plus(head),
@@ -137,7 +137,7 @@ record CellIndex(
 
   private static List<Live<Cell>> cellsAfter(
       @Nullable Slot before, @Nullable Live<Cell> removed, @Nullable Live<Cell> added) {
-    if (before == null || (removed != null && before.cells().size() == 1)) {
+    if (before == null || (removed != null && before.several() == null)) {
       return added == null ? List.of() : List.of(added);
     }
     List<Live<Cell>> cells = new ArrayList<>(before.cells());

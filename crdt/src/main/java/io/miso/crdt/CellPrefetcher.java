@@ -52,12 +52,12 @@ public final class CellPrefetcher {
     }
     descend();
     for (int i = 0; i < size; i++) {
-      values[i] = reached[i] instanceof Slot slot && !slot.cells().isEmpty() ? slot.name() : null;
+      values[i] = reached[i] instanceof Slot slot ? slot.name() : null;
     }
     loadValues();
     for (int i = 0; i < size; i++) {
       reached[i] = reached[i] instanceof Slot slot
-          ? slot.cells().get(0)
+          ? slot.first()
           : reached[i] instanceof Dots<?> dots ? dots.only() : null;
     }
     loadCells();

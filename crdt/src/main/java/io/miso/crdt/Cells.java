@@ -135,7 +135,7 @@ final class Cells extends Store<Cells> {
     }
     Live<Cell> only = dots.only();
     if (only != null) {
-      return only.write().key().equals(key) ? new Slot(0, key, List.of(only), Trie.empty()) : null;
+      return only.write().key().equals(key) ? new Slot(0, key, only, null, Trie.empty()) : null;
     }
     List<Live<Cell>> cells = new ArrayList<>(dots.size());
     for (Live<Cell> cell : dots) {
@@ -143,7 +143,7 @@ final class Cells extends Store<Cells> {
         cells.add(cell);
       }
     }
-    return cells.isEmpty() ? null : new Slot(0, key, cells, Trie.empty());
+    return cells.isEmpty() ? null : Slot.of(0, key, cells);
   }
 
   /** Returns true if a scan is about as fast as an index, which would double the memory of a register or a small map. */

@@ -38,7 +38,7 @@ public final class CountingMap extends CellCrdt<CountingMap> {
   public List<Entry> entries() {
     return store().slots().stream()
         .filter(Slot::isVisible)
-        .sorted(Comparator.comparing(slot -> slot.cells().get(0).dot()))
+        .sorted(Comparator.comparing(slot -> slot.first().dot()))
         .map(CountingMap::entry)
         .toList();
   }

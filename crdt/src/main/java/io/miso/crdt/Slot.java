@@ -8,10 +8,22 @@ import org.jspecify.annotations.Nullable;
  * The live cells of one key, and their meaning. It is an entry in the key index of {@link Cells}.
  *
  * @param key the hash of the name
- * @param cells in dot order; not empty
+ * @param first the cell with the lowest dot
+ * @param several all cells in dot order; null if there is one, which spares most keys an object
  */
-record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
+record Slot(
+    long key, Value name, Live<Cell> first, @Nullable List<Live<Cell>> several, Trie<Slot> others)
     implements Collisions.Entry<Slot> {
+
+  /** @param cells in dot order; not empty */
+  static Slot of(long key, Value name, List<Live<Cell>> cells) {
+    return new Slot(key, name, cells.get(0), cells.size() == 1 ? null : cells, Trie.empty());
+  }
+
+  /** Returns the cells in dot order. */
+  List<Live<Cell>> cells() {
+    return several == null ? List.of(first) : several;
+  }
 
   /**
    * The amount that a run adds to a key.
@@ -22,7 +34,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
 
   @Override
   public Slot at(long place, Trie<Slot> beside) {
-    return new Slot(place, name, cells, beside);
+    return new Slot(place, name, first, several, beside);
   }
 
   @Override
@@ -37,6 +49,10 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
   }
 
   boolean isVisible() {
+    return first.write().kind() != Cell.Kind.RESET || (several != null && hasContent(several));
+  }
+
+  private static boolean hasContent(List<Live<Cell>> cells) {
     for (int i = 0; i < cells.size(); i++) {
       if (cells.get(i).write().kind() != Cell.Kind.RESET) {
         return true;
@@ -48,6 +64,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
   /** Returns the assignment with the highest timestamp. The higher replica id breaks ties. */
   @Nullable
   Cell assignment() {
+    List<Live<Cell>> cells = cells();
     Cell latest = null;
     for (int i = 0; i < cells.size(); i++) {
       Cell cell = cells.get(i).write();
@@ -62,6 +79,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
   /** Returns the replica's latest contribution, unless a reset has cancelled all of it. */
   @Nullable
   Live<Cell> contributionOf(ReplicaId replica) {
+    List<Live<Cell>> cells = cells();
     for (int i = cells.size() - 1; i >= 0; i--) {
       Live<Cell> cell = cells.get(i);
       if (cell.write().kind() == Cell.Kind.CONTRIBUTION && cell.dot().replica().equals(replica)) {
@@ -73,6 +91,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
 
   /** Returns false if a later contribution or a reset includes this contribution. That happens only if deltas arrive out of order. */
   boolean counts(Live<Cell> contribution) {
+    List<Live<Cell>> cells = cells();
     Dot dot = contribution.dot();
     for (int i = 0; i < cells.size(); i++) {
       Live<Cell> other = cells.get(i);
@@ -90,7 +109,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
 
   /** Returns true if removing this key writes a later reset of the same run. */
   boolean isSuperseded(Cell reset) {
-    for (Live<Cell> cell : cells) {
+    for (Live<Cell> cell : cells()) {
       if (cell.write().kind() == Cell.Kind.CONTRIBUTION && reset.resets(cell) && counts(cell)) {
         return true;
       }
@@ -100,6 +119,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
 
   /** Returns the share of each run that has contributed after its latest reset. */
   List<Share> shares() {
+    List<Live<Cell>> cells = cells();
     List<Share> shares = new ArrayList<>(cells.size());
     for (Live<Cell> cell : cells) {
       if (cell.write().kind() == Cell.Kind.CONTRIBUTION && counts(cell)) {
@@ -112,7 +132,7 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
   private @Nullable Value cancelled(Live<Cell> contribution) {
     Value total = null;
     long latest = 0;
-    for (Live<Cell> cell : cells) {
+    for (Live<Cell> cell : cells()) {
       Dot target = cell.write().target();
       if (target != null && cell.write().resets(contribution) && target.sequence() > latest) {
         latest = target.sequence();
@@ -124,8 +144,8 @@ record Slot(long key, Value name, List<Live<Cell>> cells, Trie<Slot> others)
 
   /** Returns the winning assignment plus the shares. An assignment that is not a number hides the shares. The slot must be visible. */
   Value value() {
-    if (cells.size() == 1) {
-      return cells.get(0).write().value();
+    if (several == null) {
+      return first.write().value();
     }
     Cell assigned = assignment();
     Value sum = assigned == null ? Amounts.ZERO : assigned.value();

@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseTransaction {
 
-  /** A list of all names may always include this many evicted ones. */
-  private static final long MIN_LISTED = 100_000;
-
   private static final int FEW_RUNS = 4;
 
   private static final Update DELETE = new Update.Delete();
@@ -44,6 +41,8 @@ public final class DatabaseTransaction {
   private final Shard shard;
   private final List<UncommittedChanges> objects = new ArrayList<>(1);
   private @Nullable TransactionWaits waits;
+  private @Nullable UncommittedChanges lastAdmitted;
+  private String lastAdmittedName = "";
   private boolean writes;
   private boolean isBlind;
 
@@ -77,6 +76,7 @@ public final class DatabaseTransaction {
   public void expect(boolean mayWrite, boolean blind) {
     writes = mayWrite;
     isBlind = blind;
+    lastAdmitted = null;
   }
 
   /** Returns the time of this run as Unix time in milliseconds. */
@@ -129,14 +129,6 @@ public final class DatabaseTransaction {
   /** Returns the visible state under a name, whatever its type, or null if the name has no content. */
   public @Nullable Crdt<?> read(ObjectKey key, String name) {
     return admitted(key, name).lookup(name);
-  }
-
-  /** Returns the number of types that have content under a name. All but one of them are hidden. */
-  public int types(ObjectKey key, String name) {
-    UncommittedChanges changes = admitted(key, name);
-    return (int) changes.object.replicas.ofName(name).stream()
-        .filter(each -> changes.visible(each).isLive())
-        .count();
   }
 
   /**
@@ -253,7 +245,7 @@ public final class DatabaseTransaction {
   private List<String> evictedNames(ObjectCore object) {
     ObjectKey key = object.key();
     long max =
-        Math.max(MIN_LISTED, Math.min(Integer.MAX_VALUE, shard.scope.heap().spareReplicas()));
+        Math.max(Engine.MIN_LISTED, Math.min(Integer.MAX_VALUE, shard.scope.heap().spareReplicas()));
     // The pin of the whole object stops evictions, which would hide names from both lists.
     waits().pin(object, Backlog.WHOLE_OBJECT);
     List<String> names = offloaded(
@@ -323,6 +315,7 @@ public final class DatabaseTransaction {
       objects.get(i).release();
     }
     objects.clear();
+    lastAdmitted = null;
   }
 
   private UncommittedChanges open(ObjectKey key) {
@@ -335,6 +328,7 @@ public final class DatabaseTransaction {
       throw new IllegalArgumentException("not a database: " + key);
     }
     require(waits == null ? null : waits.refused());
+    require(shard.refuseLocalUse(key));
     UncommittedChanges changes = new UncommittedChanges(shard.openForLocalUse(key));
     objects.add(changes);
     return changes;
@@ -350,11 +344,23 @@ public final class DatabaseTransaction {
     return changes;
   }
 
+  /** A command uses its key several times, and needs only one admission. */
+  @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // an equal name only costs a check
   private UncommittedChanges admitted(ObjectKey key, String name) {
     UncommittedChanges changes = open(key);
+    if (changes != lastAdmitted || name != lastAdmittedName) {
+      lastAdmitted = null;
+      requireAdmission(changes, name);
+      lastAdmitted = changes;
+      lastAdmittedName = name;
+    }
+    return changes;
+  }
+
+  private void requireAdmission(UncommittedChanges changes, String name) {
     CrdtHandle known = changes.any(name);
     if (known != null && changes.has(known) && known.isFetched()) {
-      return changes;
+      return;
     }
     if (!admit(changes.object, name, known)) {
       throw new NotReadyException();
@@ -364,7 +370,6 @@ public final class DatabaseTransaction {
     } else if (!changes.has(known)) {
       expireIfDue((Replica) known);
     }
-    return changes;
   }
 
   private boolean admit(ObjectCore object, String name, @Nullable CrdtHandle known) {

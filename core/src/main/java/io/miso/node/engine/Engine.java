@@ -67,7 +67,7 @@ public final class Engine {
   private static final long MIN_WATCHED = 10_000;
 
   /** A list may always have this many evicted CRDTs. */
-  private static final long MIN_LISTED = 100_000;
+  static final long MIN_LISTED = 100_000;
 
   /** A replica takes about as much heap as this many entries of a list. */
   private static final int LISTED_PER_REPLICA = 10;

@@ -183,13 +183,12 @@ final class Shard {
 
   /** Runs a request at once, unless it would overtake work that the object's actor has queued. */
   void run(ObjectKey key, Request request) {
-    ObjectCore object;
-    try {
-      object = openForLocalUse(key);
-    } catch (TransactionRefusedException e) {
-      request.refuse(e.refused());
+    Refused refused = refuseLocalUse(key);
+    if (refused != null) {
+      request.refuse(refused);
       return;
     }
+    ObjectCore object = openForLocalUse(key);
     ObjectActor own = object.actor();
     if (own == null || !own.hasQueuedWork()) {
       request.run(object);
@@ -198,22 +197,24 @@ final class Shard {
     }
   }
 
-  /** Like {@link #open}, and renews the function's lease. Throws if the node has stopped or has too many functions. */
-  ObjectCore openForLocalUse(ObjectKey key) {
+  /** Returns a refusal if the node has stopped, or has no room for the object's function. */
+  @Nullable
+  Refused refuseLocalUse(ObjectKey key) {
     if (stopped) {
-      throw new TransactionRefusedException(STOPPED);
+      return STOPPED;
     }
-    ObjectCore object = find(key);
-    if (object == null) {
-      if (!functions.containsKey(key.function()) && uses.local(key.function()).isEmpty()) {
-        throw new TransactionRefusedException(new Refused(
+    return functions.containsKey(key.function()) || uses.local(key.function()).isPresent()
+        ? null
+        : new Refused(
             Reason.LIMIT,
             NameFields.FUNCTION,
             "function limit reached: this node has " + scope.settings().limits().functions()
-                + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS)));
-      }
-      object = open(key);
-    }
+                + " functions " + scope.limits().refusedBy(Limit.FUNCTIONS));
+  }
+
+  /** Like {@link #open}, and renews the function's lease. {@link #refuseLocalUse} must have returned null. */
+  ObjectCore openForLocalUse(ObjectKey key) {
+    ObjectCore object = open(key);
     object.function.use.touch(clock.millis());
     return object;
   }

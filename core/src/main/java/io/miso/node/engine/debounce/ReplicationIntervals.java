@@ -46,6 +46,9 @@ public final class ReplicationIntervals {
   }
 
   public Duration of(CrdtKey key) {
+    if (ofCrdts.isEmpty() && ofFunctions.isEmpty()) {
+      return ofNode;
+    }
     String function = key.object().function();
     Map<CrdtKey, Duration> ofItsCrdts = ofCrdts.get(function);
     Duration own = ofItsCrdts == null ? null : ofItsCrdts.get(key);
