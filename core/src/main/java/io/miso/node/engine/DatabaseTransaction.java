@@ -244,8 +244,8 @@ public final class DatabaseTransaction {
 
   private List<String> evictedNames(ObjectCore object) {
     ObjectKey key = object.key();
-    long max =
-        Math.max(Engine.MIN_LISTED, Math.min(Integer.MAX_VALUE, shard.scope.heap().spareReplicas()));
+    long max = Math.max(
+        Engine.MIN_LISTED, Math.min(Integer.MAX_VALUE, shard.scope.heap().spareReplicas()));
     // The pin of the whole object stops evictions, which would hide names from both lists.
     waits().pin(object, Backlog.WHOLE_OBJECT);
     List<String> names = offloaded(

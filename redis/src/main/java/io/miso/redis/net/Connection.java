@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -153,16 +154,47 @@ public final class Connection implements SocketLoop.Handler {
 
   @Override
   public void ready(SelectionKey selected) {
-    serve(wantsInput() && selected.isReadable());
+    if (serve(wantsInput() && selected.isReadable(), true)) {
+      owner.loneRequests().add(this);
+    }
+  }
+
+  /** Adds the request that has been parsed but not handled, if there is one. */
+  void addNextRequest(List<byte[][]> batch) {
+    byte[][] request = requests.peek();
+    if (request != null) {
+      batch.add(request);
+    }
+  }
+
+  void prefetch(List<byte[][]> batch) {
+    if (!isClosed) {
+      handler.prefetch(batch);
+    }
+  }
+
+  /** Handles the requests that have been read, and sends the output. */
+  void takeTurn() {
+    serve(false);
   }
 
   private void serve(boolean reads) {
+    var unused = serve(reads, false);
+  }
+
+  /** Returns true if it has only parsed a single request, and left the rest of the turn to the caller. */
+  private boolean serve(boolean reads, boolean mayPostpone) {
     if (isClosed) {
-      return;
+      return false;
     }
     isServing = true;
     try {
-      handleInput(reads ? read() : owner.noInput());
+      ByteBuffer received = reads ? read() : owner.noInput();
+      if (mayPostpone && input.isEmpty() && acceptsRequests() && requests.parseLone(received)) {
+        hasBacklog = true;
+        return true;
+      }
+      handleInput(received);
       if (!isClosed) {
         flush();
         planNextTurn();
@@ -177,6 +209,7 @@ public final class Connection implements SocketLoop.Handler {
       isServing = false;
     }
     account();
+    return false;
   }
 
   private ByteBuffer read() throws IOException {

@@ -41,6 +41,7 @@ public final class Connections implements SocketLoop.Handler {
 
   private final ServerContext context;
   private final SocketLoop loop;
+  private final LoneRequests loneRequests;
   private final ServerSocketChannel server;
   private final SelectionKey key;
   private final Function<Connection, RequestHandler> handlers;
@@ -69,6 +70,7 @@ public final class Connections implements SocketLoop.Handler {
       throws IOException {
     this.context = context;
     this.loop = loop;
+    this.loneRequests = new LoneRequests(loop);
     this.server = server;
     this.tls = tls;
     this.handlers = handlers;
@@ -191,6 +193,10 @@ public final class Connections implements SocketLoop.Handler {
 
   RequestHandler newHandler(Connection connection) {
     return handlers.apply(connection);
+  }
+
+  LoneRequests loneRequests() {
+    return loneRequests;
   }
 
   SocketLoop loop() {

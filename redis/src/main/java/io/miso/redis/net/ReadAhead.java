@@ -52,6 +52,23 @@ final class ReadAhead {
     return next(input);
   }
 
+  /** Parses ahead, as {@link #next} would. Returns true if the input was exactly one request. */
+  boolean parseLone(ByteBuffer input) {
+    if (hasNext() || !input.hasRemaining() || !handler.isAuthenticated()) {
+      return false;
+    }
+    fill(input);
+    if (batch.size() > 1) {
+      handler.prefetch(batch);
+    }
+    return batch.size() == 1 && failure == null && !input.hasRemaining();
+  }
+
+  /** Returns the next request if it has been parsed. */
+  byte @Nullable [][] peek() {
+    return next < batch.size() ? batch.get(next) : null;
+  }
+
   private void fill(ByteBuffer input) {
     try {
       while (batch.size() < MAX_REQUESTS && batchBytes < MAX_BYTES) {
