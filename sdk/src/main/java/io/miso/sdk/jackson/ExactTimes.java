@@ -25,13 +25,16 @@ import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has Jackson 2 write a time as text where its number would change it, and read the zone that such a text names. Classes that say how they want their times
- * written are obeyed.
+ * Makes Jackson 2 write a time as a string if a number would lose information, and read the zone
+ * from such a string. An explicit format on a property takes precedence.
  */
 final class ExactTimes extends BeanSerializerModifier {
   private static final long serialVersionUID = 1;
 
-  /** Serializers of anybody else stay as they are, and so does the one that names the missing module. */
+  /**
+   * Only serializers in this package are wrapped. Custom serializers stay unchanged, as does the
+   * one that reports a missing module.
+   */
   private static final String OURS = "com.fasterxml.jackson.datatype.jsr310.";
 
   static SimpleModule module() {
@@ -103,7 +106,7 @@ final class ExactTimes extends BeanSerializerModifier {
     }
   }
 
-  /** Jackson would make an offset of a zone that always has the same one, such as UTC. */
+  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset. */
   private static final class Zoned extends DelegatingDeserializer {
     private static final long serialVersionUID = 1;
 

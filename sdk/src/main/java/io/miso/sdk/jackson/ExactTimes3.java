@@ -25,7 +25,7 @@ import tools.jackson.databind.ser.ValueSerializerModifier;
 final class ExactTimes3 extends ValueSerializerModifier {
   private static final long serialVersionUID = 1;
 
-  /** Serializers of anybody else stay as they are. */
+  /** Only serializers in this package are wrapped. Custom serializers stay unchanged. */
   private static final String OURS = "tools.jackson.databind.ext.javatime.";
 
   static SimpleModule module() {
@@ -98,7 +98,7 @@ final class ExactTimes3 extends ValueSerializerModifier {
     }
   }
 
-  /** Jackson would make an offset of a zone that always has the same one, such as UTC. */
+  /** Keeps fixed-offset zones such as UTC, which Jackson would replace with their offset. */
   private static final class Zoned extends DelegatingDeserializer {
 
     Zoned(ValueDeserializer<?> jacksons) {

@@ -41,7 +41,7 @@ public final class Jackson3Elements {
       .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
       .build();
 
-  /** For what has no class. */
+  /** The mapper for untyped values. */
   private static final ObjectMapper PLAIN =
       JsonMapper.builder().addMixIn(Element.Bytes.class, Plain.Binary.class).build();
 
@@ -94,7 +94,7 @@ public final class Jackson3Elements {
       throw Plain.wrongType(element, type.toCanonical(), "Jackson deserialized it as null", null);
     }
 
-    /** From the value to the part at fault. */
+    /** Returns the path from the value to the component that failed. */
     private static String path(JacksonException failure) {
       StringBuilder path = new StringBuilder();
       failure

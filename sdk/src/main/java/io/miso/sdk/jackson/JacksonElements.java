@@ -59,7 +59,7 @@ public final class JacksonElements {
       .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
       .build();
 
-  /** For what has no class. */
+  /** The mapper for untyped values. */
   private static final ObjectMapper PLAIN =
       JsonMapper.builder().addMixIn(Element.Bytes.class, Plain.Binary.class).build();
 
@@ -94,7 +94,7 @@ public final class JacksonElements {
       } catch (JacksonException e) {
         throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
       } catch (IOException e) {
-        throw new UncheckedIOException(e); // nothing here reads or writes but memory
+        throw new UncheckedIOException(e); // unexpected: all I/O is in memory
       }
     }
 
@@ -111,12 +111,12 @@ public final class JacksonElements {
         String where = path.isEmpty() ? "" : "value" + path + ": ";
         throw Plain.wrongType(element, type.toCanonical(), where + e.getOriginalMessage(), e);
       } catch (IOException e) {
-        throw new UncheckedIOException(e); // nothing here reads or writes but memory
+        throw new UncheckedIOException(e); // unexpected: all I/O is in memory
       }
       throw Plain.wrongType(element, type.toCanonical(), "Jackson deserialized it as null", null);
     }
 
-    /** From the value to the part at fault. */
+    /** Returns the path from the value to the component that failed. */
     private static String path(JacksonException failure) {
       StringBuilder path = new StringBuilder();
       if (failure instanceof JsonMappingException mapping) {

@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What stands between elements and any Jackson: the plain values of Java that it writes and reads without a class in mind. */
+/** Converts Jackson's untyped Java values to elements, independently of the Jackson version. */
 final class Plain {
 
   private Plain() {}
 
-  /** Has any Jackson write bytes as such. */
+  /** A mix-in that makes either Jackson version write bytes as binary data. */
   interface Binary {
     @JsonValue
     byte[] toArray();
   }
 
-  /** The fault of a part of a value, which the parts around it name on the way out. */
+  /** An error in a component of a value. Each enclosing level prepends its part of the path. */
   private static final class Fault extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -45,7 +45,7 @@ final class Plain {
     }
   }
 
-  /** The refusal of a value that tells the part at fault. */
+  /** Returns the exception for an invalid value, with the path of the invalid component. */
   static MisoException invalid(String path, String reason, @Nullable Throwable cause) {
     return new MisoException.InvalidRequest("value", "value" + path + ": " + reason, cause);
   }
@@ -57,7 +57,7 @@ final class Plain {
         cause);
   }
 
-  /** The element of what Jackson wrote. */
+  /** Converts Jackson's output to an element. */
   static Element element(@Nullable Object written) {
     try {
       Object plain = plain(written);
@@ -102,12 +102,15 @@ final class Plain {
     }
   }
 
-  /** How a part is named in a value. */
+  /** Returns the path segment for a member name or an index. */
   static String part(@Nullable String name, int index) {
     return name == null ? "[" + index + "]" : "." + name;
   }
 
-  /** Big numbers where they fit and are read as what they were: as 64 bits, or as a double whose shortest text is theirs. */
+  /**
+   * Narrows a big number without loss: to a long, or to a double whose shortest decimal form has
+   * the same value.
+   */
   private static Number number(Number number) {
     Number fitting = number;
     if (number instanceof BigInteger big) {
@@ -122,7 +125,7 @@ final class Plain {
     return fitting;
   }
 
-  /** Null where the number does not fit. */
+  /** Returns the number as a long or a double, or null if neither represents it exactly. */
   static @Nullable Number fitting(BigDecimal number) {
     double nearest = number.doubleValue();
     if (Math.abs(nearest) <= 0x1p63 && number.stripTrailingZeros().scale() <= 0) {
