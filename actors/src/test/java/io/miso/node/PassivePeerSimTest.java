@@ -12,6 +12,7 @@ import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,7 @@ final class PassivePeerSimTest {
 
   @Test
   void newNameOfAPeer_isVisibleAtOnce_atAnyMomentAndInAnyMode() {
+    List<RestoreMode> modes = List.of(RestoreMode.values());
     int skipped = 0;
     for (int seed = 0; seed < 4; seed++) {
       Random random = new Random(seed);
@@ -95,7 +97,7 @@ final class PassivePeerSimTest {
           }
           skipped += asksPeers(cluster) ? 0 : 1;
           CrdtKey login = key("login-" + round);
-          RestoreMode mode = RestoreMode.values()[random.nextInt(RestoreMode.values().length)];
+          RestoreMode mode = modes.get(random.nextInt(modes.size()));
 
           cluster.await(cluster
               .node(1 + random.nextInt(2))
@@ -194,7 +196,7 @@ final class PassivePeerSimTest {
       try (SimulatedCluster cluster = caughtUp(3, 1, "200 ms")) {
         cluster.network().delay(cluster.node(2), cluster.node(0), Duration.ofMillis(300));
         cluster.network().delay(cluster.node(2), cluster.node(1), Duration.ofMillis(100));
-        cluster.advance(Duration.ofSeconds(120));
+        cluster.advance(Duration.ofMinutes(2));
         if (busy == 1) {
           beBusy(cluster);
         }
