@@ -15,7 +15,10 @@ import java.util.Map;
 
 /** Reads JSON text into a {@link Value}. Integers within 64 bits stay exact; a key that occurs twice is an error. */
 public final class JsonText {
-  /** What bounds it are the size of a request and the depth of values, so the reader needs no bounds of its own. */
+  /**
+   * The request size and the maximum depth of values bound the input, so the parser needs no limits
+   * of its own.
+   */
   private static final JsonFactory FACTORY = JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder()
           .maxNestingDepth(Value.MAX_DEPTH + 1)
@@ -34,7 +37,8 @@ public final class JsonText {
   /**
    * Reads one JSON object.
    *
-   * @throws IllegalArgumentException where the text is something else, with a message in our own words
+   * @throws IllegalArgumentException if the text is anything else; the message is MISO's, not the
+   *     parser's
    */
   public static Value object(String text) {
     try (JsonParser parser = FACTORY.createParser(text)) {
@@ -59,7 +63,7 @@ public final class JsonText {
     return value;
   }
 
-  /** The value that begins at the current token, which may open this many levels. */
+  /** Reads the value that starts at the current token, at the given nesting level. */
   private Value value(int level) throws IOException {
     return switch (parser.currentToken()) {
       case START_OBJECT -> members(level);

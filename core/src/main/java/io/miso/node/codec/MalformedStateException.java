@@ -1,8 +1,9 @@
 package io.miso.node.codec;
 
 /**
- * A message that is not the canonical form of any state. Nothing has been joined; whoever sent it, or wrote it to disk, is at fault, and
- * sending the same bytes again will not help.
+ * Thrown for a message that is not the canonical form of any state. Nothing has been joined. The
+ * sender, or the process that wrote it to disk, is at fault, and resending the same bytes will not
+ * help.
  */
 public final class MalformedStateException extends Exception {
 

@@ -5,7 +5,7 @@ import io.miso.grpc.replication.v1.Replica;
 import io.miso.node.codec.parts.ReplicaTable;
 import java.util.List;
 
-/** Who asks for rights in a bounded counter. */
+/** Encodes the id of the replica that requests rights in a bounded counter. */
 public final class RightsCodec {
   private RightsCodec() {}
 
@@ -14,9 +14,9 @@ public final class RightsCodec {
   }
 
   /**
-   * The copy that asks.
+   * Decodes the id of the requesting replica.
    *
-   * @throws MalformedStateException if it is no replica id
+   * @throws MalformedStateException if it is not a valid replica id
    */
   public static ReplicaId decode(Replica asker) throws MalformedStateException {
     try {

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Summaries as protobuf messages. Decoding checks order and overlap, which the difference to a summary relies on; a summary that tells
- * lies leads to a delta that repairs nothing, and to nothing worse.
+ * Encodes summaries as protobuf messages. Decoding checks order and overlap, on which computing a
+ * difference relies. At worst, a summary with false contents leads to a delta that repairs nothing.
  */
 public final class SummaryCodec {
 
@@ -55,9 +55,10 @@ public final class SummaryCodec {
   }
 
   /**
-   * The summary that a message stands for.
+   * Decodes a summary.
    *
-   * @throws MalformedStateException if it is not one of a type that this node knows
+   * @throws MalformedStateException if the message is not a valid summary of a type that this node
+   *     knows
    */
   public static Summary decode(StateSummary encoded) throws MalformedStateException {
     try {

@@ -6,7 +6,7 @@ import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import java.util.List;
 
-/** Who has something, as clients are told. */
+/** Encodes the result of a {@code sync} for clients. */
 public final class SyncCodec {
   private SyncCodec() {}
 

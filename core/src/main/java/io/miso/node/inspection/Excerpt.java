@@ -10,19 +10,19 @@ import java.io.Writer;
 import java.util.OptionalInt;
 
 /**
- * The beginning of a value, as {@link ReadableValue} writes it.
+ * A prefix of a value in the format of {@link ReadableValue}.
  *
- * @param text JSON, without its end where that is cut; empty where there are too many elements to look at
- * @param isCut whether there is more
- * @param elements of a set, or entries of a map; empty for all else
+ * @param text JSON, possibly truncated; empty if the value has too many elements
+ * @param isCut whether the text is truncated
+ * @param elements the size of a set or a map; empty for other types
  */
 public record Excerpt(String text, boolean isCut, OptionalInt elements) {
-  /** Elements are sorted before the first is written: above this, looking at a set would cost more than it shows. */
+  /** Elements are sorted before the first is written, which costs too much for a larger set. */
   static final int MOST_ELEMENTS = 10_000;
 
   private static final JsonFactory JSON = JsonFactory.builder().build();
 
-  /** At most so many characters of it. */
+  /** Returns an excerpt of at most {@code most} characters. */
   static Excerpt of(Crdt<?> state, int most) {
     OptionalInt elements = DataTypes.of(state).size(state);
     if (elements.orElse(0) > MOST_ELEMENTS) {
@@ -30,7 +30,8 @@ public record Excerpt(String text, boolean isCut, OptionalInt elements) {
     }
     Beginning text = new Beginning(most);
     try {
-      // Closed by nobody: it would end the arrays that are cut, and it holds nothing but memory.
+      // Never closed: that would terminate the truncated arrays, and the generator holds only
+      // memory.
       JsonGenerator json = JSON.createGenerator(text);
       ReadableValue.write(state, json);
       json.flush();
@@ -42,7 +43,7 @@ public record Excerpt(String text, boolean isCut, OptionalInt elements) {
     return new Excerpt(text.whole(), false, elements);
   }
 
-  /** Takes so many characters, and refuses the next. */
+  /** A writer that throws once its character limit is exceeded. */
   private static final class Beginning extends Writer {
 
     private static final class Full extends IOException {
@@ -65,7 +66,7 @@ public record Excerpt(String text, boolean isCut, OptionalInt elements) {
       }
     }
 
-    /** Without half a character at its end. */
+    /** Returns the text without a trailing half of a surrogate pair. */
     String whole() {
       int last = text.length() - 1;
       return last >= 0 && Character.isHighSurrogate(text.charAt(last))

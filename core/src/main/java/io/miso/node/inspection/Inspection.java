@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds objects and CRDTs of a node by parts of their names, in pages, and shows what is in them. Thread-safe. */
+/**
+ * Searches a node's objects and CRDTs by parts of their names, with paging, and shows their
+ * contents. Thread-safe.
+ */
 public final class Inspection {
   private final Inventory inventory;
 
@@ -19,14 +22,14 @@ public final class Inspection {
   /**
    * An object.
    *
-   * @param crdts how many of it have content
+   * @param crdts the number of its CRDTs that have content
    */
   public record ShownObject(String id, boolean isDefault, int crdts) {}
 
   /** A CRDT, with the name of its type. */
   public record ShownCrdt(CrdtKey key, String type) {}
 
-  /** The default object of the function comes first, the others by their ids. */
+  /** Returns a page of a function's objects: the default object first, then the others by id. */
   public Page<ShownObject> objects(String function, String search, int from, int most) {
     ObjectKey usual = ObjectKey.defaultOf(function);
     PageBuilder<ShownObject> page = new PageBuilder<>(search, from, most);
@@ -43,7 +46,7 @@ public final class Inspection {
     return page.build();
   }
 
-  /** By name. */
+  /** Returns a page of an object's CRDTs, sorted by name. */
   public Page<ShownCrdt> crdts(ObjectKey object, String search, int from, int most) {
     PageBuilder<ShownCrdt> page = new PageBuilder<>(search, from, most);
     inventory.forEachName(
@@ -56,7 +59,7 @@ public final class Inspection {
     return page.build();
   }
 
-  /** The CRDT of a name, by the name of its type; empty where there is no such type. */
+  /** Returns the key for a CRDT name and a type name, or empty if there is no such type. */
   public Optional<CrdtKey> crdt(ObjectKey object, String name, String type) {
     return Arrays.stream(CrdtType.values())
         .filter(each -> each.label().equals(type))
@@ -64,7 +67,10 @@ public final class Inspection {
         .map(each -> new CrdtKey(object, name, each));
   }
 
-  /** What a CRDT holds now, at most so many characters of it; empty where it has no content. */
+  /**
+   * Returns a CRDT's current value, truncated to {@code most} characters, or empty if it has no
+   * content.
+   */
   public Optional<Excerpt> value(CrdtKey key, int most) {
     return inventory.state(key).map(state -> Excerpt.of(state, most));
   }

@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * Some of what was looked for.
+ * One page of search results.
  *
- * @param found how many there are in all
+ * @param found the total number of matches
  */
 public record Page<T>(List<T> rows, int found) {
 
   /**
-   * Those that contain a text, whatever its case.
+   * Returns a page of the items whose names contain a text, ignoring case.
    *
-   * @param from how many to leave out
+   * @param from the number of matches to skip
    */
   public static <T> Page<T> of(
       List<T> all, Function<T, String> name, String search, int from, int most) {

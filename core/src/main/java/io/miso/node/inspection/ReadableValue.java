@@ -8,9 +8,10 @@ import io.miso.node.engine.types.JsonValues;
 import java.io.IOException;
 
 /**
- * What a CRDT shows, as JSON for people: a number for a counter, true or false for a flag, an array for a set and for a register that keeps
- * several values, a value or null for any other register, an array of entries for a map. Bytes are {@code {"base64": ...}}, and numbers
- * that JSON does not have are text.
+ * Writes a CRDT's value as human-readable JSON: a number for a counter, a boolean for a flag, an
+ * array for a set or a multi-value register, a value or null for any other register, and an array
+ * of entries for a map. Bytes are {@code {"base64": ...}}, and numbers that JSON cannot represent
+ * are strings.
  */
 public final class ReadableValue {
   private ReadableValue() {}

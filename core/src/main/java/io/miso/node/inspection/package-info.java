@@ -1,4 +1,7 @@
-/** What a node holds, laid out for people: no function counts as used by it, and nothing is changed. In: copies. Out: lists and values. */
+/**
+ * Presents a node's data to people, without changing it or marking a function as used. In:
+ * replicas. Out: lists and values.
+ */
 @NullMarked
 package io.miso.node.inspection;
 

@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What names of functions, objects, CRDTs and instances may be.
+ * Validates the names of functions, objects, CRDTs and instances.
  *
- * @param mostBytes of UTF-8
+ * @param mostBytes the maximum length in UTF-8 bytes
  */
 public record Names(int mostBytes, LimitCounts limits) {
   private static final int MOST_BYTES_PER_CHAR = 3;
 
-  /** What is wrong with a name that is refused for it, for example "must not be empty"; empty where nothing is. */
+  /** Returns why a name is invalid, for example "must not be empty", or empty if it is valid. */
   public Optional<String> faultOf(String name) {
     if (name.isEmpty()) {
       return Optional.of("must not be empty");

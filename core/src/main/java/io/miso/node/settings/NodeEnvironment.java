@@ -13,10 +13,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place that maps environment variables to keys of {@code reference.conf}.
+ * The only mapping from environment variables to keys of {@code reference.conf}.
  *
- * @param overrides what the variables set, to be put over the rest of the configuration
- * @param unknown variables that start with {@code MISO_} and mean nothing to a node or a function, sorted
+ * @param overrides the settings from the variables, which override the rest of the configuration
+ * @param unknown the sorted variables that start with {@code MISO_} but that neither a node nor a
+ *     function reads
  */
 public record NodeEnvironment(Config overrides, List<String> unknown) {
 
@@ -73,7 +74,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
       Map.entry("MISO_LOG_LEVEL", new Key("miso.log-level", Kind.TEXT)),
       Map.entry("MISO_LOG_FORMAT", new Key("miso.log-format", Kind.TEXT)));
 
-  /** Read by functions and by the launcher, so no reason for a warning on a node. */
+  /** Functions and the launcher read these, so a node does not warn about them. */
   private static final Set<String> OF_OTHERS = Set.of(
       "MISO_HOST_IP",
       "MISO_HOST_PORT",
@@ -85,7 +86,7 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
   /**
    * Reads a process environment.
    *
-   * @throws InvalidSettingsException where a number is none, or letters of a value were lost on the way into the process
+   * @throws InvalidSettingsException if a number is invalid, or the JVM could not decode a value
    */
   public static NodeEnvironment of(Map<String, String> environment) {
     Config overrides = ConfigFactory.empty("environment");
@@ -108,12 +109,12 @@ public record NodeEnvironment(Config overrides, List<String> unknown) {
     return new NodeEnvironment(overrides, List.copyOf(unknown));
   }
 
-  /** All that a node understands, sorted. */
+  /** Returns all variables that a node understands, sorted. */
   public static Set<String> variables() {
     return new TreeSet<>(KEYS.keySet());
   }
 
-  /** The variables that set a key, sorted. */
+  /** Returns the variables that set a key, sorted. */
   static List<String> variablesOf(String path) {
     return KEYS.entrySet().stream()
         .filter(entry -> entry.getValue().path().equals(path))

@@ -11,11 +11,11 @@ import io.miso.node.settings.NodeSettings.Service;
 import java.time.Duration;
 import java.util.List;
 
-/** Reads how peers are found and watched. */
+/** Reads the settings for peer discovery and failure detection. */
 final class OverlayReader extends SectionReader {
   private final Config root;
 
-  /** Methods of Akka Discovery are those that stand in its own section. */
+  /** Takes the root configuration, because the Akka Discovery methods are in Akka's own section. */
   OverlayReader(Config root) {
     super(root.getConfig("miso"));
     this.root = root;

@@ -26,7 +26,7 @@ abstract class SectionReader {
     return value;
   }
 
-  /** The key, with the environment variables that set it. */
+  /** Returns the key with the environment variables that set it. */
   static String named(String key) {
     List<String> variables = NodeEnvironment.variablesOf("miso." + key);
     return variables.isEmpty() ? key : key + " (" + String.join(", ", variables) + ")";
@@ -50,7 +50,7 @@ abstract class SectionReader {
         return percent;
       }
     } catch (NumberFormatException e) {
-      // As any other text that is no percentage.
+      // Reported below, like any other invalid percentage.
     }
     throw new InvalidSettingsException(
         key + " must be a percentage from " + least + "% to 100%, not '" + text + "'");
@@ -113,7 +113,7 @@ abstract class SectionReader {
     return value;
   }
 
-  /** The constant that the value names: in the configuration in lower case, with hyphens. */
+  /** Reads an enum constant, which the configuration spells in lower case with hyphens. */
   final <E extends Enum<E>> E choice(String key, Class<E> type) {
     String text = miso.getString(key).strip();
     for (E constant : type.getEnumConstants()) {

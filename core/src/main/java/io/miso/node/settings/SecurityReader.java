@@ -46,7 +46,7 @@ final class SecurityReader extends SectionReader {
         percent("limits.request-bytes-per-function", 1));
   }
 
-  /** One may be written without brackets. */
+  /** Reads a list, which may also be written as a comma-separated string. */
   private List<String> list(String key) {
     return miso.getValue(key).valueType() == ConfigValueType.STRING
         ? List.of(miso.getString(key).split(",", -1))

@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of something each function has, none more than it may: so that one cannot take it all. What has no name is not counted, as nobody knows whose it is. Thread-safe, without a lock where a
- * function is known: each call passes here twice.
+ * Enforces a quota per function, so that one function cannot use up a resource. Usage without a
+ * function name is not counted, because its owner is unknown. Thread-safe, and lock-free for a
+ * known function, because each call passes here twice.
  */
 public final class Shares {
   private static final int FEWEST_KNOWN = 1_000;
@@ -18,15 +19,18 @@ public final class Shares {
   private volatile int mostKnown = FEWEST_KNOWN;
 
   /**
-   * Nobody has anything.
+   * Creates quotas with no usage.
    *
-   * @param most of one function
+   * @param most the maximum per function
    */
   public Shares(long most) {
     this.most = most;
   }
 
-  /** Takes so much more for a function; false where it would have more than it may, and takes nothing. */
+  /**
+   * Reserves an amount for a function. Returns false and reserves nothing if that would exceed the
+   * quota.
+   */
   public boolean take(String function, long more) {
     if (function.isEmpty()) {
       return true;
@@ -47,7 +51,7 @@ public final class Shares {
     }
   }
 
-  /** Gives back what was taken. */
+  /** Releases a reserved amount. */
   public void give(String function, long less) {
     @Nullable AtomicLong own = less > 0 ? taken.get(function) : null;
     if (own != null) {
@@ -59,7 +63,7 @@ public final class Shares {
     return most;
   }
 
-  /** Functions of which anything is known. */
+  /** Returns the number of tracked functions. */
   int known() {
     return taken.size();
   }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Where a node keeps its data, and how. */
+/** Reads the storage settings. */
 final class StorageReader extends SectionReader {
   private static final String MODE = "storage.mode";
   private static final String DIRECTORY = "storage.directory";
@@ -21,7 +21,9 @@ final class StorageReader extends SectionReader {
 
   private final Supplier<Path> usual;
 
-  /** @param usual the directory where none is set; empty where data is to be in memory then */
+  /**
+   * @param usual supplies the default directory, or an empty path to keep data in memory by default
+   */
   StorageReader(Config miso, Supplier<Path> usual) {
     super(miso);
     this.usual = usual;
@@ -62,7 +64,7 @@ final class StorageReader extends SectionReader {
     };
   }
 
-  /** Where a node keeps its data, what it cannot keep goes as well. */
+  /** Returns the directory for data that the node cannot keep; by default, the data directory. */
   Path exportDirectory() {
     return text(EXPORTS).isEmpty() ? directory().toAbsolutePath() : path(EXPORTS);
   }

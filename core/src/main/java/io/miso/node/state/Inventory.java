@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node holds, looked at from outside: no function counts as used by it, and no other node is asked. What has no content, as after a deletion, is
- * left out. Thread-safe.
+ * A read-only view of a node's data. Reading it marks no function as used and contacts no peer.
+ * CRDTs without content, such as deleted ones, are omitted. Thread-safe.
  */
 public final class Inventory {
   private final Supplier<CrdtTable> table;
@@ -33,7 +33,7 @@ public final class Inventory {
     this.clock = clock;
   }
 
-  /** Functions of which the node has something, sorted. */
+  /** Returns the functions for which the node has data, sorted. */
   public List<String> functions() {
     return table.get().functions().stream().sorted().toList();
   }
@@ -88,7 +88,7 @@ public final class Inventory {
     return handle.published().asOf(clock.millis()).isLive();
   }
 
-  /** What a CRDT is now; empty where it has no content. */
+  /** Returns a CRDT's current state, or empty if it has no content. */
   public Optional<Crdt<?>> state(CrdtKey key) {
     @Nullable CrdtHandle handle = table.get().get(key);
     return handle == null || !hasContent(handle)

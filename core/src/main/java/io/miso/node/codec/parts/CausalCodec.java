@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Contexts and live dots. */
+/** Encodes and decodes causal contexts and live dots. */
 public final class CausalCodec {
 
   private CausalCodec() {}
@@ -69,14 +69,14 @@ public final class CausalCodec {
     }
   }
 
-  /** Writes what a dot wrote into the fields that its type uses. */
+  /** Maps the payload of a dot to and from the fields that its type uses. */
   public interface Form<W> {
     void encode(W write, Writes.Builder writes);
 
     /** Reads the write at an index. */
     W decode(Writes writes, int index);
 
-    /** Whether there is something for each of so many dots, and nothing else. */
+    /** Returns true if the message has a payload for each of this many dots, and nothing else. */
     boolean fits(Writes writes, int dots);
   }
 
@@ -145,7 +145,10 @@ public final class CausalCodec {
     return dots;
   }
 
-  /** The sequence so much further up. On the wire both are unsigned, and sequences end at 2^63 - 1. */
+  /**
+   * Adds a step to a sequence number. Both are unsigned on the wire, and the maximum sequence
+   * number is 2^63 - 1.
+   */
   public static long above(long sequence, long step) {
     if (step < 0 || sequence + step < 0) {
       throw new IllegalArgumentException("a sequence number exceeds 2^63 - 1");

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counters. */
+/** Encodes and decodes counters. */
 public final class CounterCodec {
 
   private CounterCodec() {}

@@ -6,10 +6,10 @@ import io.miso.crdt.Stamped;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.Writes;
 
-/** How the writes of the causal types stand in a message. */
+/** The encodings of the causal types' writes. */
 public final class Forms {
 
-  /** A value and nothing else. */
+  /** Only a value. */
   public static final CausalCodec.Form<Value> PLAIN = new CausalCodec.Form<>() {
     @Override
     public void encode(Value write, Writes.Builder writes) {
@@ -27,7 +27,7 @@ public final class Forms {
     }
   };
 
-  /** A value and its time stamp. */
+  /** A value and its timestamp. */
   public static final CausalCodec.Form<Stamped> STAMPED = new CausalCodec.Form<>() {
     @Override
     public void encode(Stamped write, Writes.Builder writes) {

@@ -10,7 +10,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The replicas of one message, ascending; the rest of the message names them by their index. */
+/**
+ * The replicas of one message, in ascending order. The rest of the message refers to them by index.
+ */
 public final class ReplicaTable {
 
   private static final int NODE_ID_BYTES = 16;
@@ -37,9 +39,9 @@ public final class ReplicaTable {
   }
 
   /**
-   * Checks that a list is in order and names nothing twice.
+   * Checks that a list is strictly ascending.
    *
-   * @throws IllegalArgumentException if an element is not above the one before it
+   * @throws IllegalArgumentException if an element is not greater than its predecessor
    */
   public static <T extends Comparable<? super T>> void requireAscending(List<T> list, String what) {
     for (int i = 1; i < list.size(); i++) {

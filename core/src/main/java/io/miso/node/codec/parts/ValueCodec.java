@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Values. Each has one form: numbers are whole where they can be, names of an object are in order. */
+/**
+ * Encodes and decodes values. Each has one canonical form: numbers are integers if possible, and an
+ * object's names are sorted.
+ */
 public final class ValueCodec {
 
   private ValueCodec() {}
@@ -28,7 +31,7 @@ public final class ValueCodec {
       encoded.setBoolean(bool.value());
     } else if (value instanceof ByteValue bytes) {
       encoded.setBytes(
-          UnsafeByteOperations.unsafeWrap(bytes.bytes())); // a copy that nobody else has
+          UnsafeByteOperations.unsafeWrap(bytes.bytes())); // safe: the array is a private copy
     } else if (value instanceof ArrayValue array) {
       array.elements().forEach(element -> encoded.getArrayBuilder().addElements(encode(element)));
       encoded.getArrayBuilder();
@@ -79,7 +82,7 @@ public final class ValueCodec {
     return Value.object(members);
   }
 
-  /** There are many NaNs in 64 bits, of which one is written. */
+  /** Rejects every NaN bit pattern except the canonical one. */
   private static Value decodeReal(double real) {
     if (Double.doubleToRawLongBits(real) != Double.doubleToLongBits(real)) {
       throw new IllegalArgumentException("NaN is not in its canonical encoding");

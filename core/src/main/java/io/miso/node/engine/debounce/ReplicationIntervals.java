@@ -14,14 +14,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long the changes of a CRDT wait before they are sent: its own interval, else that of its function, else that of the node. May
- * change at any time; whoever changes it tells the copies. Thread-safe.
+ * How long a CRDT's changes wait before they are sent: its own interval, else its function's, else
+ * the node's. An interval may change at any time; the caller that changes it must notify the
+ * replicas. Thread-safe.
  */
 public final class ReplicationIntervals {
-  /** Longer ones are taken for a slip of whoever sets them. */
+  /** A longer interval is assumed to be a mistake. */
   public static final Duration LONGEST = NodeSettings.Replication.LONGEST_INTERVAL;
 
-  /** CRDTs of one function that may have their own interval. */
+  /** The maximum number of CRDTs per function with their own interval. */
   private static final int MAX_CRDTS_PER_FUNCTION = 100_000;
 
   private final LimitCounts limits;
@@ -56,20 +57,20 @@ public final class ReplicationIntervals {
   }
 
   /**
-   * For all CRDTs of a function that have none of their own.
+   * Sets the interval for all CRDTs of a function that have none of their own.
    *
-   * @param interval null for that of the node
-   * @throws LimitException where there are too many functions with an interval of their own
+   * @param interval null to use the node's interval
+   * @throws LimitException if too many functions have their own interval
    */
   public void set(String function, @Nullable Duration interval) {
     set(ofFunctions, function, interval, mostFunctions, Limit.FUNCTIONS);
   }
 
   /**
-   * For one CRDT.
+   * Sets the interval of one CRDT.
    *
-   * @param interval null for that of its function
-   * @throws LimitException where too many CRDTs of the function have an interval of their own
+   * @param interval null to use the function's interval
+   * @throws LimitException if too many CRDTs of the function have their own interval
    */
   public void set(CrdtKey key, @Nullable Duration interval) {
     String function = key.object().function();

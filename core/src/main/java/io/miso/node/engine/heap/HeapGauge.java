@@ -1,22 +1,26 @@
 package io.miso.node.engine.heap;
 
 /**
- * Judges from what the heap holds after a collection whether it is full: pure, time is an input. Where much has come since the last one, it may be garbage or
- * not, and a collection tells: it is asked for then, and not before. Between full and not full there is a gap, so that one operation more or less does not
- * make callers succeed and fail in turn.
+ * Decides from the heap usage after a garbage collection whether the heap is full. Pure: time is an
+ * input. If usage has grown much since the last collection, only another one shows how much is
+ * garbage, so the gauge requests one then, and no sooner. Hysteresis keeps single operations from
+ * making callers succeed and fail alternately.
  */
 final class HeapGauge {
 
-  /** Of the largest heap: what has to go before there is room again. */
+  /** The hysteresis: the fraction of the maximum heap by which usage must fall below the limit. */
   private static final double GAP = 0.05;
 
-  /** While it is full, only a collection tells that something went. */
+  /**
+   * The interval between collections while the heap is full; only a collection reveals freed
+   * memory.
+   */
   private static final long LOOK_AGAIN_MS = 30_000;
 
-  /** And where something went. */
+  /** The same interval if memory was released recently. */
   private static final long SOON_MS = 500;
 
-  /** Where the heap is kept small: the part of it that may be garbage. */
+  /** If the heap is kept small, this fraction of it may be garbage. */
   private static final int GARBAGE = 6;
 
   private final double mostPart;
@@ -24,18 +28,21 @@ final class HeapGauge {
   private boolean full;
   private HeapUse last = new HeapUse(0, 0, 0, 0);
 
-  /** After the last collection. */
+  /** The bytes in use after the last collection. */
   private long live;
 
   private long collectedMs;
   private boolean asked;
 
-  /** @param percent of the largest heap that may be in use after a collection */
+  /** @param percent the share of the maximum heap that may be in use after a collection */
   HeapGauge(int percent) {
     this(percent, false);
   }
 
-  /** @param keepsSmall whether a collection is asked for sooner while CRDTs leave much garbage, so that the upper part of the heap is never resident */
+  /**
+   * @param keepsSmall whether to request collections sooner while CRDTs leave much garbage, so that
+   *     the upper part of the heap never becomes resident
+   */
   HeapGauge(int percent, boolean keepsSmall) {
     this.mostPart = percent / 100.0;
     this.keepsSmall = keepsSmall;
@@ -45,15 +52,16 @@ final class HeapGauge {
     return full;
   }
 
-  /** Where nothing goes. */
+  /** Records the heap usage when no memory was released recently. */
   boolean look(HeapUse use, long nowMs) {
     return look(use, nowMs, false);
   }
 
   /**
-   * Takes in what the heap holds; answers whether to have it collected, and to come again with what it holds then.
+   * Records the heap usage. Returns true if the caller should run a collection and then call again
+   * with the new usage.
    *
-   * @param isEmptying whether something went lately
+   * @param isEmptying whether memory was released recently
    */
   boolean look(HeapUse use, long nowMs, boolean isEmptying) {
     if (use.most() <= 0) {
@@ -63,7 +71,7 @@ final class HeapGauge {
     boolean isCollected = use.collections() != last.collections() || use.live() != last.live();
     last = use;
     if (isCollected || asked) {
-      // Where nobody collects when asked, all that is used counts.
+      // If the JVM ignored the request to collect, all used memory counts as live.
       live = isCollected ? use.live() : use.used();
       collectedMs = nowMs;
       full = live > (full ? stop - (long) (GAP * use.most()) : stop);
@@ -72,8 +80,8 @@ final class HeapGauge {
       asked = false;
       return false;
     }
-    // The less room is left, the sooner it is worth a collection; never before the half of it is
-    // used.
+    // The less headroom is left, the sooner a collection pays off, but never before half of the
+    // headroom is used.
     boolean mayBeFull = use.used() > stop && use.used() - live >= (use.most() - live) / 2;
     boolean isLittered = keepsSmall
         && isEmptying

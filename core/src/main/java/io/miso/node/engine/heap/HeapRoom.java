@@ -3,10 +3,13 @@ package io.miso.node.engine.heap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Whether there is room for more on the heap, as of the last look. Thread-safe; asked by every operation that writes, so it is one volatile read. */
+/**
+ * The heap's headroom as of the last measurement. Thread-safe. Every write checks it, so the check
+ * is one volatile read.
+ */
 public final class HeapRoom {
 
-  /** What was seen last. */
+  /** The last measurement. */
   public record Seen(HeapUse use, boolean isFull) {}
 
   /** The heap that a replica takes besides its state's weight. */
@@ -35,7 +38,7 @@ public final class HeapRoom {
   private volatile long spareReplicas = Long.MAX_VALUE;
   private volatile Seen seen = new Seen(new HeapUse(0, 0, 0, 0), false);
 
-  /** Whether what would make the heap grow is to be refused. */
+  /** Returns true if operations that need more heap must be refused. */
   public boolean isFull() {
     return full;
   }
@@ -67,7 +70,7 @@ public final class HeapRoom {
     return seen;
   }
 
-  /** Whether what nobody uses is to leave memory at once. */
+  /** Returns true if idle replicas should be evicted immediately. */
   public boolean isTight() {
     return tight;
   }
@@ -114,12 +117,15 @@ public final class HeapRoom {
     left.increment();
   }
 
-  /** Whether something {@link #left} lately: who finds the heap full may wait a moment. */
+  /**
+   * Returns true if {@link #left} was called recently, so a caller that finds the heap full may
+   * wait briefly.
+   */
   public boolean isEmptying() {
     return emptying;
   }
 
-  /** How often something left. */
+  /** Returns the number of calls to {@link #left}. */
   long leftCount() {
     return left.sum();
   }
@@ -128,7 +134,7 @@ public final class HeapRoom {
     emptying = isEmptying;
   }
 
-  /** The heap was looked at. */
+  /** Records a measurement of the heap. */
   public void see(HeapUse use, boolean isFull) {
     seen = new Seen(use, isFull);
     full = isFull;

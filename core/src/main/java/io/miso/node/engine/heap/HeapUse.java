@@ -1,11 +1,11 @@
 package io.miso.node.engine.heap;
 
 /**
- * How much is in the part of the heap where lasts what outlives a few collections.
+ * The usage of the old generation, the part of the heap for objects that survive a few collections.
  *
- * @param used in bytes, with garbage that no collection has found yet
- * @param live in bytes, after the last collection
- * @param most in bytes; 0 where it is not known
- * @param collections how many there were
+ * @param used the bytes in use, including uncollected garbage
+ * @param live the bytes in use after the last collection
+ * @param most the maximum in bytes, or 0 if unknown
+ * @param collections the number of collections so far
  */
 public record HeapUse(long used, long live, long most, long collections) {}

@@ -11,18 +11,25 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at the heap of this process again and again, and tells a {@link HeapRoom}. */
+/** Polls the heap usage of this process and reports it to a {@link HeapRoom}. */
 public final class HeapWatch implements Runnable {
 
-  /** So often {@link #run} is to be called: a node that writes as fast as it can fills some percent of a small heap in a second. */
+  /**
+   * The interval between calls to {@link #run}. At its full write rate, a node fills several
+   * percent of a small heap per second.
+   */
   public static final Duration INTERVAL = Duration.ofMillis(100);
 
   /**
-   * As much as copies take that are changed in a few seconds and not again. Where less is left, or half of what may be in use, those that nobody uses leave memory at once.
+   * The heap that a few seconds of writes to distinct replicas take. Idle replicas are evicted
+   * immediately if the headroom falls below this, or below half of the limit if that is less.
    */
   private static final long SPARE_BYTES = 256L << 20;
 
-  /** Copies leave one after the other while there are some that nobody uses. */
+  /**
+   * The heap counts as emptying for this long after an eviction, because idle replicas are evicted
+   * one by one.
+   */
   private static final long LEAVING_MS = 2_000;
 
   /** The heap that a small replica needs until it is written, including its share of the commit. */
@@ -31,7 +38,10 @@ public final class HeapWatch implements Runnable {
   /** This many fit into the part of the heap above the limit. */
   private static final long MIN_SPARE_REPLICAS = 2_000;
 
-  /** Of the serial collector, which waits until all of it is used, and stops the process then anyway. */
+  /**
+   * The old generation of the serial collector, which waits until it is full and then pauses the
+   * process anyway.
+   */
   private static final String FILLED_POOL = "Tenured Gen";
 
   /** Unsaved replicas may use this fraction of the heap that is free below the limit. */
@@ -57,10 +67,11 @@ public final class HeapWatch implements Runnable {
   private long leftMs;
 
   /**
-   * Of this process.
+   * Creates a monitor for this process.
    *
-   * @param percent of the largest heap that may be in use after a collection
-   * @param budget how much may be in use before it is tight; 0 where that follows from the percentage
+   * @param percent the share of the maximum heap that may be in use after a collection
+   * @param budget the usage in bytes above which the heap is tight, or 0 to derive it from the
+   *     percentage
    */
   public HeapWatch(HeapRoom room, int percent, long budget, NodeClock clock) {
     this.room = room;

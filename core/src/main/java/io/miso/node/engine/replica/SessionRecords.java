@@ -21,23 +21,25 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sessions did to one copy, so that nothing is applied twice: for each session the number of the last operation applied, and the results
- * that the client has not confirmed, which the session bounds. Operations are noted by the CRDT's actor alone, or the object's where there is none; any thread
- * may look, and forget.
+ * Deduplicates the operations of sessions on one replica. For each session it records the number of
+ * the last applied operation and the results that the client has not confirmed; the session bounds
+ * those. Only the CRDT's actor, or the object's if there is none, records operations. Any thread
+ * may read and remove records.
  *
- * <p>Each note has the version of the copy that has the effect: what is written to the disk with a state is what led to it.
+ * <p>Each record has the replica version that includes its effect, so a state is saved with exactly
+ * the records that led to it.
  */
 public final class SessionRecords {
 
-  /** Steps that are to be noted before what they changed is published. */
+  /** Steps that must be recorded before their changes are published. */
   record Performed(Steps steps, List<StepResult> results) {}
 
   /**
-   * What is on disk of one session.
+   * The stored record of one session.
    *
    * @param last the number of the last operation applied
-   * @param results of the last operations
-   * @param requests by number
+   * @param results the results of the last operations
+   * @param requests the results of requests, by request number
    */
   public record Saved(
       SessionId session,
@@ -45,14 +47,17 @@ public final class SessionRecords {
       List<StepResult> results,
       Map<Long, List<StepResult>> requests) {}
 
-  /** Looks need no record; other steps get none where their CRDT could not be had, so they were not applied. */
+  /**
+   * The result of a skipped step. Reads need no record; other steps have none if their CRDT was
+   * unavailable, so they were not applied.
+   */
   private static final StepResult UNRECORDED = StepResult.of(
       new Refused(
           Reason.UNAVAILABLE,
           "",
           "operation not applied: later operations on this CRDT were applied first. Submit it again as a new operation."));
 
-  /** As above: of the results of a batch one that was looked at. */
+  /** Replaces the result of a read in a batch, because states are not recorded. */
   private static final StepResult READ_AGAIN = StepResult.of(
       new Refused(
           Reason.UNAVAILABLE,
@@ -99,7 +104,7 @@ public final class SessionRecords {
         last++;
       }
       if (number > last) {
-        // A state would be kept alive for nothing: it is looked at again.
+        // Do not retain a state: a resent read is executed again.
         results.addLast(
             new Noted<>(result instanceof StepResult.State ? StepResult.DONE : result, version));
         last = number;
@@ -133,7 +138,7 @@ public final class SessionRecords {
     }
   }
 
-  /** There are many copies, and most have none. */
+  /** Allocated lazily, because most of the many replicas have no records. */
   private Map<SessionId, Kept> records = Map.of();
 
   private volatile boolean any;
@@ -142,7 +147,7 @@ public final class SessionRecords {
     return !any;
   }
 
-  /** What was on disk with the first state of this copy. */
+  /** Loads the records that were stored with this replica's initial state. */
   public synchronized void load(Collection<Saved> saved) {
     for (Saved each : saved) {
       Kept record = kept(each.session());
@@ -154,7 +159,7 @@ public final class SessionRecords {
     }
   }
 
-  /** What a client may ask for again of all that led to a version of the copy. */
+  /** Returns the results that a client may request again, up to a version of the replica. */
   public synchronized List<Saved> upTo(long version) {
     List<Saved> saved = new ArrayList<>();
     records.forEach((session, record) -> {
@@ -169,8 +174,8 @@ public final class SessionRecords {
   }
 
   /**
-   * Answers steps: those applied already from the record, the others by performing them. A look is performed in any case. {@link #note}
-   * has to follow before anybody sees what they changed.
+   * Performs steps, taking the results of already applied ones from the record. Reads are always
+   * performed. The caller must call {@link #note} before the changes become visible.
    */
   Performed perform(Steps steps, Function<Step, StepResult> performer) {
     Kept record = known(steps.session());
@@ -186,7 +191,7 @@ public final class SessionRecords {
     return new Performed(steps, results);
   }
 
-  /** The steps are applied; a version of the copy will have their changes. */
+  /** Records applied steps with the replica version that will include their changes. */
   synchronized void note(Performed performed, long version) {
     Steps steps = performed.steps();
     Kept record = kept(steps.session());
@@ -197,12 +202,12 @@ public final class SessionRecords {
     }
   }
 
-  /** A request is done; a version of the copy will have what it changed here. */
+  /** Records a completed request with the replica version that will include its changes. */
   synchronized void note(SessionRequest request, List<StepResult> answer, long version) {
     kept(request.session()).add(request, answer, version);
   }
 
-  /** What a request that changed this copy came to; null where it did not. */
+  /** Returns the results of a request that changed this replica, or null if it did not. */
   public synchronized @Nullable List<StepResult> answerTo(SessionRequest request) {
     Kept record = records.get(request.session());
     Noted<List<StepResult>> answer = record == null ? null : record.requests.get(request.number());
@@ -224,18 +229,18 @@ public final class SessionRecords {
         : Collections.nCopies(count, UNRECORDED);
   }
 
-  /** Whether some of these steps were applied already. */
+  /** Returns true if some of these steps were already applied. */
   public boolean haveSomeOf(Steps steps) {
     Kept record = known(steps.session());
     return record != null && steps.first() <= record.last;
   }
 
-  /** Whether there are results that a client has not confirmed, so that it may ask for them again. */
+  /** Returns true if a client has unconfirmed results, which it may request again. */
   public synchronized boolean areAwaited() {
     return any && records.values().stream().anyMatch(Kept::isAwaited);
   }
 
-  /** The client has the results up to a number. */
+  /** Discards the results that the client has confirmed, up to a number. */
   public synchronized void confirmed(SessionId session, long number) {
     Kept record = records.get(session);
     if (record != null) {
@@ -243,7 +248,7 @@ public final class SessionRecords {
     }
   }
 
-  /** The client has the response to a request. */
+  /** Discards the response to a request that the client has confirmed. */
   public synchronized void confirmed(SessionRequest request) {
     Kept record = records.get(request.session());
     if (record != null && !record.requests.isEmpty()) {
@@ -251,7 +256,7 @@ public final class SessionRecords {
     }
   }
 
-  /** The session is over. */
+  /** Removes the record of a closed session. */
   public synchronized void remove(SessionId session) {
     if (any) {
       records.remove(session);

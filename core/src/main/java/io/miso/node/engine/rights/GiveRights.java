@@ -10,15 +10,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A peer asks for rights of this copy. It waits for no other operation, since nodes may ask each other at the same time; only for peers to be asked what they know
- * of the copy, where that is due.
+ * A peer's request for this replica's rights. It waits for no other operation, because nodes may
+ * ask each other concurrently. It waits only for the replica's initial fetch, if one is due.
  *
- * @param reply completes once the copy has given what it gives; that is to be told once it is on disk
+ * @param reply completes once the replica has made its transfer, which may be sent only after it is
+ *     on disk
  */
 public record GiveRights(Update.RightsGift gift, CompletableFuture<Void> reply)
     implements Operation {
 
-  /** A gift of so much in all, to who asks for it. */
+  /** Creates a transfer that brings the rights given to the requester up to a total. */
   public static GiveRights to(ReplicaId asker, long era, long total) {
     return new GiveRights(new Update.RightsGift(asker, era, total), new CompletableFuture<>());
   }

@@ -13,22 +13,27 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What operations on a bounded counter have to do with rights that are elsewhere: which wait for some, and for how long. */
+/**
+ * Decides which operations on a bounded counter wait for rights from other nodes, and for how long.
+ */
 public final class Rights {
 
-  /** Of the rights of one counter. */
+  /** A message about the rights of one counter. */
   public sealed interface Message {}
 
-  /** A question was answered, and what came with it is joined. */
+  /** A peer responded to a request for rights, and the state in its response is joined. */
   public record Answered(long number) implements Message {}
 
-  /** Operations waited for long enough. */
+  /** The wait for rights has timed out. */
   public record Overdue(long waits) implements Message {}
 
-  /** A peer is about to drop its copy, or to leave. */
+  /** A peer is about to drop its replica or to leave. */
   public record Offered(NodeId peer) implements Message {}
 
-  /** This node leaves; completes once others have its rights, or where there is nobody to take them. */
+  /**
+   * This node is leaving. The future completes once peers have its rights, or if no peer can take
+   * them.
+   */
   public record Leave(CompletableFuture<Void> handedOver) implements Message {}
 
   private final ReplicaUpdater copy;
@@ -44,9 +49,9 @@ public final class Rights {
   }
 
   /**
-   * Of a copy; null where that is of another type.
+   * Returns the rights handling of a replica, or null if it is not a bounded counter.
    *
-   * @param timeout how long operations wait at most
+   * @param timeout the longest time that operations wait
    */
   public static @Nullable Rights of(
       ReplicaUpdater copy, NodeClock clock, Duration timeout, RightsFetch.Effects effects) {
@@ -55,15 +60,18 @@ public final class Rights {
         : null;
   }
 
-  /** Whether an operation has to wait: for rights, or behind others that do. */
+  /**
+   * Returns true if an operation must wait, either for rights or behind other waiting operations.
+   */
   public boolean holds(Operation operation) {
     return !(operation instanceof GiveRights)
         && holds(operation.updates(), operation.deadline().steadyMs());
   }
 
   /**
-   * Whether a peer gets nothing now, since operations here wait for rights as well. Where two nodes need what the other has, the one with the lower id is served
-   * first: else both would give, and neither had enough.
+   * Returns true if a peer gets no rights now, because local operations are waiting for rights too.
+   * If two nodes each need the other's rights, the lower id is served first. Otherwise both would
+   * give, and neither would have enough.
    */
   public boolean keepsAll(Operation operation) {
     @Nullable ReplicaId self = copy.replica();
@@ -73,7 +81,10 @@ public final class Rights {
         && self.compareTo(give.gift().to()) < 0;
   }
 
-  /** Whether the part of a batch has to wait: it is not begun before {@link #over}. */
+  /**
+   * Returns true if this part of a batch must wait. It then does not start before {@link #over}
+   * completes.
+   */
   public boolean holds(List<Update> updates) {
     return holds(updates, Long.MAX_VALUE);
   }
@@ -87,7 +98,7 @@ public final class Rights {
     return waits;
   }
 
-  /** Completes when what waits goes on. */
+  /** Returns a future that completes when the waiting operations resume. */
   public CompletableFuture<Void> over() {
     return over;
   }
@@ -102,7 +113,7 @@ public final class Rights {
     }
   }
 
-  /** Takes a message. Tells whether what waits goes on. */
+  /** Handles a message. Returns true if the waiting operations resume. */
   public boolean goOnAfter(Message message) {
     if (message instanceof Offered offered) {
       fetch.offered(offered.peer());
@@ -124,17 +135,20 @@ public final class Rights {
     return goesOn;
   }
 
-  /** Whether somebody waits for an answer or for rights, here or elsewhere. */
+  /** Returns true if a request, a wait for rights or a handover is pending. */
   public boolean isBusy() {
     return fetch.isOpen() || fetch.isAwaited() || !handedOver.isDone();
   }
 
-  /** Nobody waits any more. */
+  /** Ends the current wait. */
   public void end() {
     over.complete(null);
   }
 
-  /** Whether a copy that is not wanted here has to stay, since rights would be lost with it: it is offered to those who want it. */
+  /**
+   * Returns true if an unwanted replica must stay because its rights would be lost with it. Offers
+   * the rights to the peers that want the replica.
+   */
   public boolean keep(Holders holders) {
     if (fetch.isOpen()) {
       return true;
@@ -142,7 +156,10 @@ public final class Rights {
     return !holders.wantedHere() && offer(holders);
   }
 
-  /** Tells those who run the function that they may ask for what is here; answers whether there is anything, and anybody. */
+  /**
+   * Offers this replica's rights to the peers that run the function. Returns true if there are both
+   * rights and such peers.
+   */
   private boolean offer(Holders holders) {
     if (!fetch.hasAny()) {
       return false;

@@ -21,45 +21,52 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches rights for the copy of a bounded counter: pure. One question is open at a time, to who has most as far as is known here. What waits for the
- * rights goes on once they are there, and is refused where nobody gives them; then nobody is asked for a while, which gets longer, unless
- * more is in stock than there was. Who does not answer in time is asked last from then on.
+ * A pure state machine that fetches rights for a bounded counter's replica. One request is in
+ * flight at a time, to the peer with the most known rights. Waiting operations resume when the
+ * rights arrive, and are refused if no peer gives them. Requests then pause with a growing backoff,
+ * unless the counter's value has increased. A peer that times out is asked last from then on.
  */
 public final class RightsFetch {
 
-  /** What a fetch asks of its surroundings. */
+  /** The side effects of a fetch. */
   public interface Effects {
 
-    /** Has a peer asked; ends with {@link #answered}, at once where it cannot be reached. */
+    /**
+     * Sends a request to a peer. It ends with {@link #answered}, immediately if the peer is
+     * unreachable.
+     */
     void ask(RightsQuestion question, long number);
 
-    /** Has {@link #overdue} called after so long. */
+    /** Schedules a call to {@link #overdue} after the delay. */
     void startDeadline(long ms, long wait);
 
-    /** Who else has the function. */
+    /** Returns the other nodes that hold the function. */
     Holders holders();
 
-    /** Tells a peer that it may ask for what is here. */
+    /** Notifies a peer that it may request this replica's rights. */
     void offer(NodeId peer);
   }
 
-  /** Where rights are. */
+  /** The node and epoch that hold rights. */
   private record Place(NodeId node, long era) {}
 
   /**
-   * What is there.
+   * The rights at one place.
    *
-   * @param given how much the peer has given to this copy from there
+   * @param given the total that the peer has already given to this replica from that place
    */
   private record Source(Place place, long rights, long given) {}
 
   private static final long FIRST_PAUSE_MS = 50;
   private static final long LONGEST_PAUSE_MS = 5_000;
 
-  /** With an eighth of what others have on average, a node that sells asks for more. */
+  /**
+   * A node that spends rights prefetches more when it has less than an eighth of the others'
+   * average.
+   */
   private static final int LOW = 8;
 
-  /** Where the others have fewer on average, nobody asks ahead: the last ones would go to and fro. */
+  /** No prefetching below this average, because the last rights would bounce between nodes. */
   private static final long FEW = 32;
 
   private final ReplicaUpdater copy;
@@ -68,35 +75,38 @@ public final class RightsFetch {
   private final Effects effects;
   private final Set<Place> asked = new HashSet<>();
 
-  /** Peers that give up what they have. */
+  /** The peers that are giving up their rights. */
   private final Set<NodeId> offering = new HashSet<>();
 
-  /** Of the last question. */
+  /** The number of the last request. */
   private long number;
 
-  /** Of the last time that operations had to wait. */
+  /** The number of the last wait. */
   private long waits;
 
   private boolean open;
   private boolean awaited;
 
-  /** How many rights the copy is to have. */
+  /** The number of rights that this replica should reach. */
   private long wanted;
 
   private long pauseMs;
   private long pausedUntilMs = Long.MIN_VALUE;
   private long refusedAtValue;
 
-  /** Whether everybody with rights had been asked for those that something waited for, before the pause: only then nothing waits meanwhile. */
+  /**
+   * Whether every peer with rights was asked for a waiting operation before the pause. Only then do
+   * operations not wait during the pause.
+   */
   private boolean allAsked;
 
-  /** Of the last question. */
+  /** The target of the last request. */
   private @Nullable Place place;
 
-  /** Did not answer in time. */
+  /** The place that last timed out. */
   private @Nullable Place slow;
 
-  /** @param timeoutMs how long operations wait at most */
+  /** @param timeoutMs the longest time that operations wait */
   public RightsFetch(ReplicaUpdater copy, NodeClock clock, long timeoutMs, Effects effects) {
     this.copy = copy;
     this.clock = clock;
@@ -104,20 +114,20 @@ public final class RightsFetch {
     this.effects = effects;
   }
 
-  /** Whether operations wait for rights: those that come later wait behind them. */
+  /** Returns true if operations are waiting for rights. Later operations queue behind them. */
   boolean isAwaited() {
     return awaited;
   }
 
-  /** Whether a question is open. */
+  /** Returns true if a request is in flight. */
   public boolean isOpen() {
     return open;
   }
 
   /**
-   * Whether these updates have to wait for rights; then peers are asked.
+   * Returns true if these updates must wait for rights, and then requests the rights from peers.
    *
-   * @param untilMs their caller waits as long, by the steady clock
+   * @param untilMs the caller's deadline, by the steady clock
    */
   public boolean holds(List<Update> updates, long untilMs) {
     if (awaited) {
@@ -128,23 +138,23 @@ public final class RightsFetch {
       return false;
     }
     wanted = plus(own(), lacking);
-    // Who is being asked for less may have more.
+    // A peer that was asked for fewer rights may have more.
     asked.clear();
     awaited = open || askNext();
     if (awaited) {
-      // So that a refusal reaches a caller that still waits.
+      // Time out early enough for a refusal to reach the caller before its deadline.
       long leftMs = untilMs == Long.MAX_VALUE ? timeoutMs : (untilMs - clock.steadyMillis()) / 2;
       effects.startDeadline(Math.max(1, Math.min(timeoutMs, leftMs)), ++waits);
     }
     return awaited;
   }
 
-  /** Whether there is something that this copy alone can sell, or give. */
+  /** Returns true if this replica has rights to spend or give. */
   public boolean hasAny() {
     return own() > 0;
   }
 
-  /** Something was sold: asks for more before there is nothing left. */
+  /** Prefetches rights after a subtraction, before they run out. */
   public void lookAhead() {
     if (open || isPaused()) {
       return;
@@ -159,7 +169,7 @@ public final class RightsFetch {
     }
   }
 
-  /** A peer gives up what it has: all of it is asked for, once no other question is open. */
+  /** Requests all rights of a peer that is giving them up, once no other request is in flight. */
   public void offered(NodeId peer) {
     asked.clear();
     offering.add(peer);
@@ -182,7 +192,10 @@ public final class RightsFetch {
     }
   }
 
-  /** A question was answered, and what came with it is joined. Tells whether what waits goes on. */
+  /**
+   * Handles a response whose state is already joined. Returns true if the waiting operations
+   * resume.
+   */
   public boolean answered(long question) {
     if (!open || question != number) {
       return false;
@@ -201,7 +214,10 @@ public final class RightsFetch {
     return endWait();
   }
 
-  /** It took too long. Tells whether what waits goes on; rights that come later are there for others. */
+  /**
+   * Handles a timeout. Returns true if the waiting operations resume. Rights that arrive later
+   * serve other operations.
+   */
   public boolean overdue(long wait) {
     if (!awaited || wait != waits) {
       return false;
@@ -237,7 +253,7 @@ public final class RightsFetch {
     return next.isPresent();
   }
 
-  /** The richest that was not asked yet. */
+  /** Returns the source with the most rights that has not been asked yet; a slow one comes last. */
   private Optional<Source> next() {
     return sources().stream()
         .filter(source -> !asked.contains(source.place()))
@@ -255,7 +271,9 @@ public final class RightsFetch {
         new RightsQuestion(place.node(), copy.key(), place.era(), copy.claim(), total), ++number);
   }
 
-  /** What other nodes have. Of each the latest copy alone can still give. */
+  /**
+   * Returns the rights of other nodes. Only the latest replica of each node can still give rights.
+   */
   private List<Source> sources() {
     @Nullable ReplicaId self = copy.replica();
     Map<NodeId, ReplicaId> latest = new TreeMap<>();
@@ -279,7 +297,7 @@ public final class RightsFetch {
     return sources;
   }
 
-  /** How many more rights the updates need than there are, as far as others have them. */
+  /** Returns how many more rights the updates need, counting only those that peers can supply. */
   private long lacking(List<Update> updates) {
     long own = own();
     long value = -1;

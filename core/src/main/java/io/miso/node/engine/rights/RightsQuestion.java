@@ -5,11 +5,11 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 
 /**
- * Asks a peer for rights in a bounded counter. It names what the peer is to have given altogether, so that a question that comes twice is answered
- * by one gift.
+ * A request for a peer's rights in a bounded counter. It names a cumulative total, so a duplicate
+ * request causes only one transfer.
  *
- * @param era in which the rights are
- * @param asker the copy that is to have them
- * @param total how much the peer is to have given to it in that era, at least
+ * @param era the epoch that the rights belong to
+ * @param asker the replica that is to receive them
+ * @param total the minimum total that the peer should have given to the asker in that epoch
  */
 public record RightsQuestion(NodeId giver, CrdtKey key, long era, ReplicaId asker, long total) {}

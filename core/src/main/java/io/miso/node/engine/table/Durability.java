@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes replicas outlive the process, and keeps peers from seeing what a crash could undo (docs/adr/0022-durability.md).
- * Thread-safe, nothing blocks.
+ * Persists replicas, and keeps peers from seeing changes that a crash could undo
+ * (docs/adr/0022-durability.md). Thread-safe and non-blocking.
  */
 public interface Durability extends HybridClock.HighWater {
 
@@ -106,7 +106,9 @@ public interface Durability extends HybridClock.HighWater {
   /** Reports that peers have supplied everything that storage may have lost. */
   default void setComplete() {}
 
-  /** Returns the highest timestamp from before this life or start; 0 if there is none. */
+  /**
+   * Returns the highest timestamp from before this node identity or start, or 0 if there is none.
+   */
   default long lastStamp() {
     return 0;
   }

@@ -30,11 +30,11 @@ public final class Intake {
   /**
    * The states of a batch that are to be joined.
    *
-   * @param untaken the rest, for the peer to hear of; the sequence is not set
+   * @param untaken the refused states, to be reported to the peer; the sequence is not set
    */
   public record Taken(List<Incoming> states, BatchRefusal untaken) {}
 
-  /** Where all is taken. */
+  /** The empty refusal, used if all states are accepted. */
   public static final BatchRefusal NOTHING = BatchRefusal.getDefaultInstance();
 
   private final CrdtTable table;
@@ -46,9 +46,11 @@ public final class Intake {
   }
 
   /**
-   * Takes all where there is room on the heap. Another state that is joined at the same time may change what is refused, by no more than itself.
+   * Accepts all states unless the heap is full. A concurrent join may change what is refused, but
+   * by no more than the joined state.
    *
-   * @param always whether a CRDT is taken whatever it weighs: one that this node asked for, or a function would read it as empty
+   * @param always selects CRDTs that are accepted regardless of size: those that this node
+   *     requested, which a function would otherwise read as empty
    */
   public Taken take(List<Incoming> states, Predicate<CrdtKey> always) {
     if (!room.isFull()) {

@@ -6,9 +6,9 @@ import io.miso.node.operation.CrdtKey;
 import java.util.Arrays;
 
 /**
- * Loads what the records of a group of replicas are made of into the CPU's cache. With many replicas,
- * encoding mostly waits for memory. The waits overlap only in loops with very short bodies, so each
- * loop here follows one reference. Not thread-safe.
+ * Prefetches the data for the records of a group of replicas into the CPU cache. With many
+ * replicas, encoding mostly waits for memory. The waits overlap only in loops with very short
+ * bodies, so each loop here follows one reference. Not thread-safe.
  */
 public final class RecordPrefetcher {
 

@@ -8,7 +8,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import java.util.List;
 
-/** The engine's interface to replication. Thread-safe, nothing blocks. */
+/** The engine's interface to replication. Thread-safe and non-blocking. */
 public interface Replication {
 
   /** Runs when an initial fetch ends. */
@@ -37,7 +37,9 @@ public interface Replication {
     return true;
   }
 
-  /** Has a peer asked whether it has all of a CRDT; answered by an acknowledgement where it does. */
+  /**
+   * Asks a peer whether it has the whole state of a CRDT. If so, the peer sends an acknowledgement.
+   */
   void confirm(NodeId peer, CrdtKey key);
 
   /**
@@ -66,21 +68,29 @@ public interface Replication {
     return false;
   }
 
-  /** State of a function came into being here. */
+  /** Reports that this node now holds state of a function. */
   void held(String function);
 
-  /** The last copy of a function was dropped. */
+  /** Reports that the last replica of a function was dropped. */
   void released(String function);
 
-  /** Has a peer asked for rights; the action, which must only send a message, runs once its answer is joined, or at once where it cannot be asked. */
+  /**
+   * Requests rights from a peer. The action, which must only send a message, runs once the response
+   * is joined, or immediately if the peer cannot be asked.
+   */
   default void askForRights(RightsQuestion question, Runnable answered) {
     answered.run();
   }
 
-  /** Tells a peer that a copy here is about to go: it may ask for its rights. */
+  /**
+   * Notifies a peer that a local replica is about to be dropped, so that it can request the rights.
+   */
   default void offerRights(NodeId peer, CrdtKey key) {}
 
-  /** Whether a peer is of a release that takes all beginnings of a bounded counter for one (docs/adr/0025-beginnings-and-rights.md). */
+  /**
+   * Returns true if a peer runs a release that treats all generations of a bounded counter as one
+   * (docs/adr/0025-beginnings-and-rights.md).
+   */
   default boolean hasOlderPeers() {
     return false;
   }
@@ -110,6 +120,6 @@ public interface Replication {
     return !holders(function).holding().isEmpty();
   }
 
-  /** Who else has a function, as this node knows it now. */
+  /** Returns the peers that are currently known to hold a function. */
   Holders holders(String function);
 }

@@ -10,21 +10,30 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What deletions left of copies that were dropped here. All who hold the function had it then, so whoever sends it once more brings nothing
- * new: nodes that did not drop it at the same moment would hand it to each other for ever. Bounded, thread-safe.
+ * Remembers the tombstones that this node has dropped. All nodes that hold the function had them by
+ * then, so a resent tombstone is ignored. Otherwise nodes that drop it at different times would
+ * pass it back and forth forever. Bounded and thread-safe.
  */
 public final class Collected {
 
-  /** Whole states: they tell of parts as well whether they are news. */
+  /**
+   * The maximum number of whole states. Unlike a digest, a state also shows whether a delta is new.
+   */
   private static final int MOST_STATES = 10_000;
 
-  /** Larger ones are remembered by their digests alone. */
+  /** Only the digest of a larger state is remembered. */
   private static final long MOST_WEIGHT = 4 * 1024;
 
-  /** About 30 MB. Beyond, the oldest are taken in again where they come, and go again. */
+  /**
+   * About 30 MB. Beyond this, the oldest tombstones are accepted again if they arrive, and dropped
+   * again.
+   */
   private static final int MOST_DIGESTS = 1_000_000;
 
-  /** In spans of what a node waits before it drops something: the others have dropped it by then. */
+  /**
+   * How long tombstones are remembered, in multiples of the collection time. Peers have dropped
+   * them by then.
+   */
   private static final int SPANS = 10;
 
   private record Left(Crdt<?> state, long untilMs) {}
@@ -35,9 +44,9 @@ public final class Collected {
   private final DroppedDigests digests;
 
   /**
-   * Nothing.
+   * Creates an empty instance.
    *
-   * @param collectAfter by when what a deletion left is dropped
+   * @param collectAfter the time within which a tombstone is dropped
    */
   public Collected(NodeClock clock, Duration collectAfter) {
     this.clock = clock;
@@ -46,9 +55,9 @@ public final class Collected {
   }
 
   /**
-   * A copy was dropped in this state.
+   * Records that a replica was dropped in this state.
    *
-   * @param isLive whether there was more than what a deletion or an end left
+   * @param isLive whether it had content, and was not merely deleted or expired
    */
   public synchronized void dropped(CrdtKey key, Crdt<?> last, boolean isLive) {
     long nowMs = clock.steadyMillis();
@@ -67,7 +76,10 @@ public final class Collected {
     }
   }
 
-  /** Whether what a peer sent of a CRDT of which there is no copy says no more than what was dropped. */
+  /**
+   * Returns true if a peer's state, for a CRDT without a local replica, adds nothing to the dropped
+   * tombstone.
+   */
   public synchronized boolean isNoNews(CrdtKey key, Crdt<?> theirs) {
     long nowMs = clock.steadyMillis();
     Left left = dropped.isEmpty() ? null : dropped.get(key);

@@ -5,12 +5,12 @@ import java.util.Deque;
 import java.util.Iterator;
 
 /**
- * The digests of states that were dropped, by the hashes of their keys, for some time: some 30 bytes each, so that all of a busy time are remembered. Not
- * thread-safe; time is an input.
+ * Temporarily remembers the digests of dropped states by key hash. An entry takes about 30 bytes,
+ * so all drops of a busy period fit. Not thread-safe; time is an input.
  */
 final class DroppedDigests {
 
-  /** All that was dropped in one span, in a table with open addressing; 0 as a digest stands for nothing. */
+  /** The drops of one time span, in a table with open addressing. Digest 0 marks an empty slot. */
   private static final class Span {
     private static final int LEAST = 64;
 
@@ -27,7 +27,7 @@ final class DroppedDigests {
       return digests[place(hash)];
     }
 
-    /** Answers by how many there are more. */
+    /** Returns 1 if the hash is new, otherwise 0. */
     int put(long hash, long digest) {
       if (2 * (count + 1) > hashes.length) {
         grow();
@@ -40,7 +40,9 @@ final class DroppedDigests {
       return more;
     }
 
-    /** Where the hash is, or would be. Hashes are even as they are. */
+    /**
+     * Returns the slot that has or would have the hash. Hashes are already uniformly distributed.
+     */
     private int place(long hash) {
       int mask = hashes.length - 1;
       int place = (int) hash & mask;
@@ -75,11 +77,11 @@ final class DroppedDigests {
   private int count;
 
   /**
-   * Nothing.
+   * Creates an empty instance.
    *
-   * @param spanMs they are forgotten by spans of so long
-   * @param spans how many of them are remembered, besides the one that is not over
-   * @param most digests; where there are more, the oldest are forgotten before their time
+   * @param spanMs the length of a span; the digests of a span expire together
+   * @param spans the number of spans to keep besides the current one
+   * @param most the maximum number of digests; beyond it, the oldest are discarded early
    */
   DroppedDigests(long spanMs, int spans, int most) {
     this.spanMs = Math.max(1, spanMs);
@@ -87,7 +89,7 @@ final class DroppedDigests {
     this.most = most;
   }
 
-  /** A state was dropped. */
+  /** Records a dropped state. */
   void add(long hash, long digest, long nowMs) {
     forget(nowMs);
     Span latest = remembered.peekFirst();
@@ -101,7 +103,7 @@ final class DroppedDigests {
     }
   }
 
-  /** Whether what was dropped last under the hash had this digest. */
+  /** Returns true if the last state dropped under the hash had this digest. */
   boolean contains(long hash, long digest, long nowMs) {
     forget(nowMs);
     for (Iterator<Span> spansLeft = remembered.iterator(); spansLeft.hasNext(); ) {

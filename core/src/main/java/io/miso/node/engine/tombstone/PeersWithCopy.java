@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which peers are known to have the latest state of a copy that this node is about to lose, and as of when: pure. A peer may have lost it since, so it has to
- * say so just before (docs/adr/0014-what-deletions-leave.md).
+ * Tracks which peers have the latest state of a replica that this node is about to drop, and as of
+ * when. Pure. A peer may lose the state later, so its confirmation must be recent
+ * (docs/adr/0014-what-deletions-leave.md).
  */
 public final class PeersWithCopy {
   private final long freshMs;
@@ -20,12 +21,12 @@ public final class PeersWithCopy {
   private long firstAskedMs;
   private long lastAskedMs;
 
-  /** @param fresh how old what a peer said may be for it to count as what it has now */
+  /** @param fresh the maximum age of a confirmation that still counts as current */
   public PeersWithCopy(Duration fresh) {
     this.freshMs = fresh.toMillis();
   }
 
-  /** For the latest version of the copy: what was said of another one counts no more. */
+  /** Selects the replica's latest version, and discards the confirmations of any other version. */
   public PeersWithCopy of(long latest) {
     if (version != latest) {
       version = latest;
@@ -35,12 +36,12 @@ public final class PeersWithCopy {
     return this;
   }
 
-  /** A peer had the latest state at that time or later. */
+  /** Records that a peer had the latest state at the given time or later. */
   public void add(NodeId peer, long asOfMs) {
     knownAsOfMs.merge(peer, asOfMs, Math::max);
   }
 
-  /** Whether one of the peers has the latest state, as of just now. */
+  /** Returns true if one of the peers has recently confirmed the latest state. */
   public boolean haveOneNow(Collection<NodeId> peers, long nowMs) {
     return peers.stream().anyMatch(peer -> {
       Long asOfMs = knownAsOfMs.get(peer);
@@ -49,8 +50,8 @@ public final class PeersWithCopy {
   }
 
   /**
-   * Whom of the peers to ask whether it has the latest state: one after the other, and each time after as long as was waited in all, so that
-   * links on which no answer comes in time are not filled with questions.
+   * Returns the next peer to ask for a confirmation, round-robin. Each delay equals the total wait
+   * so far, so that requests do not flood links whose responses arrive too late.
    */
   public Optional<NodeId> toAsk(Collection<NodeId> peers, long nowMs) {
     if (peers.isEmpty() || (asked > 0 && nowMs - lastAskedMs < lastAskedMs - firstAskedMs)) {
@@ -61,7 +62,7 @@ public final class PeersWithCopy {
     return Optional.of(List.copyOf(peers).get(Math.floorMod(asked++, peers.size())));
   }
 
-  /** Whether an answer may still come that is new enough. */
+  /** Returns true if a sufficiently recent response may still arrive. */
   public boolean areAsked(long nowMs) {
     return asked > 0 && nowMs - lastAskedMs <= freshMs;
   }

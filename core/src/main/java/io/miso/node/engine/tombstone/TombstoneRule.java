@@ -9,19 +9,23 @@ import java.util.Collection;
 import java.util.function.BooleanSupplier;
 
 /**
- * When what a deletion left may go (docs/adr/0014-what-deletions-leave.md). Nobody waits for a node by the clock: either nobody else ever had anything of
- * the CRDT, or all who hold its function have what is left.
+ * Decides when a tombstone may be dropped (docs/adr/0014-what-deletions-leave.md). No timeout
+ * replaces a peer's confirmation: either no other node ever had any of the CRDT, or all nodes that
+ * hold its function have the tombstone.
  */
 public final class TombstoneRule {
 
-  /** Of the time by which it is to be gone. The rest is for peers to say that they have it, and for somebody to look. */
+  /**
+   * A tombstone is kept for this fraction of the collection time. The remainder is for the peers'
+   * confirmations and the next check.
+   */
   private static final int PARTS_OF_REST = 2;
 
-  /** What there is to know of a copy. */
+  /** The facts about a replica that the rule needs. */
   public interface Copy {
     CrdtKey key();
 
-    /** Whether a deletion left all there is, also after a crash. */
+    /** Returns true if the replica is only a tombstone, and would still be one after a crash. */
     boolean isLeft();
 
     /** Returns true if all of it has expired and is no longer retained, so it can go without confirmation from peers. */
@@ -29,13 +33,18 @@ public final class TombstoneRule {
       return false;
     }
 
-    /** Two intervals after the last change: from then on a peer without it lacks it. */
+    /**
+     * Returns the time two intervals after the last change. From then on, a peer without the change
+     * counts as lacking it.
+     */
     long quietAtMs();
 
-    /** Whether nobody else ever had anything of what a deletion left here, so that nobody can bring it back. */
+    /**
+     * Returns true if no other node ever had any of this deleted CRDT, so none can bring it back.
+     */
     boolean isOnlyHere();
 
-    /** Whether all of these peers are known to have the latest of what a deletion left. */
+    /** Returns true if all these peers are known to have the latest tombstone. */
     boolean isWithAll(Collection<NodeId> holders);
   }
 
@@ -44,10 +53,11 @@ public final class TombstoneRule {
   private final BooleanSupplier hasOlderPeers;
 
   /**
-   * The rule of a node.
+   * Creates the rule of a node.
    *
-   * @param collectAfter by when it is gone where all who hold the function can be reached
-   * @param hasOlderPeers whether a peer takes all beginnings of a bounded counter for one
+   * @param collectAfter the time within which a tombstone is dropped if all nodes that hold the
+   *     function are reachable
+   * @param hasOlderPeers whether some peer treats all generations of a bounded counter as one
    */
   public TombstoneRule(NodeClock clock, Duration collectAfter, BooleanSupplier hasOlderPeers) {
     this.clock = clock;
@@ -55,18 +65,19 @@ public final class TombstoneRule {
     this.restMs = collectAfter.toMillis() / PARTS_OF_REST;
   }
 
-  /** How often to look whether something may go. */
+  /** Returns the interval between checks for tombstones to drop. */
   public static Duration interval(Duration collectAfter, Duration repairInterval) {
     Duration some = collectAfter.dividedBy(4 * PARTS_OF_REST).plusMillis(1);
     return some.compareTo(repairInterval) < 0 ? some : repairInterval;
   }
 
-  /** Whether a copy of which no more is left than that is needed no more. */
+  /** Returns true if a replica without content is no longer needed. */
   public boolean mayGo(Copy copy, Holders holders) {
     if (copy.isOnlyHere() || copy.isOver(clock.millis())) {
       return true;
     }
-    // There a bounded counter that begins again is not told from the one before it, whose era wins.
+    // An older peer cannot distinguish a recreated bounded counter from the previous one, whose
+    // epoch wins.
     return copy.isLeft()
         && (copy.key().type() != CrdtType.BOUNDED_COUNTER || !hasOlderPeers.getAsBoolean())
         && clock.steadyMillis() >= copy.quietAtMs() + restMs

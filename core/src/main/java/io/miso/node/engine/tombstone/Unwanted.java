@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Since when functions that this node has state of are not wanted here: pure. */
+/** Tracks for how long each function with state on this node has been unwanted here. Pure. */
 public final class Unwanted {
   private final long dropAfterMs;
   private final Map<String, Long> sinceMs = new HashMap<>();
@@ -14,7 +14,7 @@ public final class Unwanted {
     this.dropAfterMs = dropAfter.toMillis();
   }
 
-  /** Whether the function was not wanted for long enough that its state may go. */
+  /** Returns true if the function has been unwanted for long enough to drop its state. */
   public boolean isDue(String function, boolean wanted, long nowMs) {
     if (wanted) {
       sinceMs.remove(function);
@@ -24,7 +24,7 @@ public final class Unwanted {
     return since != null && nowMs - since >= dropAfterMs;
   }
 
-  /** There are no others. */
+  /** Forgets all functions except these. */
   public void retain(Collection<String> functions) {
     sinceMs.keySet().retainAll(functions);
   }

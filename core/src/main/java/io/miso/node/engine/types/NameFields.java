@@ -1,6 +1,9 @@
 package io.miso.node.engine.types;
 
-/** The names in a request, as refusals call the one at fault: by the fields of the published services, which the session calls otherwise. */
+/**
+ * The field names by which a refusal identifies an invalid name in a request. They are those of the
+ * legacy services; the session protocol uses different ones.
+ */
 public final class NameFields {
   public static final String FUNCTION = "functionBase.serverlessFunctionName";
   public static final String OBJECT = "statefulObjectBase.statefulObjectId";
@@ -8,7 +11,10 @@ public final class NameFields {
 
   private NameFields() {}
 
-  /** What the session protocol calls a field of a refusal; others than names have one name everywhere. */
+  /**
+   * Returns the session protocol's name for a field of a refusal. All other fields have the same
+   * name in both APIs.
+   */
   public static String inSession(String field) {
     return switch (field) {
       case FUNCTION -> "function";

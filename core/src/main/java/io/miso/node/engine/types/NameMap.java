@@ -11,21 +11,22 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * An ORMap as the published map service has it: from keys to names of CRDTs in the same object. Under each key is a map from the number of a type to
- * a register of names. So the types of one key do not touch each other, names that are set concurrently are all kept, and removing a key takes
- * away what was seen of all its types.
+ * The legacy map service's view of an ORMap: from keys to names of CRDTs in the same object. Each
+ * key holds a map from a type number to a register of names. The types under one key are therefore
+ * independent, concurrently set names are all kept, and removing a key removes the observed names
+ * of all its types.
  *
- * <p>What the map holds beside that, written by other means, is no key here.
+ * <p>Entries written to the map by other means do not count as keys.
  *
- * @param map what is read
+ * @param map the underlying map
  */
 public record NameMap(ORMap map) {
-  /** Those of the published contract, by number. */
+  /** The types of the legacy API, by number. */
   private static final List<CrdtType> TYPES = IntStream.rangeClosed(0, CrdtType.OR_MAP.number())
       .mapToObj(CrdtType::ofNumber)
       .toList();
 
-  /** Puts a name in place of those seen under the key and type. */
+  /** Returns an update that replaces the observed names under the key and type. */
   public static Update assign(Value key, CrdtType type, String name) {
     return new Update.MapUpdate(
         new Field(key, CrdtType.OR_MAP),
@@ -34,14 +35,18 @@ public record NameMap(ORMap map) {
             new Update.RegisterAssign(Value.of(name))));
   }
 
-  /** The name under a key and type; the smallest one where several were set concurrently, the same on every node that has seen them. */
+  /**
+   * Returns the name under a key and type. If several were set concurrently, every node that has
+   * seen them returns the smallest.
+   */
   public Optional<String> name(Value key, CrdtType type) {
     return name(types(key), type);
   }
 
   /**
-   * The type to answer for where a caller need not know what is under a key: the one asked for if it has a name, else the only one that has. Where
-   * several have, the type decides, and number 0 also stands for none: then it is the lowest of them, on every node.
+   * Resolves the type for a caller that may not know the type under a key. Returns the requested
+   * type if it has a name, or else the only type that has one. If several have, the request must
+   * match, except that number 0 also means "unspecified" and selects the lowest, on every node.
    */
   public Optional<CrdtType> typeOf(Value key, CrdtType asked) {
     List<CrdtType> named = typesOf(key);
@@ -51,23 +56,25 @@ public record NameMap(ORMap map) {
     return named.size() == 1 || asked.number() == 0 ? named.stream().findFirst() : Optional.empty();
   }
 
-  /** The types that have a name under the key, by number. */
+  /** Returns the types that have a name under the key, by number. */
   private List<CrdtType> typesOf(Value key) {
     ORMap types = types(key);
     return TYPES.stream().filter(type -> name(types, type).isPresent()).toList();
   }
 
-  /** Whether a name of any type is under the key. */
+  /** Returns true if the key has a name of any type. */
   public boolean contains(Value key) {
     ORMap types = types(key);
     return TYPES.stream().anyMatch(type -> name(types, type).isPresent());
   }
 
   /**
-   * The keys as a caller gets them who asks for one kind, text or number; each has that kind or all have the other.
+   * Returns the keys for a caller that requests one kind, text or number. Either all have that
+   * kind, or all have the other.
    *
-   * <p>Published clients send a number as text as well, and it is stored as that: where all keys are such texts, they are numbers to who asks for
-   * numbers. Who leaves out the kind asks for text, and gets numbers where there is nothing else.
+   * <p>Legacy clients also send numbers as text, which is stored as text. If all keys are such
+   * texts, a request for numbers returns them as numbers. An omitted kind means text, and returns
+   * numbers if there are no text keys.
    */
   public List<Value> keysAs(Value.Kind asked) {
     List<Value> keys = keys(asked);
@@ -82,7 +89,7 @@ public record NameMap(ORMap map) {
     return numbers.size() == texts.size() ? numbers.stream().sorted().toList() : List.of();
   }
 
-  /** The number whose usual text this is. */
+  /** Returns the number that a text key represents in its usual notation. */
   private static Optional<Value> number(Value key) {
     String text = ((Value.Text) key).value();
     try {
@@ -96,7 +103,7 @@ public record NameMap(ORMap map) {
     }
   }
 
-  /** The keys of a kind, in canonical order. */
+  /** Returns the keys of a kind, in canonical order. */
   public List<Value> keys(Value.Kind kind) {
     return map.fields().stream()
         .filter(field -> field.type() == CrdtType.OR_MAP)

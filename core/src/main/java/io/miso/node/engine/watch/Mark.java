@@ -14,27 +14,33 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether one CRDT changed since one watch took it last. Thread-safe.
+ * A thread-safe flag that shows whether a CRDT has changed since a watch last took it.
  *
- * <p>It is set after a state was published, and cleared before the state is read. So a change at any moment is either read, or finds the
- * mark cleared and sets it again.
+ * <p>Invariant: the flag is set after a state is published, and cleared before the state is read.
+ * Every change is therefore either read, or finds the flag cleared and sets it again.
  */
 public final class Mark implements Watch.Entry {
 
-  /** Each may keep what was removed by it. */
+  /** Limited because each missed change may keep the data that it removed in memory. */
   private static final int MOST_MISSED = 1_000;
 
   private final Watch watch;
   private final Watchable handle;
   private final AtomicBoolean set = new AtomicBoolean();
 
-  /** Only the reader's. Weak, since it is compared with what is there, and would keep what is not. */
+  /**
+   * Accessed only by the reader. Weak, because it is only compared with the current state and must
+   * not retain an old one.
+   */
   private @Nullable Reference<Crdt<?>> taken;
 
-  /** From where a reader follows the changes; forgotten where it misses too many. */
+  /** The state from which the reader follows changes; cleared if the reader misses too many. */
   private volatile @Nullable Crdt<?> followed;
 
-  /** Changes since the mark was set. Only of those who change the copy; it need not be exact. */
+  /**
+   * The changes since the mark was set. Accessed only by the replica's writers; it need not be
+   * exact.
+   */
   private int missed;
 
   Mark(Watch watch, Watchable handle) {
@@ -46,7 +52,7 @@ public final class Mark implements Watch.Entry {
     return watch;
   }
 
-  /** Every change comes here, so that it costs a read where the reader is slow. */
+  /** Sets the mark. Every change calls this, so it costs only a read if the reader is slow. */
   void set() {
     if (!set.get() && set.compareAndSet(false, true)) {
       missed = 0;
@@ -56,8 +62,11 @@ public final class Mark implements Watch.Entry {
     }
   }
 
-  /** The latest state, also where the copy was dropped since it changed; null where that was taken before, or is nothing at first. */
-  @SuppressWarnings("ReferenceEquality") // what changed is another object
+  /**
+   * Returns the latest state, even if the replica was dropped after it changed. Returns null if
+   * that state was already taken, or if the first state has no content.
+   */
+  @SuppressWarnings("ReferenceEquality") // a changed state is a new instance
   @Nullable
   Seen take() {
     set.set(false);

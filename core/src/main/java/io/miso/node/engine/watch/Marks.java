@@ -3,11 +3,11 @@ package io.miso.node.engine.watch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The marks of those who watch one copy. Thread-safe. */
+/** The marks of all watches on one replica. Thread-safe. */
 public final class Marks {
   private volatile List<Mark> marks = List.of();
 
-  /** The copy can be seen in another state: told only after that, see {@link Mark}. */
+  /** Sets all marks. Call this only after the new state is visible; see {@link Mark}. */
   public void set() {
     List<Mark> watched = marks;
     if (!watched.isEmpty()) {
@@ -15,12 +15,12 @@ public final class Marks {
     }
   }
 
-  /** Whether nobody watches the copy now. */
+  /** Returns true if the replica has no watches. */
   public boolean isEmpty() {
     return marks.isEmpty();
   }
 
-  /** The mark of a watch; a new one where it has none. */
+  /** Returns the mark of a watch, creating it if necessary. */
   synchronized Mark of(Watch watch, Watchable copy) {
     for (Mark known : marks) {
       if (known.watch() == watch) {

@@ -9,35 +9,38 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** What a watch has marked, in the order in which it came. Any thread marks, one reader takes. */
+/**
+ * The queue of a watch's marks, in the order in which they were set. Any thread may add marks; one
+ * reader takes them.
+ */
 public final class Watch implements Watched {
   private final ObjectKey object;
   private final WatchedNames names;
   private final Watches watches;
   private final Runnable ready;
 
-  /** What stands in the queue. */
+  /** An entry of the queue. */
   sealed interface Entry permits Mark, Begun {}
 
-  /** Stands behind the marks of the beginning. */
+  /** Follows the initial marks in the queue. */
   private record Begun() implements Entry {}
 
   private final Queue<Entry> marked = new ConcurrentLinkedQueue<>();
 
-  /** Whether the reader was told since it found nothing. */
+  /** Whether the reader has been notified since it last found the queue empty. */
   private final AtomicBoolean told = new AtomicBoolean();
 
   private volatile boolean closed;
   private volatile @Nullable Throwable failure;
 
-  /** Only the reader's. */
+  /** Accessed only by the reader. */
   private boolean complete;
 
   /**
-   * A watch that has not begun.
+   * Creates a watch that has not started.
    *
-   * @param ready called from any thread where there is something to take, or the watch is over: once, until {@link #take} found nothing. It
-   *     only sends a message
+   * @param ready called from any thread when there is something to take or the watch has ended, and
+   *     not again until {@link #take} has found nothing. It must only send a message
    */
   Watch(ObjectKey object, WatchedNames names, Watches watches, Runnable ready) {
     this.object = object;
@@ -54,7 +57,7 @@ public final class Watch implements Watched {
     return names;
   }
 
-  /** Marks what there is once that is restored; from then on changes are told. */
+  /** Marks the existing CRDTs after the initial fetch, and reports changes from then on. */
   public void beginAfter(CompletionStage<Void> restored) {
     restored.thenRun(() -> watches.begin(this)).exceptionally(failure -> {
       end(failure);
@@ -62,13 +65,13 @@ public final class Watch implements Watched {
     });
   }
 
-  /** All that there is at the beginning is marked. */
+  /** Records that all initial CRDTs are marked. */
   void begun() {
     marked.add(new Begun());
     wake();
   }
 
-  /** Ends the watch, and tells the reader why. */
+  /** Ends the watch and reports the cause to the reader. */
   public void end(Throwable why) {
     failure = why;
     watches.end(this);
@@ -79,7 +82,7 @@ public final class Watch implements Watched {
     return closed || failure != null;
   }
 
-  /** A mark was set. */
+  /** Queues a mark that was just set. */
   void add(Mark mark) {
     marked.add(mark);
     wake();
@@ -96,7 +99,7 @@ public final class Watch implements Watched {
         }
       } else if (next == null) {
         told.set(false);
-        // What came in between would find that the reader was told.
+        // A mark added since the poll did not notify the reader, because the flag was still set.
         if (marked.isEmpty() || !told.compareAndSet(false, true)) {
           return null;
         }

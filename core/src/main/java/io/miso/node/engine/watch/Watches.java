@@ -13,10 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Who watches what of the copies of a table, so that each copy knows who has to be told. Thread-safe: what is done for one object, or for
- * one CRDT, is done one after the other.
+ * Connects watches to the replicas of a table, so that each replica knows which watches to notify.
+ * Thread-safe: the calls for one object, or for one CRDT, are serialized.
  *
- * <p>A copy is in the table before it looks for watches, and a watch is here before it looks for copies. So one of them finds the other.
+ * <p>Invariant: a replica is in the table before it searches for watches, and a watch is registered
+ * here before it searches for replicas. At least one therefore finds the other.
  */
 public final class Watches {
   private final Function<Watch, Collection<? extends Watchable>> copies;
@@ -26,15 +27,15 @@ public final class Watches {
   private volatile boolean over;
 
   /**
-   * None.
+   * Creates an empty registry.
    *
-   * @param copies those that a watch is about
+   * @param copies returns the replicas that a watch covers
    */
   public Watches(Function<Watch, Collection<? extends Watchable>> copies) {
     this.copies = copies;
   }
 
-  /** A watch that has not begun; see {@link Watch}. */
+  /** Returns a watch that has not started; see {@link Watch}. */
   public Watch open(ObjectKey object, WatchedNames names, Runnable ready) {
     Watch watch = new Watch(object, names, this, ready);
     open.add(watch);
@@ -61,7 +62,7 @@ public final class Watches {
       all.add(watch);
       return all;
     });
-    // Not before it is here: see above.
+    // Search only after the watch is registered; see the class invariant.
     watches.computeIfPresent(key, (same, known) -> {
       if (known.contains(watch)) {
         copies.apply(watch).forEach(copy -> markedBy(watch, copy));
@@ -89,7 +90,7 @@ public final class Watches {
     });
   }
 
-  /** A copy is in the table. */
+  /** Attaches the matching watches to a replica that was added to the table. */
   public void came(Watchable copy) {
     if (open.isEmpty()) {
       return;
@@ -113,13 +114,18 @@ public final class Watches {
     });
   }
 
-  /** The node that the table is of starts over under another id: nothing changes here any more. */
+  /**
+   * Ends all watches, because the node restarts under a new id and this table no longer changes.
+   */
   public void endAll() {
     over = true;
     open.forEach(watch -> watch.end(NodeLeftException.startedOver()));
   }
 
-  /** The state is looked at once the copy tells changes; what carries no content is nothing to begin with. */
+  /**
+   * Attaches the mark before reading the state, so no change is missed. A replica without content
+   * is not reported initially.
+   */
   private static void markedBy(Watch watch, Watchable copy) {
     Mark mark = copy.marks().of(watch, copy);
     if (copy.visible().isLive()) {
