@@ -74,8 +74,8 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
   }
 
   /**
-   * Whether a reader can tell a store of this type from the empty one. Not so where all that it holds is there to win over writes that are still on their
-   * way: then a map does not list its key.
+   * Returns true if a reader can distinguish this store from the empty one. It cannot if the store
+   * has only markers that override writes still in flight; a map then does not list its key.
    */
   boolean shows(T store) {
     return store.isLive();
@@ -97,7 +97,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
         : create(part, CausalContext.empty(), Deadlines.NONE, written);
   }
 
-  /** The mutation with this delta. */
+  /** Returns the mutation with this delta. */
   final Mutation<S> mutation(T store, CausalContext context) {
     S delta = create(store, context);
     return new Mutation<>(self().join(delta), delta);
@@ -387,7 +387,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return withContent(lacking, news.join(removedSince(peer)));
   }
 
-  /** The dots that the peer may have live and that were removed here. */
+  /** Returns the dots that were removed here but may still be live on the peer. */
   private CausalContext removedSince(Summary peer) {
     CausalContext known = context().intersect(peer.context());
     List<DotRange> removed = new ArrayList<>();
@@ -404,7 +404,7 @@ abstract sealed class CausalCrdt<S extends CausalCrdt<S, T>, T extends Store<T>>
     return CausalContext.ofRanges(removed);
   }
 
-  /** Adds what is not live within a run of dots. */
+  /** Adds the ranges of a run that have no live dots. */
   final void addRemoved(DotRange run, List<DotRange> removed) {
     long first = run.first();
     for (var live = store().dots().within(run); live.hasNext(); ) {

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /** Splits a state into deltas on demand: first its dots, then its counters, then the writes that its deadlines have observed. */
 final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements Iterator<S> {
 
-  private static final long RUN_WEIGHT = 32; // a run with its replica, at most
+  private static final long RUN_WEIGHT = 32; // upper bound for a run with its replica id
 
   private final CausalCrdt<S, T> state;
   private final long weight;
   private final Iterator<DotRange> runs;
   private final Iterator<T> counters;
-  private @Nullable DotRange rest; // of the run that the last chunk ended in
+  private @Nullable DotRange rest; // the remainder of the run in which the last chunk ended
   private final Iterator<? extends Crdt<?>> observed;
   private boolean sentLifetimes;
 
@@ -74,7 +74,10 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     return taken;
   }
 
-  /** Takes of a run what there is room for, though one live dot at least, and returns the room that is left. */
+  /**
+   * Takes as much of a run as fits, but at least one live dot per chunk, and returns the remaining
+   * weight budget.
+   */
   private long take(DotRange run, long room, List<DotRange> taken) {
     long left = room;
     long last = 0;

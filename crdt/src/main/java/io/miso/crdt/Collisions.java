@@ -4,31 +4,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries of a trie by hash of which the hashes collide. The first is the entry of the trie; the others are in a trie of its own, by another hash, and
- * so on.
+ * Resolves hash collisions in a trie that is keyed by hash. The first entry is in the trie itself.
+ * The others are in a nested trie under another hash, and so on.
  *
- * <p>Values come from clients, and values with one {@link Value#hash} are easy to make. The other hashes depend on a number that each process
- * draws for itself, so that nobody can choose values that collide there.
+ * <p>Values come from clients, which can easily construct values with the same {@link Value#hash}.
+ * The other hashes use a random seed per process, so clients cannot choose values that collide in
+ * them.
  */
 final class Collisions {
 
   /** An entry that may share its hash with others. */
   interface Entry<E extends Entry<E>> extends Trie.Entry {
 
-    /** The value or the field that it is found by. */
+    /** Returns the lookup key: a value or a field. */
     Object name();
 
-    /** Those with the hash of this one, by another hash. */
+    /** Returns the other entries with this entry's hash, keyed by another hash. */
     Trie<E> others();
 
-    /** This entry in another place. */
+    /** Returns this entry with another key and other colliding entries. */
     E at(long key, Trie<E> others);
   }
 
   private Collisions() {}
 
-  /** The entry of a name, given the first one of its hash. */
-  @SuppressWarnings("ReferenceEquality") // the very same name: no need to read it
+  /** Returns the entry for a name, given the first entry with its hash. */
+  @SuppressWarnings("ReferenceEquality") // the same instance needs no comparison
   static <E extends Entry<E>> @Nullable E find(@Nullable E first, Object name) {
     E at = first;
     for (int level = 1; at != null && at.name() != name && !at.name().equals(name); level++) {
@@ -37,7 +38,7 @@ final class Collisions {
     return at;
   }
 
-  /** With an entry, in place of the one that has its name. */
+  /** Adds an entry, replacing any entry with the same name. */
   static <E extends Entry<E>> E plus(@Nullable E first, E added) {
     return plus(first, added, 1);
   }
@@ -54,7 +55,7 @@ final class Collisions {
     return first.at(first.key(), first.others().plus(inner));
   }
 
-  /** Without the entry of a name; null when that was the last one. */
+  /** Removes the entry for a name. Returns null if it was the last one. */
   static <E extends Entry<E>> @Nullable E minus(@Nullable E first, Object name) {
     return minus(first, name, 1);
   }
@@ -83,7 +84,7 @@ final class Collisions {
     return first.at(first.key(), inner == null ? others.minus(key) : others.plus(inner));
   }
 
-  /** Visits the first one and all others. */
+  /** Visits the first entry and all that collide with it. */
   static <E extends Entry<E>> void forEach(E first, Consumer<? super E> action) {
     action.accept(first);
     for (E other : first.others()) {
@@ -91,7 +92,10 @@ final class Collisions {
     }
   }
 
-  /** Visits those that are in one of two tries and not in the other, or differ; the latter twice. Costs little more than that. */
+  /**
+   * Visits the entries that are in only one of two tries, and both versions of those that differ.
+   * The cost is roughly proportional to their number.
+   */
   static <E extends Entry<E>> void forEachChanged(
       Trie<E> before, Trie<E> after, Consumer<? super E> action) {
     Consumer<E> each = first -> forEach(first, action);

@@ -5,15 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of at least one dot, held per value in the index of {@link Writes}; immutable. Nearly every value has one dot, so a lone dot is its
- * own set and costs nothing more. It has more only where replicas wrote the value concurrently.
+ * An immutable, non-empty set of dots, held per value in the index of {@link Writes}. Nearly every
+ * value has one dot, so a single dot is its own set and needs no extra memory. A value has more
+ * dots only if replicas wrote it concurrently.
  */
 sealed interface DotSet permits Dot, DotSet.Several {
 
   /** Two dots or more. */
   record Several(Dots<Member> members) implements DotSet {}
 
-  /** A dot that says no more than that it is there. */
+  /** A dot without a payload. */
   record Member(Dot dot) implements Dots.Entry {
     @Override
     public long sum() {
@@ -21,14 +22,14 @@ sealed interface DotSet permits Dot, DotSet.Several {
     }
   }
 
-  /** The set of these dots, at least one, which ascend strictly. */
+  /** Returns the set of these dots, which must be non-empty and strictly ascending. */
   static DotSet ofAscending(List<Dot> dots) {
     return dots.size() == 1
         ? dots.get(0)
         : new Several(Dots.ofAscending(dots.stream().map(Member::new).toList()));
   }
 
-  /** The dots in order; none for null. */
+  /** Returns the dots in order, or an empty collection for null. */
   static Collection<Dot> dots(@Nullable DotSet set) {
     if (set instanceof Dot dot) {
       return List.of(dot);
@@ -46,7 +47,7 @@ sealed interface DotSet permits Dot, DotSet.Several {
     return new Several(members.plus(new Member(added)));
   }
 
-  /** The set without a dot that is in it, or null when that was the last one. */
+  /** Removes a dot that is in the set. Returns null if it was the last one. */
   static @Nullable DotSet without(DotSet set, Dot removed) {
     if (!(set instanceof Several several)) {
       return null;

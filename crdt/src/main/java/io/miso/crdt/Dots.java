@@ -10,12 +10,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent map from dots to entries, in the order of dots; immutable. One {@link Trie} per replica, so that a lookup costs O(log n), a
- * change as much and a reference per replica, and successive writes of one replica lie side by side.
+ * An immutable, persistent map from dots to entries, in dot order. It has one {@link Trie} per
+ * replica, so successive writes of a replica are adjacent. A lookup costs O(log n), and a change
+ * additionally copies one reference per replica.
  */
 final class Dots<E extends Dots.Entry> implements Iterable<E> {
 
-  /** What is kept for a dot. */
+  /** The data stored for a dot. */
   interface Entry extends Trie.Entry {
     Dot dot();
 
@@ -72,7 +73,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return (Dots<E>) EMPTY;
   }
 
-  /** Of entries whose dots ascend strictly. */
+  /** Builds a map from entries with strictly ascending dots. */
   static <E extends Entry> Dots<E> ofAscending(List<E> entries) {
     if (entries.size() < 2) {
       return entries.isEmpty() ? empty() : of(entries.get(0));
@@ -119,7 +120,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return index < 0 ? null : tries[index].root();
   }
 
-  /** With the entry, in place of the one of its dot. */
+  /** Adds an entry, replacing any entry with the same dot. */
   Dots<E> plus(E entry) {
     boolean alone = only == null ? isEmpty() : only.dot().equals(entry.dot());
     return alone ? of(entry) : inTries().insert(entry);
@@ -170,7 +171,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return longer;
   }
 
-  /** The entries of a run of dots, in order. */
+  /** Returns the entries of a run of dots, in order. */
   Iterator<E> within(DotRange range) {
     if (only != null) {
       return isIn(only, range) ? iterator() : Collections.emptyIterator();
@@ -187,7 +188,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
         && entry.key() <= range.last();
   }
 
-  /** The sum of the entries of a run of dots. */
+  /** Returns the sum of the entries of a run of dots. */
   long sum(DotRange range) {
     if (only != null) {
       return isIn(only, range) ? only.sum() : 0;
@@ -196,7 +197,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return index < 0 ? 0 : tries[index].sum(range.first(), range.last());
   }
 
-  /** The sum of all entries, wrapping. */
+  /** Returns the sum of all entries, which wraps on overflow. */
   long sum() {
     long sum = only == null ? 0 : only.sum();
     for (Trie<?> trie : tries) {
@@ -210,7 +211,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     void accept(DotRange range, long sum);
   }
 
-  /** Divides all dots, in order, into runs with at most so many entries each. */
+  /** Partitions all dots, in order, into runs of at most the given number of entries. */
   void cut(int atMost, Part part) {
     if (only != null) {
       part.accept(new DotRange(only.dot().replica(), only.key(), only.key()), only.sum());
@@ -247,7 +248,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return true;
   }
 
-  /** All dots, in order. */
+  /** Returns all dots in order. */
   List<Dot> toList() {
     List<Dot> dots = new ArrayList<>(size);
     for (E entry : this) {
@@ -289,7 +290,7 @@ final class Dots<E extends Dots.Entry> implements Iterable<E> {
     return Arrays.binarySearch(replicas, replica);
   }
 
-  @SuppressWarnings("unchecked") // nothing but entries of this type was put in
+  @SuppressWarnings("unchecked") // only entries of this type are added
   private Trie<E> trie(int index) {
     return (Trie<E>) tries[index];
   }

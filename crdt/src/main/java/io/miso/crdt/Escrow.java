@@ -11,16 +11,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link BoundedCounter} holds: an era for each of its beginnings, ascending. A counter begins anew where nothing is known any more of one
- * that was deleted, and where nodes that do not reach each other write to it first. Eras are joined within one beginning alone, so that what is
- * left of a deletion takes nothing from what began later; the value is that of all together.
+ * The store of a {@link BoundedCounter}: one epoch for each generation ("beginning"), in ascending
+ * order. A new generation starts if no trace of a deleted counter remains, or if partitioned nodes
+ * each create the counter. Epochs are joined only within a generation, so a tombstone never affects
+ * a later generation. The value is the sum over all generations.
  */
 final class Escrow extends Store<Escrow> {
 
   static final Escrow EMPTY = new Escrow(List.of());
   private static final long FRAME_WEIGHT = 4;
 
-  /** Tells the digest of an earlier beginning from that of the latest one. */
+  /** Distinguishes the digest of an earlier generation from that of the latest. */
   private static final int EARLIER = 5;
 
   private final List<EscrowEra> eras;
@@ -37,12 +38,12 @@ final class Escrow extends Store<Escrow> {
     return eras;
   }
 
-  /** That of the latest beginning; where there is none, one without number. */
+  /** Returns the epoch of the latest generation, or an empty epoch 0 if there is none. */
   EscrowEra latest() {
     return eras.isEmpty() ? EscrowEra.empty(0) : eras.get(eras.size() - 1);
   }
 
-  /** With another era in the place of that of the same beginning. */
+  /** Returns a store in which the given epoch replaces that of the same generation. */
   Escrow with(EscrowEra changed) {
     List<EscrowEra> all = new ArrayList<>(eras.size() + 1);
     int place = 0;
@@ -56,7 +57,7 @@ final class Escrow extends Store<Escrow> {
     return new Escrow(Collections.unmodifiableList(all));
   }
 
-  /** What a replica may still spend: never below 0. */
+  /** Returns the amount that a replica may still spend, which is never negative. */
   BigInteger rights(ReplicaId replica) {
     BigInteger rights = BigInteger.ZERO;
     for (EscrowEra era : eras) {
@@ -65,7 +66,7 @@ final class Escrow extends Store<Escrow> {
     return rights;
   }
 
-  /** What all replicas together may still spend: the value. */
+  /** Returns the amount that all replicas together may still spend. */
   BigInteger value() {
     BigInteger value = BigInteger.ZERO;
     for (EscrowEra era : eras) {
@@ -94,7 +95,7 @@ final class Escrow extends Store<Escrow> {
     return null;
   }
 
-  /** Ends the eras of all beginnings. An untouched counter has nothing to delete. */
+  /** Ends the epochs of all generations. An untouched counter has nothing to delete. */
   @Override
   Escrow deleted() {
     return each(EscrowEra::deleted);
@@ -109,13 +110,18 @@ final class Escrow extends Store<Escrow> {
     return EMPTY;
   }
 
-  /** Rights that one replica gave to another are in both: a bounded counter does not expire. */
+  /**
+   * Removes nothing: transferred rights involve both replicas, so a bounded counter does not
+   * expire.
+   */
   @Override
   Escrow without(Set<ReplicaId> replicas, CausalContext rest) {
     return this;
   }
 
-  /** All or nothing: a spending never travels without the rights it rests on. */
+  /**
+   * Returns everything, because a subtraction must never be sent without the rights that cover it.
+   */
   @Override
   Escrow countersBeyond(Summary peer) {
     return this;

@@ -15,16 +15,21 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What was done to a {@link BoundedCounter} between two deletions: a row for each replica that changed something. Only the replica itself writes
- * its row, and every number in it only grows. The rows are ascending by replica and never written to after construction.
+ * One epoch of a {@link BoundedCounter}, the span between two deletions, with a row for each
+ * replica that changed the counter. A replica writes only its own row, whose numbers only grow. The
+ * rows are sorted by replica and immutable.
  *
- * @param number its beginning in the high bits, and below them how often that was deleted. What begins without a time has 0 for a beginning
+ * @param number the generation ("beginning") in the high bits, and its number of deletions in the
+ *     low bits. A counter created without a timestamp has generation 0
  */
 record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
 
   private static final int DELETION_BITS = 30;
 
-  /** Shorter than it takes until all have dropped what a deletion left, so that what begins in one span is one beginning. */
+  /**
+   * Counters created within one time span share a generation. The span is shorter than the time
+   * until all nodes have dropped a tombstone.
+   */
   private static final int SPAN_BITS = 10;
 
   private static final long LAST_SPAN = Long.MAX_VALUE >> DELETION_BITS;
@@ -32,7 +37,9 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
   private static final long GIFT_WEIGHT = 8;
   private static final long NUMBER_WEIGHT = 8;
 
-  /** The first era of what begins at a time, in milliseconds; 0 for none. */
+  /**
+   * Returns the first epoch of a counter created at a time in milliseconds; 0 stands for no time.
+   */
   static long firstAt(long millis) {
     return Math.min(Math.max(0, millis) >> SPAN_BITS, LAST_SPAN) << DELETION_BITS;
   }
@@ -45,7 +52,7 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return number >> DELETION_BITS;
   }
 
-  /** Whether nothing says that it ever was. */
+  /** Returns true if this epoch shows no trace of a write or a deletion. */
   boolean isVoid() {
     return number == 0 && rows.isEmpty();
   }
@@ -61,9 +68,11 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
   }
 
   /**
-   * What a replica changed, as others are told. Where it spent or gave what it was given, that is the rows that gave to it as well, and those that gave
-   * to these. Of their gifts it has those among these rows, and the changed one: the others were told when they were made, and a row without them is
-   * never below what it is. So any join of such changes is within the bound (docs/adr/0025).
+   * Returns the delta of a replica's change. If the replica spent or passed on rights that it
+   * received, the delta includes the rows of its direct and indirect donors. Of their transfers, it
+   * keeps only those among these rows and the changed one. The others were sent when they were
+   * made, and omitting them never understates a row's rights. Any join of such deltas therefore
+   * respects the bound (docs/adr/0025).
    */
   EscrowEra changeOf(ReplicaId replica, EscrowEra before) {
     Set<ReplicaId> told =
@@ -78,7 +87,7 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return of(change);
   }
 
-  /** The replica, those that gave rights to it, and those that gave to these. */
+  /** Returns the replica and all replicas that gave it rights, directly or indirectly. */
   private Set<ReplicaId> supportersOf(ReplicaId replica) {
     Map<ReplicaId, List<ReplicaId>> givers = new HashMap<>();
     rows.forEach((giver, row) -> row.given()
@@ -101,7 +110,7 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return new EscrowEra(number, Collections.unmodifiableNavigableMap(changed));
   }
 
-  /** What a replica may still spend: never below 0. */
+  /** Returns the amount that a replica may still spend, which is never negative. */
   BigInteger rights(ReplicaId replica) {
     BigInteger rights = row(replica).left();
     for (EscrowRow giver : rows.values()) {
@@ -111,7 +120,7 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return rights;
   }
 
-  /** What all replicas together may still spend. */
+  /** Returns the amount that all replicas together may still spend. */
   BigInteger value() {
     BigInteger value = BigInteger.ZERO;
     for (EscrowRow row : rows.values()) {
@@ -120,7 +129,10 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return value;
   }
 
-  /** Of one beginning: the later one takes the place of the earlier one, and rows of the same are joined by maximum. */
+  /**
+   * Joins two epochs of one generation. The later epoch wins; the rows of equal epochs are joined
+   * by maximum.
+   */
   EscrowEra join(EscrowEra other) {
     if (number != other.number) {
       return number > other.number ? this : other;
@@ -130,7 +142,7 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return joined.equals(rows) ? this : of(joined);
   }
 
-  /** Starts the next era, where there is something to delete. */
+  /** Starts the next epoch if there is anything to delete. */
   EscrowEra deleted() {
     if (rows.isEmpty()) {
       return this;
@@ -142,7 +154,10 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return next;
   }
 
-  /** Whether this has something of the replica that the other, of the same beginning, has not. */
+  /**
+   * Returns true if this has changes of the replica that the other epoch, of the same generation,
+   * lacks.
+   */
   boolean exceeds(EscrowEra other, ReplicaId replica) {
     EscrowRow known = number > other.number ? EscrowRow.EMPTY : other.row(replica);
     return number >= other.number && !known.join(row(replica)).equals(known);
@@ -156,7 +171,7 @@ record EscrowEra(long number, NavigableMap<ReplicaId, EscrowRow> rows) {
     return sum;
   }
 
-  /** What the row of a replica adds to the digest; 0 where it has none. */
+  /** Returns the contribution of a replica's row to the digest, or 0 if it has no row. */
   long digestOf(ReplicaId replica) {
     EscrowRow row = rows.get(replica);
     return row == null ? 0 : Hash.of(Hash.of(replica), number, row.digest());

@@ -5,10 +5,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the fields of a map hold that has no dots: counters, and maps with counters in them. Looking through it costs O(fields). */
+/**
+ * A view of the dotless data in a map's fields: counters, and maps that contain counters. A
+ * traversal costs O(fields).
+ */
 record FieldCounters(Fields all) {
 
-  /** The fields that hold such a thing. */
+  /** Returns the fields that have dotless data. */
   List<Field> fields() {
     List<Field> fields = new ArrayList<>();
     if (all.hasCounters()) {
@@ -21,7 +24,7 @@ record FieldCounters(Fields all) {
     return fields;
   }
 
-  /** Those of which the digest that the peer gave for their range of hashes is another one. */
+  /** Returns the counters in the hash ranges for which the peer's digest differs or is missing. */
   Fields beyond(Summary peer) {
     Map<Summary.FieldRange, Boolean> same = new HashMap<>();
     Fields beyond = Fields.empty();
@@ -37,7 +40,7 @@ record FieldCounters(Fields all) {
     return beyond;
   }
 
-  /** Without what has dots. */
+  /** Returns only the dotless data of a store. */
   private static Store<?> alone(Store<?> store) {
     if (store instanceof ExpiringField field) {
       Store<?> shared = ExpiringField.sharedPart(field);
@@ -53,7 +56,7 @@ record FieldCounters(Fields all) {
     return counters;
   }
 
-  /** In parts of about so much weight, each a store in its own right. */
+  /** Splits the counters into valid stores of about the given weight. */
   List<Fields> parts(long partWeight) {
     List<Fields> parts = new ArrayList<>();
     Fields part = Fields.empty();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Dots within some part of a context, by the field that they are in. It tells each field as much of the part as that field needs. */
+/**
+ * Groups the dots within a part of a context by field, so that each field receives only as much of
+ * the part as it needs.
+ */
 final class FieldDots {
 
   private final CausalContext part;
@@ -23,14 +26,14 @@ final class FieldDots {
     fields.computeIfAbsent(field, none -> new ArrayList<>()).add(dot);
   }
 
-  /** A field without dots is told of as well. */
+  /** Adds a field's dots. The field is visited even if there are none. */
   void addAll(Field field, Collection<Dot> dots) {
     fields.computeIfAbsent(field, none -> new ArrayList<>()).addAll(dots);
   }
 
   /**
-   * Visits each field with the part, or with that of it that is about the dots of the field, whichever is shorter. Else each field would cost as
-   * much as all runs of the part.
+   * Visits each field with either the whole part or only the field's dots, whichever is shorter.
+   * Otherwise each field would cost as much as all runs of the part.
    */
   void forEach(BiConsumer<Field, CausalContext> action) {
     fields.forEach(

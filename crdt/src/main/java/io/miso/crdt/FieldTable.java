@@ -6,16 +6,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A persistent map from fields to stores, by the hash of the field; immutable. It sums the digests of what has no dots, each placed in
- * its field by {@link #placed}.
+ * An immutable, persistent map from fields to stores, keyed by the field's hash. It sums the
+ * digests of the dotless data, each combined with its field by {@link #placed}.
  */
 final class FieldTable {
 
   /**
-   * A field and what it holds.
+   * A field and its store.
    *
    * @param key the hash of the field
-   * @param own what the counters in it add to the digest
+   * @param own the contribution of the field's counters to the digest
    */
   private record Slot(long key, Field field, Store<?> store, Trie<Slot> others, long own)
       implements Collisions.Entry<Slot> {
@@ -50,15 +50,15 @@ final class FieldTable {
   private final Trie<Slot> slots;
   private final @Nullable Ordering<Slot, Field> ordering;
 
-  /** @param before of what this comes of */
+  /** @param before the ordering of the table that this one derives from */
   private FieldTable(Trie<Slot> slots, @Nullable Ordering<Slot, Field> before) {
     this.slots = slots;
     this.ordering = Ordering.after(before, slots.count());
   }
 
   /**
-   * The digest of something in a field, given that of the thing alone; nothing adds nothing. A hash of both, since with a product the order of
-   * the fields on a path of nested maps would not count.
+   * Combines a digest with its field; 0 stays 0. It hashes both, because a product would ignore the
+   * order of the fields on a path through nested maps.
    */
   static long placed(long field, long sum) {
     return sum == 0 ? 0 : Hash.of(field, sum);
@@ -70,7 +70,7 @@ final class FieldTable {
     return slot == null ? null : slot.store();
   }
 
-  /** With a store in a field, in place of what it held; a store that holds nothing is left out. */
+  /** Returns a table with the field's store replaced. An empty store removes the field. */
   FieldTable with(Field field, Store<?> store) {
     long hash = field.hash();
     Slot first = slots.get(hash);
@@ -80,7 +80,7 @@ final class FieldTable {
     return new FieldTable(changed == null ? slots.minus(hash) : slots.plus(changed), ordering);
   }
 
-  /** In no order that means anything. */
+  /** Visits the fields in an unspecified order. */
   void forEach(BiConsumer<Field, Store<?>> action) {
     for (Slot first : slots) {
       Collisions.forEach(first, slot -> action.accept(slot.field(), slot.store()));
@@ -97,22 +97,24 @@ final class FieldTable {
     return Ordering.names(ordering, slots);
   }
 
-  /** How many fields hold something. */
+  /** Returns the number of non-empty fields. */
   int count() {
     return slots.count();
   }
 
-  /** The digest of what has no dots. */
+  /** Returns the digest of the dotless data. */
   long sum() {
     return slots.sum();
   }
 
-  /** The digest of what has no dots, in the fields whose hashes are from first to last, both included. */
+  /**
+   * Returns the digest of the dotless data in the fields with hashes from first to last, inclusive.
+   */
   long sum(long first, long last) {
     return slots.sum(first, last);
   }
 
-  /** Divides the fields by their hashes into parts of at most so many. */
+  /** Partitions the fields by hash into parts of at most the given size. */
   void cut(int atMost, Trie.Part part) {
     slots.cut(atMost, part);
   }

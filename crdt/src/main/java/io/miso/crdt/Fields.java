@@ -15,11 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map from fields to stores, with a route from each live dot below to the field it is in; immutable (the dot map of Almeida, Shoker,
- * Baquero 2018). All dots below are of one context, so removing a key is removing its dots.
+ * An immutable map from fields to stores, with a route from each nested live dot to its field (the
+ * dot map of Almeida, Shoker, Baquero 2018). All nested dots share one context, so removing a key
+ * means removing its dots.
  *
- * <p>What a dot adds to the digest is hashed once more with each field that it is in, so the same write in another field, or under the same
- * keys in another order, counts as another.
+ * <p>A dot's contribution to the digest is rehashed with each enclosing field. The same write in
+ * another field, or under the same keys in another order, therefore has a different digest.
  */
 final class Fields extends Store<Fields> {
 
@@ -29,10 +30,10 @@ final class Fields extends Store<Fields> {
   private final FieldTable table;
   private final Dots<Route> routes;
   private final long weight;
-  private final int live; // how many fields hold content
-  private final int shown; // how many of them show any: the keys of the map, by type
-  private final boolean counting; // whether a field has counters, live or not: those never go
-  private final Set<ReplicaId> counterReplicas; // those with an entry in a counter of any field
+  private final int live; // the number of fields with content
+  private final int shown; // the number of visible fields: the map's keys, per type
+  private final boolean counting; // whether any field has counters; even removed ones stay
+  private final Set<ReplicaId> counterReplicas; // replicas with an entry in any field's counter
   private final FieldSchedule schedule;
 
   private Fields(
@@ -59,7 +60,8 @@ final class Fields extends Store<Fields> {
   }
 
   /**
-   * A store of these fields, with all routes built at once: one by one, each would copy the list of all replicas.
+   * Builds a store from fields. All routes are built at once, because adding each separately would
+   * copy the list of replicas every time.
    *
    * @throws IllegalArgumentException if a dot is in two fields
    */
@@ -99,23 +101,25 @@ final class Fields extends Store<Fields> {
     return table.find(field);
   }
 
-  /** How many fields hold something. */
+  /** Returns the number of non-empty fields. */
   int count() {
     return table.count();
   }
 
-  /** What a field holds; the empty store of its type where it holds nothing. */
+  /** Returns a field's store, or the empty store of its type if the field is absent. */
   Store<?> get(Field field) {
     Store<?> found = find(field);
     return found == null ? field.type().emptyStore() : found;
   }
 
-  /** Every field that holds something, be it only what counters keep of what was removed; in no order that means anything. */
+  /**
+   * Visits all non-empty fields in an unspecified order, including those with only removed counts.
+   */
   void forEach(BiConsumer<Field, Store<?>> action) {
     table.forEach(action);
   }
 
-  /** The fields that hold something, in order; see {@link Ordering}. */
+  /** Returns the non-empty fields in order; see {@link Ordering}. */
   List<Field> ordered() {
     return table.ordered();
   }
@@ -125,7 +129,7 @@ final class Fields extends Store<Fields> {
     table.forEachChanged(before.table, action);
   }
 
-  /** Whether a reader sees the field. */
+  /** Returns true if the field is visible to readers. */
   boolean shows(Field field) {
     return shows(field, get(field));
   }
@@ -136,21 +140,24 @@ final class Fields extends Store<Fields> {
         .shows(store instanceof ExpiringField expiring ? expiring.visible().store() : store);
   }
 
-  /** All that is held, in order. */
+  /** Returns all fields with their stores, in order. */
   Map<Field, Store<?>> toMap() {
     Map<Field, Store<?>> all = new TreeMap<>();
     forEach(all::put);
     return all;
   }
 
-  /** With a field that was not here before. */
+  /** Returns this store with a new field. */
   Fields with(Field field, Store<?> store) {
     Changes all = new Changes();
     store.dots().forEach(all::add);
     return with(field, get(field), store, all, Changes.IGNORED);
   }
 
-  /** With another store in a field, given the dots that come and go by that; tells what that means for the dots of this store. */
+  /**
+   * Replaces a field's store, given the dots that this adds and removes in {@code inner}. Reports
+   * the resulting changes of this store's dots to {@code outer}.
+   */
   private Fields with(Field field, Store<?> before, Store<?> next, Changes inner, Changes outer) {
     Store<?> after = ExpiringField.normalize(next);
     long hash = field.hash();
@@ -204,7 +211,7 @@ final class Fields extends Store<Fields> {
   }
 
   @SuppressWarnings({"unchecked", "ReferenceEquality"
-  }) // one field, one type; the very same store: nothing changed
+  }) // one field has one type; the same store means no change
   private <T extends Store<T>> Fields joinField(
       Field field, CausalContext mine, Store<?> theirs, CausalContext theirContext, Changes outer) {
     Store<?> before = get(field);
@@ -221,7 +228,7 @@ final class Fields extends Store<Fields> {
     return after == before ? this : with(field, before, after, inner, outer);
   }
 
-  /** The live dots that are in the part. */
+  /** Returns the live dots that are in the part. */
   private FieldDots dotsWithin(CausalContext part) {
     FieldDots found = new FieldDots(part);
     for (DotRange range : part.ranges()) {
@@ -263,12 +270,12 @@ final class Fields extends Store<Fields> {
     });
   }
 
-  /** What is in here that has no dots. */
+  /** Returns a view of the dotless data. */
   private FieldCounters counters() {
     return new FieldCounters(this);
   }
 
-  /** The digest of the counters in the fields whose hashes are from first to last, both included. */
+  /** Returns the digest of the counters in the fields with hashes from first to last, inclusive. */
   long countersDigest(long first, long last) {
     return table.sum(first, last);
   }
@@ -279,7 +286,7 @@ final class Fields extends Store<Fields> {
     return route == null ? 0 : route.field().weight() + get(route.field()).weightOf(dot);
   }
 
-  /** Levels of maps in here, this one included. */
+  /** Returns the nesting depth of maps, including this one. */
   int height() {
     int[] highest = {0};
     forEach((field, store) -> {
@@ -452,7 +459,7 @@ final class Fields extends Store<Fields> {
     return live;
   }
 
-  /** How many fields a reader sees. */
+  /** Returns the number of fields that are visible to readers. */
   int shownCount() {
     return shown;
   }
@@ -487,7 +494,7 @@ final class Fields extends Store<Fields> {
     return this == other
         || (other instanceof Fields that
             && table.count() == that.table.count()
-            && digest() == that.digest() // tells nearly all that differ, and looks at nothing
+            && digest() == that.digest() // a cheap test that finds nearly all differences
             && toMap().equals(that.toMap()));
   }
 

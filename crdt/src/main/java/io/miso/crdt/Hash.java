@@ -14,7 +14,7 @@ final class Hash {
 
   private Hash() {}
 
-  /** @param tag tells apart things of different kinds with the same content */
+  /** @param tag distinguishes different kinds of things with the same content */
   static long of(int tag, long content) {
     return XXH3.hashLongLongToLong(tag, content);
   }

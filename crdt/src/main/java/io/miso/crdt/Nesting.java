@@ -2,15 +2,15 @@ package io.miso.crdt;
 
 import java.util.Collection;
 
-/** Depth and weight of what arrays and objects hold. */
+/** Computes the depth and weight of the contents of arrays and objects. */
 final class Nesting {
 
   private Nesting() {}
 
   /**
-   * The depth of a value that holds these.
+   * Returns the depth of a value that contains these values.
    *
-   * @throws IllegalArgumentException if that is more than {@link Value#MAX_DEPTH}
+   * @throws IllegalArgumentException if it exceeds {@link Value#MAX_DEPTH}
    */
   static int around(Collection<Value> inner) {
     int depth = 1;

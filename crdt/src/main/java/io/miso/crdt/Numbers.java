@@ -4,7 +4,10 @@ import java.math.BigDecimal;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The one domain of numbers: integral values of 64 bits are longs, all others doubles. */
+/**
+ * The single number domain: integral values that fit in 64 bits are longs, and all others are
+ * doubles.
+ */
 final class Numbers {
 
   private static final int MAX_TEXT_LENGTH =
@@ -19,7 +22,10 @@ final class Numbers {
     return isWhole(number) ? new Value.Whole((long) number) : new Value.Real(number);
   }
 
-  /** 2^63 itself is the first double beyond; -2^63 is within. */
+  /**
+   * Returns true if the double equals a long. -2^63 is in range; 2^63 is the first double beyond
+   * it.
+   */
   static boolean isWhole(double number) {
     return number >= -0x1p63 && number < 0x1p63 && number == Math.rint(number);
   }

@@ -8,31 +8,33 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a large trie in order, for readers of a range. They are sorted when somebody asks, and from then on brought up to date by what changed, so
- * that a range costs little more than what is in it. A state hands this on to those that come of it.
+ * A sorted index of a large trie's names, for range reads. It is built on the first read and then
+ * updated incrementally, so a range costs little more than its size. A state passes the index on to
+ * its successors.
  *
- * <p>To find what changed it keeps the trie that it was asked of last, with what was removed since. It forgets both where many changes come and nobody asks.
+ * <p>To find the changes, the index retains the trie of the last read, including entries removed
+ * since. It discards both the trie and the names after many changes without a read.
  *
- * @param <N> the names: values or fields
+ * @param <N> the type of the names: values or fields
  */
 final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super N>> {
 
-  /** So many are sorted each time. */
+  /** Up to this many names are sorted on every read. */
   private static final int FEW = 1_000;
 
-  /** Each keeps the nodes on one path through the trie, some 500 bytes. */
+  /** Each change retains the nodes on one path through the trie, about 500 bytes. */
   private static final int MOST_CHANGES = 10_000;
 
   private record Known<E extends Trie.Entry>(Trie<E> trie, SortedBlocks names) {}
 
   private volatile @Nullable Known<E> known;
 
-  /** Since somebody asked. Threads may miss each other's: it need not be exact. */
+  /** The changes since the last read. Threads may lose updates; the count need not be exact. */
   private int changes;
 
   private Ordering() {}
 
-  /** That of a trie of so many names, which came of another one by a change; null where they are few. */
+  /** Returns the index for a changed trie with this many names, or null if there are few. */
   static <E extends Collisions.Entry<E>, N extends Comparable<? super N>> @Nullable
       Ordering<E, N> after(@Nullable Ordering<E, N> before, int count) {
     if (count <= FEW) {
@@ -47,7 +49,7 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
     return before;
   }
 
-  /** The names of a trie in order, unmodifiable. */
+  /** Returns the names of a trie as a sorted, unmodifiable list. */
   @SuppressWarnings("unchecked") // entries of one kind have names of one class
   static <E extends Collisions.Entry<E>, N extends Comparable<? super N>> List<N> names(
       @Nullable Ordering<E, N> ordering, Trie<E> trie) {
@@ -77,7 +79,7 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
     return SortedBlocks.of(names);
   }
 
-  /** The names of entries that differ, and whether each is in the second trie. */
+  /** Returns the names of the entries that differ, each with whether it is in the second trie. */
   private static <E extends Collisions.Entry<E>> SortedMap<Object, Boolean> difference(
       Trie<E> before, Trie<E> after) {
     SortedMap<Object, Boolean> names = new TreeMap<>();

@@ -1,9 +1,9 @@
 package io.miso.crdt;
 
 /**
- * In which field of a map a live dot is.
+ * Maps a live dot to its field in a map.
  *
- * @param sum what it adds to the digest
+ * @param sum the dot's contribution to the digest
  */
 record Route(Dot dot, Field field, long sum) implements Dots.Entry {
 

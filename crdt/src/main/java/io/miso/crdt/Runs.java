@@ -5,8 +5,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Sets of sequences as ascending runs: {@code {first, last, first, last, ...}}, ends included, at least one missing sequence
- * between two runs. One set has one form. The arrays are never written to after they leave this class.
+ * Sets of sequence numbers as ascending, inclusive runs: {@code {first, last, first, last, ...}}.
+ * At least one number is missing between two runs, so each set has one form. An array is never
+ * modified after it leaves this class.
  */
 final class Runs {
 
@@ -14,7 +15,7 @@ final class Runs {
 
   private Runs() {}
 
-  /** From ranges ordered by their first sequence. */
+  /** Builds runs from ranges that are sorted by their first sequence number. */
   static long[] ofOrdered(List<DotRange> ranges) {
     long[] runs = new long[2 * ranges.size()];
     int size = 0;
@@ -57,7 +58,7 @@ final class Runs {
     return run < runs.length && runs[run] <= first && last <= runs[run + 1];
   }
 
-  /** The index of the first run that ends at or after the sequence. */
+  /** Returns the index of the first run that ends at or after the sequence number. */
   private static int runAtOrAfter(long[] runs, long sequence) {
     int low = 0;
     int high = runs.length / 2;
@@ -95,7 +96,7 @@ final class Runs {
     return Arrays.copyOf(union, size);
   }
 
-  /** What is in some and not in others. */
+  /** Returns the numbers in {@code some} that are not in {@code others}. */
   static long[] difference(long[] some, long[] others) {
     long[] difference = new long[some.length + others.length];
     int size = 0;
@@ -106,8 +107,7 @@ final class Runs {
         if (first < others[j]) {
           size = append(difference, size, first, others[j] - 1);
         }
-        first = others[j + 1]
-            + 1; // wraps below 1 after the last sequence there is, and then no run follows
+        first = others[j + 1] + 1; // overflows below 1 after the maximum, but then no run follows
       }
       if (first >= 1 && first <= last) {
         size = append(difference, size, first, last);
@@ -116,7 +116,7 @@ final class Runs {
     return Arrays.copyOf(difference, size);
   }
 
-  /** What is in both. */
+  /** Returns the numbers that are in both sets. */
   static long[] intersection(long[] some, long[] others) {
     long[] intersection = new long[some.length + others.length];
     int size = 0;

@@ -8,13 +8,16 @@ import java.util.Map;
 import java.util.RandomAccess;
 import java.util.SortedMap;
 
-/** Different items in their natural order, in blocks of which a change copies only those that it is in; immutable. */
+/**
+ * An immutable list of distinct items in their natural order. It is stored in blocks, and a change
+ * copies only the blocks that it affects.
+ */
 final class SortedBlocks extends AbstractList<Object> implements RandomAccess {
 
   private static final int BLOCK = 512;
 
-  private final Object[][] blocks; // none of them empty
-  private final int[] starts; // of each block
+  private final Object[][] blocks; // no block is empty
+  private final int[] starts; // the index of each block's first item
   private final int size;
 
   private SortedBlocks(List<Object[]> blocks) {
@@ -28,7 +31,7 @@ final class SortedBlocks extends AbstractList<Object> implements RandomAccess {
     this.size = before;
   }
 
-  /** Of items in order. */
+  /** Builds a list from sorted items. */
   static SortedBlocks of(Object[] sorted) {
     List<Object[]> blocks = new ArrayList<>();
     cut(sorted, blocks);
@@ -47,7 +50,7 @@ final class SortedBlocks extends AbstractList<Object> implements RandomAccess {
     return size;
   }
 
-  /** With the items of which that is said, and without the others. */
+  /** Adds the items that are mapped to true, and removes those mapped to false. */
   SortedBlocks with(SortedMap<Object, Boolean> changes) {
     List<Object[]> changed = new ArrayList<>(blocks.length + 1);
     SortedMap<Object, Boolean> rest = changes;
@@ -67,8 +70,8 @@ final class SortedBlocks extends AbstractList<Object> implements RandomAccess {
     return new SortedBlocks(changed);
   }
 
-  /** The one that an item is in, or would be. */
-  @SuppressWarnings("unchecked") // items of one kind
+  /** Returns the index of the block that has or would have an item. */
+  @SuppressWarnings("unchecked") // all items have one class
   private int block(Object item) {
     int low = 0;
     int high = blocks.length - 1;

@@ -7,33 +7,40 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a state holds beside its causal context; immutable. Stores are the dot stores of Almeida, Shoker and Baquero 2018 ({@link
- * Writes} for dots with what they wrote, {@link Fields} for maps of stores) and the two that are joined by maximum and need no context,
- * {@link Tallies} and {@link Escrow}. Each says what only it can know; {@link CausalCrdt} says the rest once.
+ * The immutable part of a state other than its causal context. The stores are the dot stores of
+ * Almeida, Shoker and Baquero 2018 ({@link Writes} for dots with their values, {@link Fields} for
+ * maps of stores), plus {@link Tallies} and {@link Escrow}, which are joined by maximum and need no
+ * context. Each implements only its specific logic; {@link CausalCrdt} has the shared logic.
  *
- * @param <T> the store itself
+ * @param <T> the store's own type
  */
 abstract sealed class Store<T extends Store<T>>
     permits Writes, Fields, Tallies, Escrow, ExpiringField, Cells {
 
   /**
-   * The join with another store, given the contexts of both. Costs what the other store and its context cost, plus O(log n) for each
-   * run of dots in that context and for each dot that changes. Gives back this very store when nothing changes.
+   * Joins with another store, given both contexts. The cost is that of the other store and its
+   * context, plus O(log n) for each run of dots in that context and for each dot that changes.
+   * Returns this instance if nothing changes.
    *
-   * @param changes told each live dot that comes or goes
+   * @param changes receives each live dot that is added or removed
    */
   abstract T join(CausalContext mine, T theirs, CausalContext theirContext, Changes changes);
 
-  /** The store without its content, as a deletion leaves it; joined as a delta, with the context, it deletes. */
+  /**
+   * Returns the store as a deletion leaves it. Joining it as a delta, with the context, deletes the
+   * content.
+   */
   abstract T deleted();
 
-  /** The live dots whose dots are in the part, and nothing that has no dots. */
+  /**
+   * Returns a store with only the live dots in the given part of a context, and no dotless data.
+   */
   abstract T within(CausalContext part);
 
   /**
-   * Without what some replicas wrote.
+   * Returns the store without the writes of some replicas.
    *
-   * @param rest the context without them
+   * @param rest the context without those replicas
    */
   abstract T without(Set<ReplicaId> replicas, CausalContext rest);
 
@@ -119,42 +126,45 @@ abstract sealed class Store<T extends Store<T>>
   /** Adds the replicas that have a count that was not removed. */
   void addCounted(Set<ReplicaId> replicas) {}
 
-  /** Whether this holds anything that has no dots: counters. */
+  /** Returns true if this store has dotless data, that is, counters. */
   boolean hasCounters() {
     return breadth() > 0 && dots().isEmpty();
   }
 
-  /** What this holds that has no dots and that adds to what the peer said it has; or all of that, where the peer's words do not tell. */
+  /**
+   * Returns the dotless data that the peer's summary lacks, or all of it if the summary is
+   * inconclusive.
+   */
   abstract T countersBeyond(Summary peer);
 
-  /** What this holds that has no dots, in parts of about so much weight; each is a delta. */
+  /** Splits the dotless data into deltas of about the given weight. */
   abstract List<T> counterParts(long weight);
 
-  /** Says what this holds that has no dots. */
+  /** Adds the dotless data to a summary. */
   void summarizeCounters(int perRange, Summary.Counters summary) {}
 
-  /** The encoded size of a live dot with what it wrote, estimated in bytes. */
+  /** Estimates the encoded size in bytes of a live dot with its value. */
   long weightOf(Dot dot) {
     return 0;
   }
 
-  /** Whether this holds content: what a deletion, and nothing else, takes away for good. */
+  /** Returns true if this store has content, which only a deletion removes permanently. */
   abstract boolean isLive();
 
-  /** The live dots, with what they add to the digest. */
+  /** Returns the live dots with their contributions to the digest. */
   abstract Dots<?> dots();
 
-  /** The part of the digest that is of no dot. */
+  /** Returns the contribution of the dotless data to the digest. */
   long countersDigest() {
     return 0;
   }
 
-  /** The sum of a hash of each entry; the same on every node for equal stores. */
+  /** Returns the sum of the entries' hashes. Equal stores have the same digest on every node. */
   final long digest() {
     return dots().sum() + countersDigest();
   }
 
-  /** Whether this has counted something for the replica that the other has not. */
+  /** Returns true if this store has counts of the replica that the other store lacks. */
   boolean exceeds(T other, ReplicaId replica) {
     return false;
   }
@@ -166,7 +176,7 @@ abstract sealed class Store<T extends Store<T>>
     return ((T) ours).exceeds((T) theirs, replica);
   }
 
-  /** A hash of what this has counted for the replica, removed or not; 0 where that is nothing. */
+  /** Returns a hash of the replica's counts, including removed ones, or 0 if there are none. */
   long digestOf(ReplicaId replica) {
     return 0;
   }
@@ -174,10 +184,13 @@ abstract sealed class Store<T extends Store<T>>
   /** An estimate of the encoded size in bytes. */
   abstract long weight();
 
-  /** About how many entries a join with this as the other store looks at. */
+  /** Estimates how many entries a join visits if this is the other store. */
   abstract int breadth();
 
-  /** The live dots that a join brings and takes. A dot in both has a new entry. Joins of counters have none, so that lists come with the first. */
+  /**
+   * The live dots that a join adds and removes. A dot in both lists has a new entry. Joins of
+   * counters change no dots, so the lists are allocated lazily.
+   */
   static final class Changes {
 
     /** Records nothing, for callers that do not need the changes. */

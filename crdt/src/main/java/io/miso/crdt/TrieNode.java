@@ -5,8 +5,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inner node of a {@link Trie}: the parts whose keys agree above {@code shift + 5} bits, by the next five bits. It has two slots or
- * more. A part is an entry or a node; the static methods take either.
+ * An inner node of a {@link Trie}. It holds the parts whose keys share all but the lowest
+ * {@code shift + 5} bits, indexed by the next five bits, and has at least two slots. A part is an
+ * entry or a node; the methods accept either.
  */
 final class TrieNode {
 
@@ -16,7 +17,10 @@ final class TrieNode {
   /** The longest path through nodes. */
   static final int MAX_DEPTH = (Long.SIZE + BITS - 1) / BITS;
 
-  /** The prefix, and in its five lowest bits, which are always open, a fifth of the shift: a field for that would make a node a fifth larger. */
+  /**
+   * The prefix, with {@code shift / 5} packed into its five lowest bits, which a prefix never uses.
+   * A separate field would make a node a fifth larger.
+   */
   private final long place;
 
   private final int bitmap;
@@ -48,7 +52,7 @@ final class TrieNode {
     return new TrieNode(place, changedBitmap, changedSlots, count + counted, sum + summed);
   }
 
-  /** The part of at least one entry; keys ascend strictly. */
+  /** Builds a part from at least one entry, with strictly ascending keys. */
   static Object ofAscending(List<? extends Trie.Entry> entries) {
     Trie.Entry first = entries.get(0);
     if (entries.size() == 1) {
@@ -118,7 +122,10 @@ final class TrieNode {
     return with(bitmap, changed, count(part) - count(before), sum(part) - sum(before));
   }
 
-  /** What is left without the key: the very same part where it is not in it, null where nothing is left. */
+  /**
+   * Removes a key from a part. Returns the same instance if the key is absent, and null if the part
+   * becomes empty.
+   */
   static @Nullable Object minus(Object at, long key) {
     if (at instanceof TrieNode node) {
       return node.covers(key) ? node.minus(key) : node;
@@ -126,7 +133,7 @@ final class TrieNode {
     return first(at) == key ? null : at;
   }
 
-  @SuppressWarnings("ReferenceEquality") // the very same part: nothing changed
+  @SuppressWarnings("ReferenceEquality") // the same instance: nothing changed
   private Object minus(long key) {
     int bit = bit(key, shift());
     if ((bitmap & bit) == 0) {
@@ -150,7 +157,7 @@ final class TrieNode {
     return with(bitmap & ~bit, fewer, -count(before), -sum(before));
   }
 
-  /** The sum of the entries of a part with keys from first to last, both included. */
+  /** Returns the sum of a part's entries with keys from first to last, inclusive. */
   static long sum(Object at, long first, long last) {
     if (isWithin(first(at), first, last) && isWithin(last(at), first, last)) {
       return sum(at);
@@ -164,7 +171,7 @@ final class TrieNode {
     return sum;
   }
 
-  /** What the entries of a part with keys from first to last, both included, count for. */
+  /** Returns the total count of a part's entries with keys from first to last, inclusive. */
   static int count(Object at, long first, long last) {
     if (isWithin(first(at), first, last) && isWithin(last(at), first, last)) {
       return count(at);
@@ -178,7 +185,7 @@ final class TrieNode {
     return count;
   }
 
-  /** The entry of a key in a part; null where there is none. */
+  /** Returns the entry for a key in a part, or null if there is none. */
   static Trie.@Nullable Entry get(@Nullable Object part, long key) {
     Object at = part;
     while (at instanceof TrieNode node) {
@@ -187,8 +194,8 @@ final class TrieNode {
     return at != null && first(at) == key ? (Trie.Entry) at : null;
   }
 
-  /** Tells the entries of a part that are not, as the very same, in another one. */
-  @SuppressWarnings("ReferenceEquality") // the very same part: nothing new
+  /** Visits the entries of a part that are not in another part, comparing by identity. */
+  @SuppressWarnings("ReferenceEquality") // the same instance: nothing new
   static void forEachNew(Object part, @Nullable Object other, Consumer<Trie.Entry> action) {
     Object before = other;
     if (part instanceof TrieNode node) {
@@ -240,7 +247,7 @@ final class TrieNode {
     return at instanceof TrieNode node ? node.sum : ((Trie.Entry) at).sum();
   }
 
-  /** The lowest key that the part can have; the key of an entry. */
+  /** Returns the lowest key that a node can hold, or the key of an entry. */
   static long first(Object at) {
     return at instanceof TrieNode node ? node.prefix() : ((Trie.Entry) at).key();
   }
@@ -272,18 +279,18 @@ final class TrieNode {
     return slots[index];
   }
 
-  /** The index of the first slot at or after a key that this covers. */
+  /** Returns the index of the first slot at or after a key that this node covers. */
   int index(long key) {
     return Integer.bitCount(bitmap & (bit(key, shift()) - 1));
   }
 
-  /** The part that a key is in, if this covers it. */
+  /** Returns the child for a key that this node covers, or null if the slot is empty. */
   @Nullable
   Object child(long key) {
     return (bitmap & bit(key, shift())) == 0 ? null : slots[index(key)];
   }
 
-  /** Where the five bits lie in which two different keys part. */
+  /** Returns the shift of the highest five-bit group in which two distinct keys differ. */
   private static int shiftBetween(long one, long other) {
     int highest = Long.SIZE - 1 - Long.numberOfLeadingZeros(one ^ other);
     return highest - highest % BITS;
@@ -293,7 +300,7 @@ final class TrieNode {
     return 1 << ((key >>> shift) & MASK);
   }
 
-  /** The bits of a key that a node of this shift leaves open. */
+  /** Returns the mask of the key bits that are not in the prefix of a node with this shift. */
   private static long span(int shift) {
     return shift + BITS >= Long.SIZE ? -1 : (1L << (shift + BITS)) - 1;
   }

@@ -4,8 +4,11 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Visits the entries of a part of a {@link Trie} with keys from first to last, both included, in order. */
-@SuppressWarnings("unchecked") // nothing but entries of this type was put in
+/**
+ * Iterates in order over the entries of a part of a {@link Trie} with keys from first to last,
+ * inclusive.
+ */
+@SuppressWarnings("unchecked") // only entries of this type are added
 final class TrieWalk<E extends Trie.Entry> implements Iterator<E> {
 
   private static final TrieNode[] NO_PATH = new TrieNode[0];

@@ -6,7 +6,10 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import java.security.SecureRandom;
 import java.util.Map;
 
-/** The hash of a value: of its kind and content, so equal values have one hash however they came to be. */
+/**
+ * Hashes a value by kind and content, so equal values have the same hash regardless of how they
+ * were created.
+ */
 final class ValueHash {
 
   private static final int NULL = 0;
@@ -32,7 +35,7 @@ final class ValueHash {
     return PUBLIC.hash(value);
   }
 
-  /** One of many other hashes, none of which is known outside of this process, nor the same in another. */
+  /** Returns one of a family of hashes that are secret and differ in each process. */
   static long secret(Value value, int number) {
     return new ValueHash(Hashing.xxh3_64(SECRET + number)).hash(value);
   }

@@ -75,12 +75,15 @@ final class ValueOrder {
         : Double.compare(real, ((Value.Real) other).value());
   }
 
-  /** Exact, where converting the long to a double would round. The two are never equal: the double is no long. */
+  /**
+   * Compares exactly; converting the long to a double would round. The two are never equal, because
+   * a real value is never a long.
+   */
   private static int compare(long whole, double real) {
     if (Double.isNaN(real)) {
       return -1;
     }
-    // The cast stops at the last long there is: right above all longs, wrong below them.
+    // The cast saturates, which gives the right result above the range of long, but not below it.
     return real < -0x1p63 || whole > (long) Math.floor(real) ? 1 : -1;
   }
 

@@ -1,13 +1,14 @@
 package io.miso.crdt;
 
-/** Text that has an encoding in UTF-8. A lone surrogate has none: encoders replace it, and two values would become one. */
+/**
+ * Checks that text can be encoded in UTF-8. A lone surrogate cannot: encoders replace it, so two
+ * values could become equal.
+ */
 final class WellFormed {
 
   private WellFormed() {}
 
-  /**
-   * @throws IllegalArgumentException if a surrogate stands alone
-   */
+  /** @throws IllegalArgumentException if the text has a lone surrogate */
   static void require(String text) {
     // The JIT compiler removes the first loop for Latin-1 strings, if its bound is a local.
     int length = text.length();

@@ -1,25 +1,25 @@
 package io.miso.crdt;
 
 /**
- * What one dot wrote, in a type whose live dots carry something.
+ * The payload of one dot, in a type whose live dots carry data.
  *
- * @param <W> the type itself; its order is total and consistent with equals
+ * @param <W> the implementing type; its order is total and consistent with equals
  */
 @SuppressWarnings("ComparableType") // an implementation names itself
 interface Write<W> extends Comparable<W> {
 
-  /** What a reader looks it up by: the element of a set, the value of a register. */
+  /** Returns the lookup key: the element of a set, or the value of a register. */
   Value term();
 
-  /** Whether it says that its term is not there, whatever else is written of it. */
+  /** Returns true if this write makes its term absent, regardless of other writes of that term. */
   default boolean takesAway() {
     return false;
   }
 
   /**
-   * A hash of the content, the same on every node.
+   * Returns a hash of the content that is the same on every node.
    *
-   * @param termHash that of {@link #term()}
+   * @param termHash the hash of {@link #term()}
    */
   long hash(long termHash);
 

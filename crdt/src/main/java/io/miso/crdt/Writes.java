@@ -16,11 +16,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Live dots with what they wrote, and an index from each value back to its dots; immutable.
+ * An immutable set of live dots with their values, and an index from each value back to its dots.
  *
- * <p>This one store is a function from dots to values (a register), a map from values to sets of dots (a set; read through the index), and
- * a set of dots (a flag; every dot writes the same), after Almeida, Shoker and Baquero 2018. A lookup, an addition and a removal
- * are O(log n), and a run of dots is found without a scan.
+ * <p>Following Almeida, Shoker and Baquero 2018, this one store serves as a function from dots to
+ * values (a register), a map from values to sets of dots (a set, read through the index), and a set
+ * of dots (a flag, whose dots all write the same value). Lookup, addition and removal are O(log n),
+ * and a run of dots is found without a scan.
  */
 final class Writes<W extends Write<W>> extends Store<Writes<W>> {
 
@@ -33,10 +34,10 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
   private final @Nullable Trie<IndexedValue> terms;
 
   private final long weight;
-  private final int away; // how many terms a live dot takes away
+  private final int away; // the number of terms that a live dot marks as removed
   private final @Nullable Ordering<IndexedValue, Value> ordering;
 
-  /** @param before of what this comes of */
+  /** @param before the ordering of the store that this one derives from */
   private Writes(
       Dots<Live<W>> dots,
       @Nullable Trie<IndexedValue> terms,
@@ -154,7 +155,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     return new Writes<>(dots, terms, weight, fewer, ordering);
   }
 
-  /** Whether a live dot takes the term away. */
+  /** Returns true if a live dot marks the term as removed. */
   boolean isAway(Value value) {
     for (Dot dot : dotsOf(value)) {
       W write = get(dot);
@@ -259,7 +260,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     return last;
   }
 
-  /** The dots that wrote a value, in order; none if it is not in here. */
+  /** Returns the dots that wrote a value, in order; empty if the value is absent. */
   Collection<Dot> dotsOf(Value value) {
     if (terms == null) {
       return only().write().term().equals(value) ? List.of(only().dot()) : List.of();
@@ -273,17 +274,17 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     return live == null ? null : live.write();
   }
 
-  /** How many different values no live dot takes away. */
+  /** Returns the number of distinct values that no live dot marks as removed. */
   int shownCount() {
     return termCount() - away;
   }
 
-  /** How many different values there are. */
+  /** Returns the number of distinct values. */
   int termCount() {
     return terms == null ? 1 : terms.count();
   }
 
-  /** One of the values. */
+  /** Returns an arbitrary value, if there is one. */
   Optional<Value> anyTerm() {
     if (terms == null) {
       return Optional.of(only().write().term());
@@ -292,12 +293,12 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
     return first.hasNext() ? Optional.of(first.next().value()) : Optional.empty();
   }
 
-  /** Returns the different values in the order of their hashes. No write may take a value away. */
+  /** Returns the distinct values in the order of their hashes. No write may be a removal marker. */
   HashOrder<IndexedValue> byHash() {
     return new HashOrder<>(index(), value -> true);
   }
 
-  /** The different values, in no order that means anything. */
+  /** Returns the distinct values in an unspecified order. */
   List<Value> terms() {
     List<Value> values = new ArrayList<>(termCount());
     for (IndexedValue first : index()) {
@@ -323,7 +324,7 @@ final class Writes<W extends Write<W>> extends Store<Writes<W>> {
         .toList();
   }
 
-  /** The different values in canonical order; see {@link Ordering}. */
+  /** Returns the distinct values in canonical order; see {@link Ordering}. */
   List<Value> orderedTerms() {
     return terms == null
         ? Collections.singletonList(only().write().term())

@@ -9,8 +9,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The types whose live dots each wrote something. Memory and encoded size grow with the live dots, the replicas that ever wrote, and
- * the gaps left by deltas that are still on their way. Removed content leaves nothing of its own behind.
+ * The base of the types whose live dots each have a payload. Memory and encoded size grow with the
+ * live dots, the replicas that ever wrote, and the gaps left by deltas still in flight. Removed
+ * content leaves no per-element tombstones.
  */
 abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
     extends CausalCrdt<S, Writes<W>>
@@ -43,7 +44,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
     return withContent(Writes.of(dot, write), context().join(CausalContext.of(dot)));
   }
 
-  /** The mutation that writes a new dot in place of others. */
+  /** Returns the mutation that replaces some dots with a new one. */
   final Mutation<S> write(ReplicaId replica, W write, Collection<Dot> superseded) {
     requireNotNull(write.term());
     Dot dot = context().next(replica);
@@ -53,7 +54,7 @@ abstract sealed class WritesCrdt<S extends WritesCrdt<S, W>, W extends Write<W>>
     return mutation(Writes.of(dot, write), covered);
   }
 
-  /** The mutation that takes dots away. */
+  /** Returns the mutation that removes dots. */
   final Mutation<S> remove(Collection<Dot> dots) {
     return mutation(Writes.empty(), CausalContext.of(dots));
   }

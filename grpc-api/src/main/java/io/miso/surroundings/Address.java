@@ -3,23 +3,24 @@ package io.miso.surroundings;
 import java.util.regex.Pattern;
 
 /**
- * Where a node listens. A host is a name, an IPv4 address or an IPv6 address, which may stand in brackets and have a zone; before a port the
- * brackets are needed. Blanks around each part do not matter.
+ * The address on which a node listens. A host is a name, an IPv4 address or an IPv6 address. An
+ * IPv6 address may have a zone and brackets; the brackets are required before a port. Whitespace
+ * around each part is ignored.
  *
- * @param host without brackets
+ * @param host the host, without brackets
  */
 public record Address(String host, int port) {
   private static final int LAST_PORT = 65535;
   private static final int NONE = -1;
 
-  /** Of whatever a name server may know; {@code _} is in names that Docker gives. */
+  /** Any name that a name server might know. Docker's names contain {@code _}. */
   private static final Pattern NAME = Pattern.compile("[^\\s:/?#@,%\\[\\]\\p{Cntrl}]+");
 
   private static final Pattern IPV6 = Pattern.compile(
       "[0-9A-Fa-f]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*(%[^\\s:/?#@,%\\[\\]\\p{Cntrl}]+)?");
 
   /**
-   * Reads a host that stands alone.
+   * Parses a host without a port.
    *
    * @throws IllegalArgumentException with the text and the reason
    */
@@ -32,7 +33,7 @@ public record Address(String host, int port) {
     return host;
   }
 
-  /** Without blanks and brackets; empty where it is no host. */
+  /** Returns the host without whitespace and brackets, or an empty string if it is invalid. */
   private static String plain(String text) {
     String host = text.strip();
     if (host.startsWith("[") && host.endsWith("]")) {
@@ -52,9 +53,9 @@ public record Address(String host, int port) {
   }
 
   /**
-   * The same, but the port may be left out.
+   * Parses {@code host:port} or just a host.
    *
-   * @param usualPort taken where there is none
+   * @param usualPort the default port
    */
   public static Address parse(String text, int usualPort) {
     String stripped = text.strip();
@@ -74,7 +75,7 @@ public record Address(String host, int port) {
   }
 
   /**
-   * Reads a port that stands alone.
+   * Parses a port without a host.
    *
    * @throws IllegalArgumentException with the text and the reason
    */
@@ -86,7 +87,10 @@ public record Address(String host, int port) {
     return port;
   }
 
-  /** What HTTP has in place of {@code host:port}: a zone means nothing to another machine, and not every name may stand there. */
+  /**
+   * Returns the HTTP authority. It omits the zone, which is meaningless on another machine, and
+   * replaces a name that HTTP does not allow.
+   */
   String authority() {
     int zone = host.indexOf('%');
     String shown = zone < 0 ? host : host.substring(0, zone);

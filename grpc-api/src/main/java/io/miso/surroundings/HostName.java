@@ -6,13 +6,13 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What this machine calls itself. */
+/** Finds this machine's host name. */
 public final class HostName {
   private static final Path OF_LINUX = Path.of("/proc/sys/kernel/hostname");
 
   private HostName() {}
 
-  /** The name, whether or not it resolves to an address. */
+  /** Returns the host name, even if it does not resolve to an address. */
   public static String own() {
     try {
       String name = Files.readString(OF_LINUX).strip();
@@ -20,7 +20,7 @@ public final class HostName {
         return name;
       }
     } catch (IOException notLinux) {
-      // As below.
+      // Fall back to the lookup below.
     }
     try {
       return InetAddress.getLocalHost().getHostName();
@@ -29,7 +29,10 @@ public final class HostName {
     }
   }
 
-  /** Java tells the name of a host without an address in the message alone: {@code NAME: reason}. */
+  /**
+   * Extracts an unresolvable host's name, which Java reports only in the message
+   * {@code NAME: reason}.
+   */
   static String lookedUp(String message) {
     int end = message.indexOf(": ");
     return end > 0 ? message.substring(0, end) : "localhost";

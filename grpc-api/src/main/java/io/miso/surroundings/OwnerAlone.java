@@ -4,12 +4,13 @@ import java.nio.file.FileSystems;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Has new files and directories readable for nobody else, not for a moment. */
+/** Makes new files and directories readable only by their owner, from the moment of creation. */
 public final class OwnerAlone {
   private OwnerAlone() {}
 
   /**
-   * To make a file or a directory with. Elsewhere than on Unix the directory above decides who reads it.
+   * Returns the attributes for creating a file or directory. On systems other than Unix, the parent
+   * directory determines access.
    *
    * @param permissions such as {@code rw-------}
    */

@@ -13,13 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The way of a gRPC channel to a node: what its host resolves to, dialled directly. By itself gRPC refuses names that cannot stand in a URI, such
- * as those of Docker with {@code _}, sends the zone of an IPv6 address along, and asks the proxy that the JVM is set to for its neighbour.
+ * A name resolver that connects a gRPC channel directly to the addresses of a node's host. By
+ * default, gRPC rejects names that are invalid in a URI, such as Docker's names with {@code _},
+ * sends the zone of an IPv6 address, and uses the JVM's proxy even for a nearby node.
  */
 public final class Route extends NameResolver.Factory {
   private static final String SCHEME = "miso";
 
-  /** What to make the builder for. */
+  /** The target for which to create the channel builder. */
   public static final String TARGET = SCHEME + ":///node";
 
   private final Address address;
@@ -29,11 +30,11 @@ public final class Route extends NameResolver.Factory {
   }
 
   /**
-   * Sets a channel on its way.
+   * Configures a channel to connect to a node.
    *
-   * @param builder made for {@link #TARGET}
+   * @param builder a builder for {@link #TARGET}
    */
-  @SuppressWarnings("deprecation") // the other way is one registry for all of a process
+  @SuppressWarnings("deprecation") // the alternative is a process-wide registry
   public static <T extends ManagedChannelBuilder<T>> T to(String host, int port, T builder) {
     return builder.nameResolverFactory(new Route(new Address(host, port)));
   }
@@ -70,7 +71,10 @@ public final class Route extends NameResolver.Factory {
       refresh();
     }
 
-    /** Called by the channel, in its synchronization context, whenever a connection was lost or not made. */
+    /**
+     * Called by the channel, in its synchronization context, whenever a connection is lost or
+     * fails.
+     */
     @Override
     public void refresh() {
       if (!isAsking) {

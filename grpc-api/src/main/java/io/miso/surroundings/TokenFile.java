@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The file with the token of a function. */
 public final class TokenFile {
 
-  /** Names the file of a program. */
+  /** The environment variable with the path of a program's token file. */
   public static final String VARIABLE = "MISO_TOKEN_FILE";
 
   private static final int MAX_BYTES = 64 << 10;
@@ -24,9 +24,10 @@ public final class TokenFile {
   private TokenFile() {}
 
   /**
-   * The token in a file.
+   * Reads the token from a file.
    *
-   * @throws IllegalArgumentException if there is none, or others can read it; the message says what to do
+   * @throws IllegalArgumentException if there is no token, or other users can read it; the message
+   *     says what to do
    */
   public static String read(String file) {
     if (TOKEN.matcher(file).matches() && !new File(file).exists()) {
@@ -48,7 +49,10 @@ public final class TokenFile {
     }
   }
 
-  /** Whoever placed the file where this program cannot write decided who reads it, as with secrets that are mounted. */
+  /**
+   * Rejects a world-readable file, unless this program cannot write it. Its provider then chose the
+   * permissions, as with mounted secrets.
+   */
   private static void requireSecrecy(Path path) throws IOException {
     try {
       if (Files.isWritable(path)
@@ -56,7 +60,7 @@ public final class TokenFile {
         throw invalid(path + " is readable by all users: run 'chmod 600 " + path + "'", null);
       }
     } catch (UnsupportedOperationException e) {
-      // Elsewhere than on Unix a file has no such permissions.
+      // Only Unix has these permissions.
     }
   }
 

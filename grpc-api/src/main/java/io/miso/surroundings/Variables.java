@@ -11,8 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Environment variables as UTF-8, whatever the locale. A JVM without a locale, as in most containers and services, replaces every letter beyond
- * ASCII, so that two names become one.
+ * Reads environment variables as UTF-8, regardless of the locale. A JVM without a locale, as in
+ * most containers and services, replaces all non-ASCII characters, so different names can become
+ * equal.
  */
 public final class Variables {
   private static final char REPLACED = '\uFFFD';
@@ -20,9 +21,9 @@ public final class Variables {
   private Variables() {}
 
   /**
-   * The value of a variable without blanks around it; empty where there is none.
+   * Returns a variable's value without surrounding whitespace, or an empty string if it is unset.
    *
-   * @param variables those of this process, or others
+   * @param variables the environment of this process, or any other
    */
   public static String text(Map<String, String> variables, String name) {
     String value = variables.getOrDefault(name, "");
@@ -32,13 +33,16 @@ public final class Variables {
     return value.strip();
   }
 
-  /** Whether letters of a text were replaced on its way into this process, so that it may stand for several names. */
+  /**
+   * Returns true if the JVM replaced characters while decoding the text, so it may stand for
+   * several names.
+   */
   public static boolean isDamaged(String text) {
     return text.indexOf(REPLACED) >= 0
         && !"UTF-8".equalsIgnoreCase(System.getProperty("sun.jnu.encoding", "UTF-8"));
   }
 
-  /** What to tell whoever gave a damaged text. */
+  /** Returns the error message for a damaged text. */
   public static String damage(String name) {
     return name + " contains characters that could not be decoded because the locale is not UTF-8;"
         + " start the process with LC_ALL=C.UTF-8";
@@ -48,7 +52,10 @@ public final class Variables {
     return text.chars().allMatch(unit -> unit < 0x80);
   }
 
-  /** The bytes of the variables, which Linux alone has; on other systems a JVM reads them well. */
+  /**
+   * Decodes the raw environment, which only Linux exposes. On other systems the JVM decodes it
+   * correctly.
+   */
   private static final class OfProcess {
     private static final Path BYTES = Path.of("/proc/self/environ");
     private static final Map<String, String> IN_UTF8 = read();
@@ -70,7 +77,7 @@ public final class Variables {
       return variables;
     }
 
-    /** Leaves out what is no UTF-8: that is in the encoding of the locale. */
+    /** Skips a variable that is not valid UTF-8, because it uses the locale's encoding. */
     private static void put(Map<String, String> variables, byte[] variable) {
       try {
         String text = StandardCharsets.UTF_8

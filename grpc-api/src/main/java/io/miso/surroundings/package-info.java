@@ -1,5 +1,5 @@
 /**
- * What a process finds around itself, read by one rule for nodes, the SDK and the command line: variables, the name of the host, addresses of
- * nodes, and the way to them.
+ * Reads a process's environment in the same way for nodes, the SDK and the command line: variables,
+ * the host name, node addresses, and how to connect to them.
  */
 package io.miso.surroundings;
