@@ -24,8 +24,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client is to be told. It is encoded when a frame of it is written and not before, so that what waits is references to states that
- * there are anyway. A large value goes in parts, where the client takes them: only what concerns the same CRDT waits for it.
+ * Queues the results and responses for one client. They are encoded only when their frame is
+ * written, so the queue holds just references to states that exist anyway. If the client supports
+ * it, a large value is sent in parts, which delays only the later results of the same CRDT.
  */
 public final class Answers {
 
@@ -39,10 +40,10 @@ public final class Answers {
     private final List<StepResult> results;
     private int told;
 
-    /** Whether the next result goes in parts. */
+    /** True if the next result is sent in parts. */
     private boolean isInParts;
 
-    /** Null until it is read. */
+    /** Null until the value has been read. */
     private @Nullable Telling telling;
 
     private final Object order;
@@ -71,7 +72,10 @@ public final class Answers {
   private final Tellings tellings;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-  /** By CRDT, what waits behind a result that goes in parts, which is the first of each; the CRDT whose turn it is comes first. */
+  /**
+   * For each CRDT, a result that is being sent in parts, followed by the items that wait for it.
+   * The map's first CRDT is served next.
+   */
   private final Map<Object, Deque<Waiting>> inParts = new LinkedHashMap<>();
 
   private final Deque<Replied> replies = new ArrayDeque<>();
@@ -79,21 +83,21 @@ public final class Answers {
   private int unanswered;
 
   /**
-   * Nothing to tell.
+   * Creates an empty queue.
    *
-   * @param room of a frame
+   * @param room the limits of a frame
    */
   Answers(FrameRoom room, Tellings tellings) {
     this.room = room;
     this.tellings = tellings;
   }
 
-  /** Operations and requests were taken. */
+  /** Counts newly accepted operations and requests as unanswered. */
   void taken(int count) {
     unanswered += count;
   }
 
-  /** How many were taken and are not written. */
+  /** Returns the number of accepted operations and requests whose results are not written yet. */
   int unanswered() {
     return unanswered;
   }
@@ -103,26 +107,29 @@ public final class Answers {
   }
 
   /**
-   * Tells the answer to a request.
+   * Queues the response to a request.
    *
-   * @param weight as how many the request was taken
+   * @param weight the number of operations that the request was counted as
    */
   void add(Reply reply, int weight) {
     replies.add(new Replied(reply, weight));
   }
 
-  /** It is written after all results that were added before, and before any that are added later, so that what waits stays bounded. */
+  /**
+   * Queues a delivery report. It is written in order with the results, which keeps the queue
+   * bounded.
+   */
   void add(Delivered report, Object order) {
     waiting.add(new Due(report, order));
     delivered++;
   }
 
-  /** Whether everything is written. */
+  /** Returns true if everything has been written. */
   boolean isEmpty() {
     return unanswered == 0 && delivered == 0;
   }
 
-  /** The next frame to write; null where there is nothing to tell but parts. */
+  /** Returns the next frame, or null if there is nothing to send except parts. */
   @Nullable
   ServerFrame next() {
     Replied replied = replies.poll();
@@ -164,7 +171,7 @@ public final class Answers {
         : ServerFrame.newBuilder().setResults(results).build();
   }
 
-  /** A part of a large result; null where none is ready. */
+  /** Returns the next part of a large result, or null if none is ready. */
   @Nullable
   ServerFrame nextPart() {
     if (inParts.isEmpty()) {
@@ -208,8 +215,8 @@ public final class Answers {
   /**
    * Adds results of a group until the frame is full.
    *
-   * @param before bytes in the frame
-   * @return how many more there are, or as many as make it full
+   * @param before the bytes already in the frame
+   * @return the bytes added, or enough bytes to mark the frame as full
    */
   private int addGroup(Results.Builder results, Answered group, int before) {
     GroupResults.Builder builder = GroupResults.newBuilder()
@@ -234,7 +241,7 @@ public final class Answers {
         int size = encoded.getSerializedSize() + FrameRoom.RESULT_BYTES;
         if (before + bytes + size > room.mostBytes() && before + group.told - told > 0) {
           bytes =
-              FrameRoom.FULL_BYTES; // it is encoded anew for the next frame, where it is the first
+              FrameRoom.FULL_BYTES; // It is encoded again as the first result of the next frame.
           break;
         }
         builder.addResults(encoded);
@@ -249,7 +256,7 @@ public final class Answers {
     return bytes;
   }
 
-  /** The next result of a group; null where it goes in parts. */
+  /** Encodes the next result of a group. Returns null if it has to be sent in parts. */
   private @Nullable Result encoded(Answered group, StepResult result) {
     Operation asked = asked(group.group, group.told);
     if (!room.takesParts() || !(result instanceof StepResult.State state)) {

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A batch as a client asks for it, and what it is told. */
+/** Decodes a client's batch and encodes its results. */
 final class BatchRequest {
   private static final Result READ_AGAIN = Result.newBuilder()
       .setRefusal(
@@ -37,10 +37,10 @@ final class BatchRequest {
   private final List<BatchStep> steps = new ArrayList<>();
 
   /**
-   * Reads a batch.
+   * Decodes a batch. An invalid operation becomes a step that is rejected.
    *
-   * @param most operations
-   * @throws FieldFault where it names no CRDTs, or too many operations; an operation that cannot be is a step that is refused
+   * @param most the maximum number of operations
+   * @throws FieldFault if a CRDT key is invalid, or if the batch has no operations or too many
    */
   BatchRequest(Batch batch, KeyCodec keys, int most) {
     this.batch = batch;
@@ -57,7 +57,7 @@ final class BatchRequest {
     }
   }
 
-  /** Whether asking once more does no harm. */
+  /** Returns true if the batch only reads, and so is safe to repeat. */
   static boolean isRead(Batch batch) {
     return batch.getOperationsList().stream()
         .allMatch(each -> each.getOperation().hasRead() || each.getOperation().hasReadEnd());
@@ -71,7 +71,10 @@ final class BatchRequest {
     return List.copyOf(steps);
   }
 
-  /** What became of the batch: one result for each operation, the largest of which give way where they do not fit a frame together. */
+  /**
+   * Returns a reply with one result per operation. If the results do not fit into one frame, the
+   * largest are replaced by errors.
+   */
   Reply reply(long number, BatchOutcome outcome, FrameRoom room) {
     return new Reply(
         number,
@@ -87,9 +90,9 @@ final class BatchRequest {
   }
 
   /**
-   * The results.
+   * Encodes the results.
    *
-   * @param small without what was read: that is large, and another now
+   * @param small true to omit the values read, which are large and may be outdated when resent
    */
   private List<Result> results(BatchOutcome outcome, boolean small) {
     return outcome instanceof BatchOutcome.Applied applied

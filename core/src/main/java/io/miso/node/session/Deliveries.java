@@ -27,8 +27,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has the changes of operations that asked for it, of one stream. Not thread-safe: used as its stream is. Operations of one group that
- * ask for the same share a wait: it covers the copy as it is after all of them.
+ * Produces the delivery reports of one stream, which say which nodes have an operation's changes.
+ * Operations of one group with equal delivery options share a wait, which covers the replica's
+ * state after all of them. Not thread-safe: confined like its stream.
  */
 final class Deliveries {
   /** The reference or slot of a group, and its key in {@link Answers}. */
@@ -47,9 +48,9 @@ final class Deliveries {
   private boolean ended;
 
   /**
-   * None is under way.
+   * Creates an instance without waits.
    *
-   * @param most operations that may wait
+   * @param most the maximum number of operations that may wait for a report
    */
   Deliveries(
       NodeOperations node,
@@ -68,7 +69,10 @@ final class Deliveries {
     return underWay.isEmpty();
   }
 
-  /** Waits for those of a group, whose results are known, that asked for it and were applied. */
+  /**
+   * Starts the waits for those operations of a completed group that were applied and requested a
+   * report.
+   */
   void begin(CrdtKey key, Group group, List<StepResult> results, Object order) {
     if (ended) {
       return;
@@ -87,7 +91,7 @@ final class Deliveries {
         (delivery, asking) -> begin(key, delivery, new Recipient(group.getCrdt(), order), asking));
   }
 
-  /** Nobody waits any more. */
+  /** Cancels all waits. */
   void end() {
     ended = true;
     List.copyOf(underWay.values()).forEach(wait -> wait.cancel(false));

@@ -12,55 +12,61 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has to be told of a large set or map: what there is, in order, and then what changed. Everything is read from the latest state, so that a slow
- * client keeps no old one; what changes among that of which it was told already is told again.
+ * Produces the updates for a client that watches a large set or map: first the contents in order,
+ * then the changes. It always reads the latest state, so a slow client retains no old state. An
+ * item that changes after it was sent is sent again.
  *
- * <p>Used by one thread at a time, and not by that of the stream where it takes long: a large set has to be sorted first.
+ * <p>Used by one thread at a time. Slow work, such as sorting a large set, runs off the stream's
+ * thread.
  *
- * @param <N> what is in order: the elements of a set, or the fields of a map
+ * @param <N> the sorted items: the elements of a set, or the fields of a map
  */
 abstract class Differences<N extends Comparable<? super N>> {
 
-  /** More of them are not kept: everything is told anew. */
+  /** With more pending changes than this, the whole contents are sent again. */
   private static final int MOST_CHANGED = 20_000;
 
-  /** Around an element or field. */
+  /** The encoding overhead of an element or field. */
   static final int ITEM_BYTES = 6;
 
   private final NavigableSet<N> changed = new TreeSet<>();
   private boolean isBegun;
 
-  /** Of that which is told in order. */
+  /** True once the ordered scan is complete. */
   private boolean isAllTold;
 
-  /** The first that was not told in order; null where nothing was, or everything. */
+  /**
+   * The item at which the ordered scan continues; null before the scan starts and after it ends.
+   */
   private @Nullable N rest;
 
   private int bytes;
 
-  /** The names of what may differ. */
+  /** Returns the items that may differ between two states. */
   abstract Collection<N> between(Crdt<?> before, Crdt<?> after);
 
-  /** All there is in order, and maybe more than readers see. */
+  /** Returns all items in order, possibly including some that are invisible to readers. */
   abstract List<N> ordered(Crdt<?> state);
 
-  /** Whether readers see it. */
+  /** Returns true if the item is visible to readers. */
   abstract boolean shows(Crdt<?> state, N name);
 
-  /** Tells what a name stands for now, if {@link #hasRoom}; else false. */
+  /** Adds the item's current value if {@link #hasRoom} allows it; otherwise returns false. */
   abstract boolean add(Difference.Builder told, Crdt<?> state, N name);
 
-  /** Whether the part before ended inside of a field, with which {@link #restOfField} goes on. */
+  /**
+   * Returns true if the previous part ended inside a field, which {@link #restOfField} continues.
+   */
   boolean isInsideField() {
     return false;
   }
 
-  /** A part of what the field holds beside that. */
+  /** Returns the next part of the unfinished field. */
   Difference restOfField() {
     return Difference.getDefaultInstance();
   }
 
-  /** A part of what the client was not told yet; it may be empty. */
+  /** Returns the next part of the data that the client lacks. It may be empty. */
   Difference next(Since now) {
     Difference.Builder told = Difference.newBuilder();
     Crdt<?> before = now.before();
@@ -82,7 +88,7 @@ abstract class Differences<N extends Comparable<? super N>> {
     return told.build();
   }
 
-  /** Whether there is more to tell of what was looked at. */
+  /** Returns true if there is more to send for the last state examined. */
   boolean isUnfinished() {
     return !isAllTold || !changed.isEmpty();
   }
@@ -94,7 +100,7 @@ abstract class Differences<N extends Comparable<? super N>> {
     changed.clear();
   }
 
-  /** The client knows nothing of what it was told. */
+  /** Makes the next part start from the beginning, because the client has lost the earlier ones. */
   void reset() {
     isBegun = false;
   }
@@ -103,7 +109,7 @@ abstract class Differences<N extends Comparable<? super N>> {
     return isAllTold || (rest != null && name.compareTo(rest) < 0);
   }
 
-  /** Where to go on; null where there is no more. */
+  /** Continues the ordered scan. Returns the first item that did not fit, or null at the end. */
   private @Nullable N addInOrder(Difference.Builder told, Crdt<?> state) {
     List<N> all = ordered(state);
     int place = rest == null ? 0 : Collections.binarySearch(all, rest);
@@ -115,7 +121,10 @@ abstract class Differences<N extends Comparable<? super N>> {
     return null;
   }
 
-  /** Whether so many bytes fit this part, and takes them. What is larger than a part has one for itself. */
+  /**
+   * Reserves bytes in this part, and returns false if they do not fit. An item larger than a part
+   * gets a part of its own.
+   */
   final boolean hasRoom(int more) {
     if (bytes > 0 && bytes + more > FrameRoom.FULL_BYTES) {
       return false;

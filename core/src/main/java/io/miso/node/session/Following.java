@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A large set or map, as a client that watches it is told of it: by {@link Differences}, which are made beside the stream. Only what a large field of a map holds is
- * put into parts when they are written, and its turn lasts until all of it is told: so one such value at most is kept for a slow client.
+ * Sends a large set or map to a watching client as {@link Differences}, which are computed off the
+ * stream's thread. Only a large map field is split into parts at write time. The map keeps its turn
+ * until that field is sent completely, so at most one such value is retained for a slow client.
  */
 final class Following {
 
-  /** Parts that wait for the stream. */
+  /** The maximum number of parts that wait for the stream. */
   private static final int MOST_MADE = 8;
 
   private final long watch;
@@ -30,23 +31,23 @@ final class Following {
   private final Change nothing;
   private final Supplier<Since> since;
 
-  /** Of who makes them; the stream has them while nobody does. */
+  /** Owned by the background task while one runs, and otherwise by the stream. */
   private final Differences<?> differences;
 
   private final Deque<Change> made = new ArrayDeque<>();
   private boolean isMaking;
   private boolean isToldOnce;
 
-  /** Whether what was told last is the content of one moment. */
+  /** True if the parts sent so far add up to a consistent snapshot. */
   private boolean isFinished;
 
   private boolean isOver;
 
   /**
-   * Nothing is told yet.
+   * Creates an instance that has sent nothing.
    *
-   * @param watch its number
-   * @param of the change without a value
+   * @param watch the number of the watch
+   * @param of a template for the changes, without a value
    */
   Following(long watch, CrdtType type, Change of, Supplier<Since> since) {
     this.watch = watch;
@@ -67,7 +68,7 @@ final class Following {
     return watch;
   }
 
-  /** Whether all that there was first is told. */
+  /** Returns true once the initial contents have been sent. */
   boolean isToldOnce() {
     return isToldOnce;
   }
@@ -76,13 +77,13 @@ final class Following {
     return isMaking;
   }
 
-  /** Has the next differences made; those before are taken. */
+  /** Computes the next differences in the background. The previous ones must have been taken. */
   void make(Tellings tellings, Runnable then) {
     isMaking = true;
     Since now = since.get();
     tellings.beside(() -> some(now), why -> List.of(untold(why)), changes -> {
       isMaking = false;
-      // What changed may have been in the difference before.
+      // The previous difference may already have included the change.
       if (!isOver && !(isFinished && changes.get(0).equals(nothing))) {
         made.addAll(changes);
       }
@@ -90,12 +91,12 @@ final class Following {
     });
   }
 
-  /** Whether there is something to take. */
+  /** Returns true if {@link #take} has a change to return. */
   boolean hasMore() {
     return !made.isEmpty() || (!isOver && !isMaking && differences.isInsideField());
   }
 
-  /** What to tell next. */
+  /** Removes and returns the next change to send. */
   Change take() {
     Change next = made.isEmpty() ? change(differences.restOfField()) : made.remove();
     isFinished = !next.getUnfinished();
@@ -103,7 +104,7 @@ final class Following {
     return next;
   }
 
-  /** Nothing more is taken. */
+  /** Stops following, and discards the pending changes. */
   void end() {
     isOver = true;
     made.clear();
@@ -116,7 +117,7 @@ final class Following {
         .build();
   }
 
-  /** Several at a time, as long as there are: each time costs a turn of the stream. */
+  /** Computes several parts at once, because each handover costs a turn of the stream. */
   private List<Change> some(Since now) {
     List<Change> changes = new ArrayList<>(List.of(change(differences.next(now))));
     while (differences.isUnfinished()

@@ -9,21 +9,22 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The large sets and maps that the watches of one stream follow. What changed is made and told of one of them at a time, so that little waits for a slow client,
- * however much it watches. Not thread-safe, as the stream is not.
+ * The large sets and maps that the watches of one stream follow. Differences are computed and sent
+ * for one CRDT at a time, so little is buffered for a slow client, however much it watches. Not
+ * thread-safe: confined like its stream.
  */
 final class Followings {
 
   private final Tellings tellings;
   private final LongConsumer ready;
 
-  /** Those that changed, the one that waits longest first. */
+  /** The CRDTs with unsent changes, longest waiting first. */
   private final Set<Following> behind = new LinkedHashSet<>();
 
-  /** The one whose turn it is. */
+  /** The CRDT whose differences are being computed or sent. */
   private @Nullable Following active;
 
-  /** @param ready told the number of a watch for which {@link #take} has something */
+  /** @param ready receives the number of a watch for which {@link #take} has a change */
   Followings(Tellings tellings, LongConsumer ready) {
     this.tellings = tellings;
     this.ready = ready;
@@ -34,7 +35,7 @@ final class Followings {
     goOn();
   }
 
-  /** Nothing is told of it any more. */
+  /** Stops sending changes of the CRDT. */
   void end(Following large) {
     large.end();
     behind.remove(large);
@@ -44,7 +45,7 @@ final class Followings {
     }
   }
 
-  /** What changed in one of those of a watch; null where nothing is known of that. */
+  /** Returns the next difference for a watch, or null if none is ready. */
   @Nullable
   Change take(long watch) {
     Following large = active;

@@ -13,10 +13,13 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Of a map with many fields. A field is told with all that it holds; where that fits no part, the parts after it have the rest. */
+/**
+ * The differences of a map with many fields. A field is sent with its whole value. A value that
+ * does not fit into one part continues in the following parts.
+ */
 final class MapDifferences extends Differences<Field> {
 
-  /** A field that is told in parts, with what is left to tell of it. */
+  /** A field that is sent in parts, and the remainder of its value. */
   private record Begun(io.miso.grpc.session.v1.Field field, Telling value) {
 
     void addTo(Difference.Builder told) {

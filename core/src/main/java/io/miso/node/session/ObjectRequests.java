@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asks for that concerns more than one CRDT. */
+/** Executes the client requests that involve more than one CRDT. */
 final class ObjectRequests {
   private final Sessions sessions;
   private final Session.Instance instance;
@@ -42,9 +42,9 @@ final class ObjectRequests {
   private final NodeOperations node;
 
   /**
-   * Requests of one session.
+   * Creates the handler for one session.
    *
-   * @param node what it does for whoever has the session
+   * @param node the node's operations, as permitted to the session's caller
    */
   ObjectRequests(
       Sessions sessions, NodeOperations node, Session session, KeyCodec keys, FrameRoom room) {
@@ -56,7 +56,10 @@ final class ObjectRequests {
     this.node = node;
   }
 
-  /** Whether it changes nothing, so that it can be done again instead of keeping its answer. */
+  /**
+   * Returns true if the request changes nothing, so that it can be repeated instead of storing its
+   * response.
+   */
   static boolean isRead(Request request) {
     return switch (request.getKindCase()) {
       case LIST, SYNC -> true;
@@ -65,7 +68,7 @@ final class ObjectRequests {
     };
   }
 
-  /** One request, as long as it is recorded. */
+  /** One request, for as long as the session records it. */
   private final class Asked implements Session.Work {
     private final Consumer<Reply> reply;
     private Runnable forget = () -> {};
@@ -85,9 +88,10 @@ final class ObjectRequests {
     }
 
     /**
-     * It is recorded with what it changes; null where no restarted node would know of that.
+     * Returns the record to store with the request's changes, or null if no record would survive a
+     * restart.
      *
-     * @param name of the CRDT; empty stands for all of the object
+     * @param name the CRDT's name, or empty for the whole object
      */
     private @Nullable SessionRequest recorded(Request request, ObjectKey object, String name) {
       if (sessions.commitOnDisk().getAsLong() == 0) {
@@ -101,9 +105,9 @@ final class ObjectRequests {
   }
 
   /**
-   * What is to be done for a request.
+   * Returns the work that executes one request.
    *
-   * @param reply told the answer, which has the number of the request
+   * @param reply receives the response, which carries the request's number
    */
   Session.Work answeredBy(Consumer<Reply> reply) {
     return new Asked(reply);

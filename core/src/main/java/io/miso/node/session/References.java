@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 /** The operations of one stream whose session numbers them per CRDT, as clients of release 0.2 do. See {@link Sequence} for the others. */
 final class References implements OperationIntake {
 
-  /** Results of one CRDT that may be unconfirmed, for each operation that may be unanswered: both ends need some time to confirm. */
+  /**
+   * The unconfirmed results allowed per CRDT, as a multiple of the limit on unanswered operations.
+   * Both sides need some time to confirm.
+   */
   static final int UNCONFIRMED = 2;
 
   private final Session.Stream by;
@@ -50,10 +53,10 @@ final class References implements OperationIntake {
   private final Map<Integer, BoundCrdt> references = new HashMap<>();
 
   /**
-   * No references.
+   * Creates an instance without references.
    *
    * @param by the stream
-   * @param inStream runs something in the stream's turn, from any thread
+   * @param inStream runs a task in the stream's context; callable from any thread
    */
   References(
       Session.Stream by,
@@ -97,7 +100,7 @@ final class References implements OperationIntake {
           "references.crdt: must be below " + limits.getReferences() + ", not "
               + Integer.toUnsignedString(crdt) + " " + refusals.refusedBy(Limit.REFERENCES));
     }
-    // One caller's bad name is no fault of the others.
+    // One caller's invalid name must not fail the other callers.
     references.put(crdt, bound(reference.getName()));
   }
 
@@ -136,7 +139,7 @@ final class References implements OperationIntake {
     Optional<Outcome> read =
         bound.underWay.isEmpty() && asked.askForTheState() ? node.readNow(key) : Optional.empty();
     if (read.isPresent()) {
-      // Nothing of the client is under way that it would have to see.
+      // The client has no operation in flight that this read would have to see.
       answers.add(group, all(steps, looked(read.get())), group.getCrdt());
     } else {
       send(bound, key, new BoundCrdt.Asked(group, asked));
@@ -163,7 +166,7 @@ final class References implements OperationIntake {
       }
       bound.underWay.remove();
       answers.add(first.group, results, first.group.getCrdt());
-      if (first.group.getOperationsCount() > 0) { // additions ask for nothing more
+      if (first.group.getOperationsCount() > 0) { // Additions cannot request a delivery report.
         deliveries.begin(key, first.group, results, first.group.getCrdt());
       }
     }
@@ -183,7 +186,9 @@ final class References implements OperationIntake {
     return Collections.nCopies(steps.size(), result);
   }
 
-  /** What a reference of a client stands for, how far its numbers are, and what has yet to be done. */
+  /**
+   * The CRDT that a client's reference is bound to, with its operation numbers and pending groups.
+   */
   static final class BoundCrdt {
 
     /** One group of operations. */
@@ -191,7 +196,7 @@ final class References implements OperationIntake {
       final Group group;
       final Steps steps;
 
-      /** Null until they are done. */
+      /** Null until the operations are complete. */
       @Nullable
       List<StepResult> results;
 
@@ -201,13 +206,13 @@ final class References implements OperationIntake {
       }
     }
 
-    /** Null where the name is none. */
+    /** Null if the name is invalid. */
     final @Nullable CrdtKey key;
 
-    /** Why the name is none. */
+    /** Why the name is invalid. */
     final @Nullable Refused refused;
 
-    /** In the order in which they are to be answered: one that is refused at once may stand behind one that takes its time. */
+    /** In response order: a group that is rejected at once may wait behind a slow one. */
     final Deque<Asked> underWay = new ArrayDeque<>(1);
 
     private long next;
@@ -223,10 +228,11 @@ final class References implements OperationIntake {
     }
 
     /**
-     * Counts the operations of a group. Numbers follow each other; where the client begins is its affair.
+     * Counts the operations of a group. Numbers must be consecutive, but the client chooses the
+     * first.
      *
-     * @param most results that may be unconfirmed
-     * @throws SessionFault where the numbers do not follow, or too much is unconfirmed
+     * @param most the maximum number of unconfirmed results
+     * @throws SessionFault if the numbers are not consecutive, or too many results are unconfirmed
      */
     void count(Group group, int operations, long most, LimitCounts refusals) {
       long first = group.getFirst();

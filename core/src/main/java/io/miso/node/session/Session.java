@@ -16,33 +16,37 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What outlives the streams of one session: which of them is the present one, and what became of requests. Thread-safe: streams that follow each
- * other run in different threads.
+ * The state that outlives the streams of one session: the current stream, and the outcomes of
+ * requests. Thread-safe, because successive streams run on different threads.
  */
 final class Session {
 
-  /** The stream that a session has now. */
+  /** The current stream of a session. */
   interface Stream {
 
-    /** A response came; called from any thread. */
+    /** Delivers a response. Called from any thread. */
     void respond(Reply reply);
 
-    /** Another stream took the place of this one; called from any thread. */
+    /** Signals that another stream has replaced this one. Called from any thread. */
     void superseded();
 
-    /** Tells the client of the latest commit, also where there is nothing else to tell; called from any thread. */
+    /**
+     * Sends the latest commit to the client, even if there is nothing else to send. Called from any
+     * thread.
+     */
     void tellCommit();
 
-    /** Who opened it. */
+    /** Returns the caller that opened the stream. */
     Caller caller();
 
-    /** Who opened it is served no more; called from any thread. */
+    /** Ends the stream because its caller has lost access. Called from any thread. */
     void expelled(String why);
 
     /**
-     * The node goes on in another process: the client is asked to go there; called from any thread.
+     * Asks the client to reconnect, because another process takes over the node. Called from any
+     * thread.
      *
-     * @return whether it does; one of an earlier release does not know of it
+     * @return false if the client is of an earlier release that does not support this
      */
     boolean moveOut();
   }
@@ -58,13 +62,16 @@ final class Session {
   private long toldCommit;
   private boolean over;
 
-  /** What a client asks for. */
+  /** The execution of one request. */
   interface Work {
 
-    /** Begins it; the response is told by {@link #respond}. The request is large, and is not to be kept. */
+    /**
+     * Starts the request; the response is passed to {@link #respond}. The request may be large and
+     * must not be retained.
+     */
     void begin(Request request);
 
-    /** The client has the response, and asks for it no more. */
+    /** Signals that the client has the response and will not ask for it again. */
     void confirmed();
   }
 
@@ -89,22 +96,25 @@ final class Session {
 
   private final TreeMap<Long, Asked> asked = new TreeMap<>();
 
-  /** The weight of all of them that may change something; of what only reads nothing is kept, it is done again. */
+  /**
+   * The total weight of the unconfirmed write requests. Reads are repeated, so their responses are
+   * not stored.
+   */
   private int unconfirmed;
 
   private long lastRequest;
 
   /**
-   * Who has the session.
+   * The function instance that owns the session.
    *
-   * @param replica a label; made up where the client gave none
+   * @param replica a label; generated if the client gave none
    */
   record Instance(String function, String replica, String nodeName) {}
 
   /**
-   * A session.
+   * Creates a session.
    *
-   * @param owner the caller that began it, by name
+   * @param owner the name of the caller that started it
    */
   Session(SessionId id, NodeId node, Instance instance, String owner, boolean hasSequence) {
     this.hasSequence = hasSequence;
@@ -118,7 +128,7 @@ final class Session {
     return id;
   }
 
-  /** Under which id the node began it. */
+  /** Returns the id that the node had when the session started. */
   NodeId node() {
     return node;
   }
@@ -140,7 +150,7 @@ final class Session {
     return owner;
   }
 
-  /** Takes a new stream in place of the one there was; false where the session is over. */
+  /** Replaces the current stream. Returns false if the session has ended. */
   synchronized boolean attach(Stream next) {
     if (over) {
       return false;
@@ -152,21 +162,24 @@ final class Session {
     return true;
   }
 
-  /** @param asked is told of the stream before it can end, where there is one whose client does as it is asked */
+  /**
+   * @param asked receives the stream before it can end, if there is one and its client supports
+   *     moving
+   */
   synchronized void moveOut(Consumer<Stream> asked) {
     if (stream != null && stream.moveOut()) {
       asked.accept(stream);
     }
   }
 
-  /** Its client is told of the latest commit, where there is a stream. */
+  /** Sends the latest commit to the client, if there is a stream. */
   synchronized void tellCommit() {
     if (stream != null) {
       stream.tellCommit();
     }
   }
 
-  /** Ends the stream where its caller is served no more. */
+  /** Ends the stream if its caller has lost access. */
   synchronized void expel(Function<Caller, @Nullable String> whyNot) {
     @Nullable String why = stream == null ? null : whyNot.apply(stream.caller());
     if (stream != null && why != null) {
@@ -175,9 +188,9 @@ final class Session {
   }
 
   /**
-   * A stream ended.
+   * Notes that a stream has ended.
    *
-   * @param commit the client was told of no later one
+   * @param commit an upper bound on the commits sent to the client
    */
   synchronized void detach(Stream ended, long nowMs, long commit) {
     if (stream == ended) {
@@ -187,12 +200,17 @@ final class Session {
     }
   }
 
-  /** The client was told of no later one; known once there is no stream. */
+  /**
+   * Returns an upper bound on the commits sent to the client. Valid only while there is no stream.
+   */
   synchronized long toldCommit() {
     return toldCommit;
   }
 
-  /** Ends the session where it has had no stream since then; whether this ended it. */
+  /**
+   * Ends the session if it has had no stream since the given time. Returns true if this call ended
+   * it.
+   */
   synchronized boolean expire(long sinceMs) {
     if (stream == null && withoutStreamSinceMs <= sinceMs && !over) {
       over = true;
@@ -201,7 +219,9 @@ final class Session {
     return false;
   }
 
-  /** Ends the session, by a stream that has to be the present one; whether this ended it. */
+  /**
+   * Ends the session if the given stream is the current one. Returns true if this call ended it.
+   */
   synchronized boolean end(Stream by) {
     if (stream == by && !over) {
       over = true;
@@ -211,9 +231,10 @@ final class Session {
   }
 
   /**
-   * Does something for a stream, unless another one took its place: nothing of the old one may be applied from then on.
+   * Runs an action for a stream unless the stream has been replaced. No operation of a replaced
+   * stream may be applied.
    *
-   * @param action only sends messages
+   * @param action must only send messages
    */
   synchronized void act(Stream by, Runnable action) {
     if (stream == by && !over) {
@@ -222,9 +243,10 @@ final class Session {
   }
 
   /**
-   * Takes a request for a stream. One that was answered is answered again, one that is under way will be, and what only reads is done again.
+   * Accepts a request from a stream. A completed write gets its stored response, a running request
+   * is answered when it completes, and a completed read is repeated.
    *
-   * @param most operations and requests whose responses may be unconfirmed
+   * @param most the maximum number of operations and requests with unconfirmed responses
    */
   synchronized void request(Stream by, Request request, int most, LimitCounts refusals, Work work) {
     long number = request.getNumber();
@@ -256,7 +278,7 @@ final class Session {
     work.begin(request);
   }
 
-  /** A request is done. */
+  /** Completes a request. */
   synchronized void respond(Reply reply) {
     Asked done = asked.get(reply.number());
     if (done != null && done.isRead) {
@@ -281,11 +303,11 @@ final class Session {
   }
 
   /**
-   * The answer to a request. It becomes a message when it is written and not before, so that what waits is references to states that there are
-   * anyway.
+   * The response to a request. It is encoded only when it is written, so a queued reply holds just
+   * references to states that exist anyway.
    *
    * @param told the response
-   * @param kept the response as it is kept in case that it is asked for again: small
+   * @param kept a small form of the response, stored in case the request is resent
    */
   record Reply(long number, Supplier<Response> told, Supplier<Response> kept) {
 
@@ -293,7 +315,10 @@ final class Session {
       return new Reply(response.getNumber(), () -> response, () -> response);
     }
 
-    /** As how many operations a request counts while it is unanswered or unconfirmed. */
+    /**
+     * Returns the number of operations that a request counts as while it is unanswered or
+     * unconfirmed.
+     */
     static int weight(Request request) {
       return Math.max(1, request.getBatch().getOperationsCount());
     }

@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of a session. Not thread-safe: its shell calls it from one thread at a time, and runs what it is given by {@code inStream} likewise. Whoever calls
- * it then asks for the next frames.
+ * One stream of a session. Not thread-safe: its shell serializes all calls and all tasks passed to
+ * {@code inStream}. After each of them, the shell polls for the next frames.
  */
 public final class SessionStream implements Session.Stream {
 
@@ -47,7 +47,7 @@ public final class SessionStream implements Session.Stream {
   private final LongSupplier onDisk;
   private final Deliveries deliveries;
 
-  /** Requests without an answer, and as how many they count. */
+  /** The weights of the unanswered requests, by number. */
   private final Map<Long, Integer> asked = new HashMap<>();
 
   private @Nullable Session session;
@@ -55,7 +55,7 @@ public final class SessionStream implements Session.Stream {
   private @Nullable ObjectRequests requests;
   private @Nullable KeyCodec keys;
 
-  /** Made for the first watch: most sessions have none. */
+  /** Created for the first watch, because most sessions have none. */
   private @Nullable SessionWatches watches;
 
   private @Nullable ServerFrame welcome;
@@ -69,10 +69,10 @@ public final class SessionStream implements Session.Stream {
   private boolean isCommitDue;
 
   /**
-   * A stream that waits for the greeting.
+   * Creates a stream that waits for the handshake.
    *
-   * @param caller who opened it
-   * @param inStream runs something in the stream's turn, from any thread
+   * @param caller the caller that opened it
+   * @param inStream runs a task in the stream's context; callable from any thread
    */
   public SessionStream(Sessions sessions, Caller caller, Consumer<Runnable> inStream) {
     this.sessions = sessions;
@@ -88,17 +88,17 @@ public final class SessionStream implements Session.Stream {
         new Deliveries(node, answers, limits.getUnanswered(), inStream, sessions.refusals());
   }
 
-  /** Whether another frame of the client may be taken. */
+  /** Returns true if the stream can accept another frame from the client. */
   public boolean wantsMore() {
     int refusals = watches == null ? 0 : watches.refusals();
     return !ending && answers.unanswered() + refusals < limits.getUnanswered();
   }
 
-  /** The next frame for the client; null where there is nothing to tell. */
+  /** Returns the next frame for the client, or null if there is nothing to send. */
   @Nullable
   public ServerFrame next() {
     ServerFrame frame = nextFrame();
-    // After the frame is made: that has all that is told in it.
+    // Read after the frame is built, so that the commit covers everything in the frame.
     long commit = onDisk.getAsLong();
     boolean isNews = commit != toldCommit && (frame != null || isCommitDue);
     isCommitDue = false;
@@ -122,8 +122,7 @@ public final class SessionStream implements Session.Stream {
       moving = false;
       return ServerFrame.newBuilder().setMoving(Moving.getDefaultInstance()).build();
     }
-    // In turns, so that a large value holds up nobody, and comes to its end where there always is
-    // something else.
+    // Alternate, so that a large value neither blocks other results nor is starved by them.
     isTurnOfParts = !isTurnOfParts;
     ServerFrame part = isTurnOfParts ? answers.nextPart() : null;
     ServerFrame answer = part == null ? answers.next() : part;
@@ -131,25 +130,25 @@ public final class SessionStream implements Session.Stream {
     if (changes != null) {
       return ServerFrame.newBuilder().setChanges(changes).build();
     }
-    // Whoever's turn it is: a value may have turned out just now to go in parts.
+    // Regardless of the turn: a value may just have turned out to need parts.
     return answer == null ? answers.nextPart() : answer;
   }
 
-  /** Whether nothing more will come. */
+  /** Returns true if the stream is ending and has nothing more to send. */
   public boolean isOver() {
     return ending && answers.isEmpty() && deliveries.isEmpty();
   }
 
-  /** Why the stream has to be ended; null while it has not. */
+  /** Returns the reason why the stream must be closed, or null if there is none. */
   @Nullable
   public SessionFault fault() {
     return fault;
   }
 
   /**
-   * Takes a frame of the client.
+   * Handles a frame from the client.
    *
-   * @throws SessionFault where the client does not keep to the protocol: the stream ends
+   * @throws SessionFault if the client violates the protocol; this ends the stream
    */
   public void take(ClientFrame frame) {
     if (session == null) {
@@ -185,12 +184,12 @@ public final class SessionStream implements Session.Stream {
     Objects.requireNonNull(intake).take(operations);
   }
 
-  /** The client will send no more. What it sent is answered. */
+  /** Notes that the client will send no more frames. Those already received are still answered. */
   public void halfClosed() {
     ending = true;
   }
 
-  /** The stream is no more. */
+  /** Cleans up after the stream has closed. */
   public void closed() {
     if (isClosed) {
       return;
@@ -209,7 +208,7 @@ public final class SessionStream implements Session.Stream {
   @Override
   public void respond(Reply reply) {
     inStream.accept(() -> {
-      // What an earlier stream asked for is told once this one asks for it.
+      // A request from an earlier stream is answered only once it is resent on this one.
       Integer weight = asked.remove(reply.number());
       if (weight != null) {
         answers.add(reply, weight);

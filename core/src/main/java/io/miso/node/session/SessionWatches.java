@@ -44,8 +44,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one stream. Values are read and encoded when a frame of them is written and not before. Not thread-safe, as the stream is
- * not.
+ * The watches of one stream. Values are read and encoded only when their frame is written. Not
+ * thread-safe: confined like its stream.
  */
 final class SessionWatches {
   private static final Result DONE =
@@ -57,10 +57,10 @@ final class SessionWatches {
     private final long number;
     private final Watched watched;
 
-    /** Did not fit the frame before. */
+    /** A change that did not fit into the previous frame. */
     private @Nullable Change left;
 
-    /** Of what its value is told in parts, and without it. */
+    /** The change whose value is being sent in parts, without that value. */
     private @Nullable Change begun;
 
     /** Null until the value is read. */
@@ -68,7 +68,7 @@ final class SessionWatches {
 
     private boolean complete;
 
-    /** Large sets and maps of which it is told what changed. */
+    /** The large sets and maps that are sent as differences. */
     private final Map<CrdtKey, Following> followed = new HashMap<>();
 
     Open(long number, Watched watched) {
@@ -88,7 +88,7 @@ final class SessionWatches {
   private final String function;
   private final Map<Long, Open> open = new HashMap<>();
 
-  /** Those with something to tell, the one that waits longest first. */
+  /** The watches with something to send, longest waiting first. */
   private final Set<Long> ready = new LinkedHashSet<>();
 
   private final Followings followings;
@@ -96,12 +96,13 @@ final class SessionWatches {
   private final Deque<Changes> refusals = new ArrayDeque<>();
 
   /**
-   * None.
+   * Creates an instance without watches.
    *
-   * @param most at a time
-   * @param inStream runs something in the stream's turn, from any thread
-   * @param ofFunction watches of all sessions of each function
-   * @param function whose they are; empty where nobody has to prove that
+   * @param most the maximum number of concurrent watches
+   * @param inStream runs a task in the stream's context; callable from any thread
+   * @param ofFunction counts the watches of each function across all sessions
+   * @param function the function that the watches count against; empty if callers need not
+   *     authenticate
    */
   SessionWatches(
       NodeOperations node,
@@ -125,7 +126,7 @@ final class SessionWatches {
     this.followings = new Followings(tellings, ready::add);
   }
 
-  /** Begins a watch; one that cannot be is refused, and is none. */
+  /** Starts a watch, or queues a refusal if it cannot be started. */
   void begin(Watch watch) {
     long number = watch.getWatch();
     if (open.containsKey(number)) {
@@ -155,7 +156,7 @@ final class SessionWatches {
       try {
         ObjectKey object = keys.object(watch.getObjectId());
         WatchedNames names = names(watch);
-        // An earlier watch of the number may have been told to be ready; it takes nothing then.
+        // A late signal from an earlier watch with this number is harmless: it finds no change.
         Watched watched = node.watch(object, names, () -> inStream.accept(() -> ready.add(number)));
         open.put(number, new Open(number, watched));
       } catch (FieldFault fault) {
@@ -168,7 +169,7 @@ final class SessionWatches {
     }
   }
 
-  /** Ends a watch; there may be none, since the node may have ended it. */
+  /** Ends a watch, unless the node has already ended it. */
   void end(long number) {
     ready.remove(number);
     @Nullable Open ended = open.remove(number);
@@ -179,7 +180,7 @@ final class SessionWatches {
     }
   }
 
-  /** The stream is no more. */
+  /** Closes all watches, because the stream has closed. */
   void close() {
     open.values().forEach(each -> each.watched.close());
     ofFunction.give(function, open.size());
@@ -187,12 +188,15 @@ final class SessionWatches {
     ready.clear();
   }
 
-  /** How many refusals are not written: a client that only asks for what is refused has to be held as well. */
+  /**
+   * Returns the number of unwritten refusals. Backpressure must also apply to a client whose
+   * watches are all rejected.
+   */
   int refusals() {
     return refusals.size();
   }
 
-  /** What to tell next; null where there is nothing. */
+  /** Returns the next changes to send, or null if there are none. */
   @Nullable
   Changes next() {
     if (!refusals.isEmpty()) {
@@ -210,7 +214,9 @@ final class SessionWatches {
     return null;
   }
 
-  /** A frame of one watch, which comes again after the others where there is more. */
+  /**
+   * Builds a frame for one watch. If the watch has more changes, it is queued behind the others.
+   */
   private @Nullable Changes changes(Open from) {
     Changes.Builder frame = Changes.newBuilder().setWatch(from.number);
     boolean more = fill(frame, from);
@@ -236,7 +242,7 @@ final class SessionWatches {
     return frame.getChangesCount() > 0 || completed || failure != null ? frame.build() : null;
   }
 
-  /** Whether there may be more. */
+  /** Fills the frame, and returns true if there may be more changes. */
   private boolean fill(Changes.Builder frame, Open from) {
     int bytes = 0;
     while (bytes < FrameRoom.FULL_BYTES) {
@@ -256,7 +262,10 @@ final class SessionWatches {
     return true;
   }
 
-  /** What to tell next, or a part of it; null where there is nothing, or it is not read yet. */
+  /**
+   * Returns the next change or part of one; null if there is none, or its value has not been read
+   * yet.
+   */
   private @Nullable Change take(Open from) {
     if (from.begun != null) {
       return from.telling == null ? null : part(from, from.begun, from.telling);
@@ -288,7 +297,10 @@ final class SessionWatches {
         .build();
   }
 
-  /** Whether what changed is told, and no value; that takes a moment. */
+  /**
+   * Returns true if the CRDT is sent as differences instead of values. Differences are computed
+   * asynchronously.
+   */
   private boolean isFollowed(Open from, Seen seen) {
     CrdtKey key = seen.key();
     @Nullable Crdt<?> state = seen.state();
@@ -320,7 +332,7 @@ final class SessionWatches {
     if (Tellings.isLong(state, WHOLE.path())) {
       tellings.read(state, WHOLE, telling -> {
         from.telling = telling;
-        ready.add(from.number); // of a watch that is over by now nothing is taken
+        ready.add(from.number); // harmless if the watch has ended meanwhile
       });
       return null;
     }

@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sessions of a node: begun, gone on with, ended. Thread-safe. */
+/** Starts, resumes and ends the sessions of a node. Thread-safe. */
 public final class Sessions {
   private static final Logger log = LoggerFactory.getLogger(Sessions.class);
   private static final int PROTOCOL_VERSION = 1;
 
-  /** A session that a stream has from now on, and what the client is told of it. */
+  /** The session that a stream was attached to, and the handshake response for the client. */
   record Begun(Session session, Welcome welcome) {}
 
   private final Supplier<NodeId> node;
@@ -60,26 +60,29 @@ public final class Sessions {
   /** How many sessions each instance has. */
   private final Map<Instance, Integer> instances = new ConcurrentHashMap<>();
 
-  /** Streams whose clients were asked to go, and have yet to. */
+  /** The streams whose clients were asked to move and are still connected. */
   private final Set<Session.Stream> movingOut = ConcurrentHashMap.newKeySet();
 
   private final CompletableFuture<Void> movedOut = new CompletableFuture<>();
   private volatile boolean isLeaving;
 
-  /** Where sessions are over, others go on after a restart only if their clients know of a later commit than this; 0 once they were told of one. */
+  /**
+   * After sessions have expired, the others can resume across a restart only if their clients know
+   * a later commit than this. Reset to 0 once such a commit has been sent.
+   */
   private long over;
 
   /** Instances with a session that unregistered. */
   private final Set<Instance> silent = ConcurrentHashMap.newKeySet();
 
   /**
-   * No sessions.
+   * Creates an instance without sessions.
    *
-   * @param node the id of the node, which takes another where it starts over
-   * @param address at which it serves
-   * @param guard decides who may have a session
-   * @param ids random, each once
-   * @param disk what it says of sessions that an earlier process began
+   * @param node returns the node's id, which changes if the node starts over
+   * @param address the address at which the node serves clients
+   * @param guard decides which callers may open a session
+   * @param ids returns unique random numbers
+   * @param disk decides which sessions of an earlier process can resume
    */
   public Sessions(
       Supplier<NodeId> node,
@@ -125,7 +128,7 @@ public final class Sessions {
     return limits;
   }
 
-  /** How often the limits of sessions refused something. */
+  /** Returns the counts of rejections by the session limits. */
   LimitCounts refusals() {
     return refusals;
   }
@@ -138,25 +141,25 @@ public final class Sessions {
     return guard;
   }
 
-  /** What the node does for somebody. */
+  /** Returns the node's operations, restricted to the caller's permissions. */
   NodeOperations operations(Caller caller) {
     return guard.guarded(operations, () -> caller);
   }
 
-  /** How many watches each function has. */
+  /** Returns the number of watches per function. */
   Shares watchesOf() {
     return watchesOf;
   }
 
-  /** How many there are, those without a stream included. */
+  /** Returns the number of sessions, including those without a stream. */
   public int count() {
     return sessions.size();
   }
 
   /**
-   * Goes on with the session that is asked for, or begins one.
+   * Resumes the requested session, or starts a new one.
    *
-   * @throws SessionFault where the greeting is not accepted
+   * @throws SessionFault if the handshake is rejected
    */
   Begun open(Hello hello, Session.Stream stream) {
     if (isLeaving) {
@@ -203,7 +206,7 @@ public final class Sessions {
             .build());
   }
 
-  /** The client ends the session. */
+  /** Ends a session at the client's request. */
   void end(Session session, Session.Stream by) {
     if (session.end(by)) {
       remove(session);
@@ -217,24 +220,30 @@ public final class Sessions {
     }
   }
 
-  /** Registers an instance; true where it was new. */
+  /** Registers an instance. Completes with true if it was new. */
   CompletionStage<Boolean> register(Instance instance) {
     silent.remove(instance);
     return operations.register(instance.function(), instance.replica(), instance.nodeName(), "");
   }
 
-  /** Unregisters an instance, until it registers again; true where it was known. */
+  /** Unregisters an instance until it registers again. Completes with true if it was known. */
   CompletionStage<Boolean> unregister(Instance instance) {
     silent.add(instance);
     return operations.unregister(instance.function(), instance.replica());
   }
 
-  /** The node ends: whoever was asked to go could come back over a connection that is still open, and be refused everything. */
+  /**
+   * Rejects new streams during shutdown. Otherwise a client that was asked to move could return
+   * over a connection that is still open, and all its operations would fail.
+   */
   public void leave() {
     isLeaving = true;
   }
 
-  /** Asks all clients to go on where the node will be; done once those that do have their answers and have gone. Called once. */
+  /**
+   * Asks all clients to reconnect to the node's next process. Completes once the clients that
+   * support this have their responses and have disconnected. Must be called only once.
+   */
   public CompletionStage<Void> moveOut() {
     sessions.values().forEach(session -> session.moveOut(movingOut::add));
     if (movingOut.isEmpty()) {
@@ -271,10 +280,13 @@ public final class Sessions {
         .forEach(operations::renew);
   }
 
-  /** Who knows the token of a session, and is somebody else, has no part in it. */
+  /**
+   * Finds the session to resume. The token is not enough: the function and the caller must match,
+   * too.
+   */
   private Optional<Session> resumed(Hello hello, Session.Stream stream) {
     return SessionToken.of(hello.getResume())
-        // A node that started over has no records of what it did before.
+        // A node that started over has no records of its earlier operations.
         .filter(token -> token.node().equals(node.get()))
         .flatMap(token -> token.incarnation() == incarnation
             ? Optional.ofNullable(sessions.get(token.session()))
@@ -284,7 +296,10 @@ public final class Sessions {
         .filter(session -> session.owner().equals(guard.provenName(stream.caller())));
   }
 
-  /** What it did is recorded with the copies that were read from the disk. The client may come twice, where the first welcome was lost. */
+  /**
+   * Resumes a session of an earlier process, whose operations are recorded with the replicas on
+   * disk. The client may resume twice if the first Welcome was lost.
+   */
   private synchronized Optional<Session> ofEarlierProcess(
       SessionToken token, Hello hello, Session.Stream stream) {
     if (!disk.goOn(token.incarnation(), hello.getCommit())
@@ -315,7 +330,7 @@ public final class Sessions {
           "session limit reached: this function has " + sessionsOf.most()
               + " sessions on this node " + refusals.refusedBy(Limit.SESSIONS_PER_FUNCTION));
     }
-    // Who only reads is no instance that others could take for one of the function.
+    // A read-only caller must not be able to pose as a named instance of the function.
     String replica = hello.getReplica().isEmpty() || !guard.mayChange(caller, hello.getFunction())
         ? String.format("session-%016x", id.low())
         : hello.getReplica();
@@ -366,7 +381,7 @@ public final class Sessions {
   record SessionToken(NodeId node, long incarnation, SessionId session, boolean hasSequence) {
     private static final int BYTES = 5 * Long.BYTES;
 
-    /** Empty where the bytes are no token. */
+    /** Parses a token. Returns empty if the bytes are not one. */
     static Optional<SessionToken> of(ByteString bytes) {
       if (bytes.size() != BYTES && bytes.size() != BYTES + 1) {
         return Optional.empty();

@@ -2,10 +2,13 @@ package io.miso.node.session;
 
 import java.util.function.LongSupplier;
 
-/** Which sessions go on that an earlier process began: those whose clients were told of nothing that this disk lacks. Thread-safe. */
+/**
+ * Decides which sessions of an earlier process can resume: those whose clients have seen nothing
+ * that this disk lacks. Thread-safe.
+ */
 public interface SessionsOnDisk {
 
-  /** Nothing of a session outlives the process, or not for sure. */
+  /** For a node that cannot guarantee that sessions survive the process. */
   SessionsOnDisk NONE = new SessionsOnDisk() {
     @Override
     public LongSupplier commit() {
@@ -26,20 +29,29 @@ public interface SessionsOnDisk {
     }
   };
 
-  /** Answers with the commit that has all that clients were told so far; with 0 where there is none. */
+  /**
+   * Returns a supplier of the commit that covers everything sent to clients so far, or of 0 if
+   * there is none.
+   */
   LongSupplier commit();
 
   /**
-   * Whether a session goes on.
+   * Returns true if a session can resume.
    *
-   * @param incarnation of the node that began it, or went on with it last
-   * @param commit the last that its client was told of
+   * @param incarnation the incarnation of the node that started or last resumed it
+   * @param commit the last commit that its client received
    */
   boolean goOn(long incarnation, long commit);
 
-  /** Sessions of this process that were told of no later commit may be over: what is recorded of them goes after this call. */
+  /**
+   * Notes that sessions of this process that received no later commit may have ended. Their records
+   * are deleted after this call.
+   */
   void areOver(long commit);
 
-  /** From now on no session of an earlier process goes on; whether one might have. */
+  /**
+   * Stops sessions of earlier processes from resuming. Returns true if any could still have
+   * resumed.
+   */
   boolean endEarlier();
 }

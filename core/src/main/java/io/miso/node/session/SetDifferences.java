@@ -8,7 +8,7 @@ import io.miso.node.session.frame.Values;
 import java.util.Collection;
 import java.util.List;
 
-/** Of a large set. */
+/** The differences of a large set. */
 final class SetDifferences extends Differences<Value> {
 
   @Override

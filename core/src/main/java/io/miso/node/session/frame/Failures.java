@@ -10,13 +10,13 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** From what fails in a node to what a client is told of it. */
+/** Converts failures in the node to refusals for the client. */
 public final class Failures {
   private static final Logger log = LoggerFactory.getLogger(Failures.class);
 
   private Failures() {}
 
-  /** Whether what failed is applied all the same. */
+  /** Returns true if the operation was applied despite the failure. */
   public static boolean isApplied(Throwable failure) {
     return cause(failure) instanceof UnsavedException;
   }

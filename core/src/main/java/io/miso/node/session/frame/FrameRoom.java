@@ -12,19 +12,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** What fits a frame, and what its client reads. Not thread-safe, as its stream is not. */
+/**
+ * The size limit of a frame, and the capabilities of the client. Not thread-safe: confined like its
+ * stream.
+ */
 public final class FrameRoom {
 
   /** A frame is closed once it has so many bytes. */
   public static final int FULL_BYTES = 64 * 1024;
 
-  /** Around what is told. */
+  /** The encoding overhead of a frame's payload. */
   public static final int FRAMING_BYTES = 64;
 
-  /** Around a result. */
+  /** The encoding overhead of a result. */
   public static final int RESULT_BYTES = 6;
 
-  /** What protobuf libraries read unless they are told otherwise. */
+  /** The default nesting limit of protobuf libraries. */
   private static final int USUAL_DEPTH = 100;
 
   private final int mostBytes;
@@ -34,7 +37,7 @@ public final class FrameRoom {
   private boolean takesDifferences;
   private boolean takesMapDifferences;
 
-  /** @param mostBytes of a frame */
+  /** @param mostBytes the maximum size of a frame */
   public FrameRoom(int mostBytes, LimitCounts refusals) {
     this.mostBytes = mostBytes;
     this.refusals = refusals;
@@ -44,7 +47,7 @@ public final class FrameRoom {
     return mostBytes;
   }
 
-  /** The client has said what it reads. */
+  /** Records the capabilities that the client announced. */
   public void greeted(Hello hello) {
     mostDepth = hello.getMessageDepth() == 0 ? USUAL_DEPTH : hello.getMessageDepth();
     takesParts = hello.getParts();
@@ -52,25 +55,25 @@ public final class FrameRoom {
     takesMapDifferences = hello.getMapDifferences();
   }
 
-  /** Whether large values are told in parts. */
+  /** Returns true if the client accepts large values in parts. */
   public boolean takesParts() {
     return takesParts;
   }
 
-  /** Whether large sets are told by what changed. */
+  /** Returns true if the client accepts large sets as differences. */
   public boolean takesDifferences() {
     return takesDifferences;
   }
 
-  /** Whether maps with many fields are. */
+  /** Returns true if the client accepts maps with many fields as differences. */
   public boolean takesMapDifferences() {
     return takesMapDifferences;
   }
 
   /**
-   * A result, or why it cannot be told.
+   * Returns the result, or a refusal if it is too large or nested too deeply.
    *
-   * @param besides bytes that go with it
+   * @param besides the bytes that accompany the result
    */
   public Result fitting(Result result, int besides) {
     if (isTooDeep(result)) {
@@ -82,7 +85,7 @@ public final class FrameRoom {
         : Result.newBuilder().setRefusal(tooLarge(bytes)).build();
   }
 
-  /** Results that are told together: the largest ones are replaced until the others fit. */
+  /** Fits results into one frame, replacing the largest with refusals until the others fit. */
   public List<Result> fitting(List<Result> results) {
     List<Result> fitting = new ArrayList<>(results);
     fitting.replaceAll(result -> isTooDeep(result) ? tooDeep() : result);

@@ -6,10 +6,13 @@ import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Value;
 import java.util.List;
 
-/** How deep the messages inside of a result are nested: a protobuf library fails the whole stream where they are deeper than it reads. */
+/**
+ * Computes the nesting depth of the messages in a result. A protobuf library fails the whole stream
+ * if the depth exceeds its limit.
+ */
 final class Nesting {
 
-  /** Of a result inside of its frame, in whichever of them it comes. */
+  /** The depth of a result within any kind of frame. */
   static final int OF_RESULT = 3;
 
   private Nesting() {}

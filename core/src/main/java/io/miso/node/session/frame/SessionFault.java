@@ -3,19 +3,19 @@ package io.miso.node.session.frame;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 
-/** Why the stream of a client ends, mostly as it does not keep to the protocol. */
+/** An error that ends a client's stream, usually a protocol violation. */
 public final class SessionFault extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** What is at fault, as the status of the stream has it. */
+  /** The cause, which determines the stream's status. */
   public enum Kind {
     INVALID,
     LIMIT,
     PROTOCOL,
-    /** Whoever opened it may not do that. */
+    /** The caller lacks permission. */
     NOT_ALLOWED,
     SUPERSEDED,
-    /** Nothing is: the node is leaving. */
+    /** The node is shutting down; the client did nothing wrong. */
     LEAVING
   }
 
@@ -30,16 +30,16 @@ public final class SessionFault extends RuntimeException {
     return kind;
   }
 
-  /** One caller's mistake in one field; the stream goes on. */
+  /** An invalid field in one caller's operation. The stream continues. */
   public static final class FieldFault extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final String field;
 
     /**
-     * A mistake.
+     * Creates the exception.
      *
-     * @param field as the protocol names it
-     * @param message without the field
+     * @param field the field's name in the protocol
+     * @param message the message, without the field's name
      */
     public FieldFault(String field, String message) {
       super(message, null, false, false);

@@ -27,9 +27,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** From what a client asks for to what the node does. What cannot be done keeps its place, and says why. */
+/**
+ * Decodes a client's operations into steps for the node. An invalid operation keeps its position as
+ * a step that carries the reason.
+ */
 public final class StepCodec {
-  /** For an answer of other nodes. */
+  /** The longest timeout for a response from other nodes. */
   public static final long LONGEST_WAIT_MS = SyncResult.LONGEST_WAIT.toMillis();
 
   private static final Question END = new Question(List.of(), new Question.End());
@@ -57,7 +60,7 @@ public final class StepCodec {
     return steps;
   }
 
-  /** The type of a number of the protocol; empty where there is none. */
+  /** Decodes a CRDT type. Returns empty if it is unspecified or unknown. */
   public static Optional<CrdtType> type(io.miso.grpc.session.v1.CrdtType type) {
     return switch (type) {
       case CRDT_TYPE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
@@ -69,7 +72,7 @@ public final class StepCodec {
     return io.miso.grpc.session.v1.CrdtType.forNumber(type.number() + 1);
   }
 
-  /** What is asked. A state is looked at as a whole first. */
+  /** Decodes a read. The question is evaluated later, on a snapshot of the whole state. */
   public static Question question(Read read) {
     return new Question(
         read.getPathList().stream().map(StepCodec::field).toList(),
@@ -81,7 +84,7 @@ public final class StepCodec {
         });
   }
 
-  /** What an operation asks of the state that it is answered with. */
+  /** Returns the question to evaluate on the state that an operation returns. */
   public static Question question(Operation operation) {
     return operation.hasReadEnd()
         ? end(operation.getReadEnd().getPathList())
@@ -102,7 +105,7 @@ public final class StepCodec {
         FrameRoom.FULL_BYTES);
   }
 
-  /** What an operation of a batch comes to. */
+  /** Decodes an operation of a batch. */
   public static Step stepOfBatch(Operation operation) {
     return operation.hasDelivery()
         ? new Step.Impossible(new Refused(
@@ -131,9 +134,9 @@ public final class StepCodec {
   }
 
   /**
-   * Nothing where the operation does not ask who has its changes.
+   * Validates the operation's request for a delivery report, if it has one.
    *
-   * @throws IllegalArgumentException where what it asks for cannot be
+   * @throws IllegalArgumentException if the request is invalid
    */
   private static void checkDelivery(Operation operation) {
     if (!operation.hasDelivery()) {
@@ -250,9 +253,9 @@ public final class StepCodec {
     }
 
     /**
-     * The key of a CRDT.
+     * Returns the key of a CRDT.
      *
-     * @throws FieldFault where the name is none
+     * @throws FieldFault if the name is invalid
      */
     public CrdtKey key(CrdtName name) {
       return key(name.getObjectId(), name.getName(), name.getType());
@@ -265,14 +268,14 @@ public final class StepCodec {
       return new CrdtKey(object(objectId), checked("name", name), type);
     }
 
-    /** As {@link #key}, of an object. */
+    /** Like {@link #key}, for an object. */
     public ObjectKey object(String objectId) {
       return objectId.isEmpty()
           ? defaultObject
           : new ObjectKey(function, checked("object_id", objectId));
     }
 
-    /** As {@link #key}, of any name. */
+    /** Validates any name as {@link #key} does, and returns it. */
     public String checked(String field, String name) {
       names.faultOf(name).ifPresent(fault -> {
         throw new FieldFault(field, fault);

@@ -22,20 +22,23 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads states for one stream. What takes long, since a large set has to be sorted, is done beside it. */
+/**
+ * Reads states for one stream. Slow reads, such as those that sort a large set, run off the
+ * stream's thread.
+ */
 public final class Tellings {
 
-  /** A map of such a weight may have a large set in it, however few fields it has. */
+  /** A map above this weight may contain a large set, however few fields it has. */
   private static final long HEAVY_BYTES = 256 << 10;
 
   private final Consumer<Runnable> inStream;
 
-  /** @param inStream runs something in the stream's turn, from any thread */
+  /** @param inStream runs a task in the stream's context; callable from any thread */
   public Tellings(Consumer<Runnable> inStream) {
     this.inStream = inStream;
   }
 
-  /** Whether the stream would be held up by reading all that is at a path into a state. */
+  /** Returns true if reading the whole value at the path would block the stream for too long. */
   public static boolean isLong(Crdt<?> state, List<Field> path) {
     Crdt<?> asked = state;
     for (Field field : path) {
@@ -49,7 +52,7 @@ public final class Tellings {
         || ((asked instanceof ORMap || asked instanceof CellBased) && asked.weight() > HEAVY_BYTES);
   }
 
-  /** Reads a state beside the stream, in whose turn it is handed over. */
+  /** Reads a state in the background, and delivers the result in the stream's context. */
   public void read(Crdt<?> state, Question question, Consumer<Telling> then) {
     beside(
         () -> OperationResult.of(state, question),
@@ -58,9 +61,9 @@ public final class Tellings {
   }
 
   /**
-   * Makes something beside the stream, in whose turn it is handed over.
+   * Computes a value in the background, and delivers it in the stream's context.
    *
-   * @param otherwise what it is where making it fails
+   * @param otherwise returns the value to deliver if the computation fails
    */
   public <T> void beside(Supplier<T> made, Function<Refused, T> otherwise, Consumer<T> then) {
     var unused = CompletableFuture.supplyAsync(made)
@@ -68,20 +71,23 @@ public final class Tellings {
         .thenAccept(something -> inStream.accept(() -> then.accept(something)));
   }
 
-  /** What a state says, as results that a client puts together again: so that a large one holds up nobody, and fits its frames. */
+  /**
+   * Splits a result into parts that the client reassembles, so that a large result fits into frames
+   * and does not block others.
+   */
   public static final class Telling {
 
-    /** Around an element. */
+    /** The encoding overhead of an element. */
     private static final int ITEM_BYTES = 6;
 
     private final OperationResult result;
     private int at;
     private boolean begun;
 
-    /** Of a map: what is in the field that is being told. */
+    /** For a map, the value of the field that is being sent. */
     private @Nullable Telling inner;
 
-    // Made, and did not fit the part before.
+    // Already encoded, but did not fit into the previous part.
     private io.miso.grpc.session.v1.@Nullable Value leftElement;
     private @Nullable Entry leftEntry;
     private @Nullable Result leftPart;
@@ -90,7 +96,9 @@ public final class Tellings {
       this.result = result;
     }
 
-    /** The whole result where it is no larger; else null, and it has to be told in parts. */
+    /**
+     * Returns the whole result if it fits the given size, or null if it has to be sent in parts.
+     */
     @Nullable
     public Result whole(int most) {
       Result first = next(most);
@@ -101,7 +109,7 @@ public final class Tellings {
       return null;
     }
 
-    /** The next part: no larger, unless one element is. */
+    /** Returns the next part. It exceeds the given size only if a single element does. */
     public Result next(int most) {
       Result left = leftPart;
       if (left != null) {

@@ -9,14 +9,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Values as clients write and read them. Any form is taken; the value has its one form in the node. */
+/**
+ * Converts values from and to the session protocol. Any representation is accepted and converted to
+ * the canonical one.
+ */
 public final class Values {
   private Values() {}
 
   /**
-   * From a client.
+   * Decodes a value from a client.
    *
-   * @throws IllegalArgumentException where it is none, with a message in our own words
+   * @throws IllegalArgumentException if the value is invalid, with a message written by MISO
    */
   public static Value decode(io.miso.grpc.session.v1.Value value) {
     return switch (value.getKindCase()) {

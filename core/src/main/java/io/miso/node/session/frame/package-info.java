@@ -1,6 +1,6 @@
 /**
- * What a session and its node say to each other, from and to the messages of the protocol: no longer than a frame, no deeper than a client
- * reads. In: frames, and what the node did. Out: steps, and frames.
+ * Encodes and decodes the messages of the session protocol, within the frame size and the nesting
+ * depth that a client can read. In: frames, and the node's results. Out: steps, and frames.
  */
 @NullMarked
 package io.miso.node.session.frame;

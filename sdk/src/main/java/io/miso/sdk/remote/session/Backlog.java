@@ -6,43 +6,49 @@ import io.miso.sdk.MisoException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of one kind that have no answer: those to be sent, and those that were. */
+/** The unanswered calls of one kind, both queued and sent. */
 interface Backlog {
 
-  /** In place of the time that may pass without a stream, where there is one: each call has its own then. */
+  /**
+   * Passed instead of the offline timeout while there is a stream. Each call then uses its own
+   * timeout.
+   */
   long CONNECTED = -1;
 
-  /** Whether somebody waits for something. */
+  /** Returns true if any call is pending. */
   boolean isBusy();
 
-  /** How many wait to be sent. */
+  /** Returns the number of calls that wait to be sent. */
   int waiting();
 
-  /** How many operations, or as much, this stream took and has not answered. */
+  /** Returns the weight, in operations, of the calls in flight on this stream. */
   int underWay();
 
   /**
-   * The next frame; null where there is nothing to send, or nothing may be sent.
+   * Returns the next frame, or null if nothing can be sent.
    *
-   * @param free how much more may be under way
-   * @param limits of the stream; its bytes of a frame are those for what the frame carries
+   * @param free the remaining window, in operations
+   * @param limits the stream's limits, in which the frame size is that of the payload
    */
   @Nullable
   ClientFrame nextFrame(int free, Limits limits);
 
-  /** The stream is gone: nothing is under way, and what was will be sent again. */
+  /** Handles the loss of the stream. The calls in flight will be resent. */
   void lost();
 
-  /** Another session; between two streams. What was sent and may have changed something has no answer; the rest has yet to be sent. */
+  /**
+   * Starts a new session; called between two streams. Writes that were sent fail with an unknown
+   * outcome. The other calls are queued as unsent.
+   */
   void restart(String reason);
 
-  /** For what was never sent. */
+  /** Resets the deadlines of the calls that were never sent. */
   void newDeadline(long nowNanos, long withoutStreamNanos);
 
   /**
-   * Tells those whose time is over.
+   * Fails the calls whose deadlines have passed.
    *
-   * @param why what was never sent ends
+   * @param why supplies the exception for calls that were never sent
    */
   void expire(long nowNanos, Supplier<MisoException> why);
 }

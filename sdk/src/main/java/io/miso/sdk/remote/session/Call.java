@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a caller asks of a session: the stage of the answer, with what has to be known until that has come. Made on the thread of the caller, and from then on a matter
- * of the thread of the session.
+ * A call to a session: the stage for its result, and the state needed until the result arrives.
+ * Created on the caller's thread, then confined to the session's thread.
  */
 public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T> {
 
@@ -29,10 +29,10 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
   private final boolean changes;
   private boolean isForsaken;
 
-  /** The one handed over before it; only while it is in an {@link Inbox}. */
+  /** The previously submitted call; used only while this call is in an {@link Inbox}. */
   private @Nullable Call<?> before;
 
-  /** When its caller has waited long enough for the answer. */
+  /** The time at which the call times out. */
   long deadlineNanos;
 
   private Call(Guard guard, boolean changes) {
@@ -40,12 +40,15 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     this.changes = changes;
   }
 
-  /** Far below the range of a long, so that sums and differences with the clock do not overflow. */
+  /**
+   * Converts a duration, capped far below the range of a long so that clock arithmetic cannot
+   * overflow.
+   */
   public static long nanos(Duration time) {
     return (time.compareTo(LONGEST) < 0 ? time : LONGEST).toNanos();
   }
 
-  /** What only reads may be asked again, whatever became of it. */
+  /** Returns false for a read, which is always safe to retry. */
   final boolean changes() {
     return changes;
   }
@@ -54,19 +57,19 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     return deadlineNanos - nowNanos <= 0;
   }
 
-  /** Whether its caller was told something already. */
+  /** Returns true if the caller no longer waits for a result. */
   final boolean isForsaken() {
     return isForsaken;
   }
 
-  /** Whether somebody waited; from now on nobody does. */
+  /** Claims the right to complete the call. Returns true only the first time. */
   final boolean take() {
     boolean isAwaited = !isForsaken;
     isForsaken = true;
     return isAwaited;
   }
 
-  /** There is no answer. */
+  /** Fails the call, unless it is already complete. */
   void failed(RuntimeException why) {
     if (take()) {
       completeExceptionally(why);
@@ -76,7 +79,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
   /** An operation on one CRDT. It stands for a stage that depends on the result, so its failures come in a {@link CompletionException}. */
   public static class OperationCall<T extends @Nullable Object> extends Call<T> {
 
-    /** Of an addition that is not packed: two tags, a length, ten bytes of number at most. */
+    /** The maximum size of an unpacked addition: two tags, a length, and a ten-byte number. */
     private static final int ADDITION_BYTES = 13;
 
     private final OpResultCodec codec;
@@ -86,10 +89,10 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     private final OpResult.@Nullable Stage<Delivered> report;
     private final Function<OpResult, T> answer;
 
-    /** Of an answer that comes in parts; null where none does. */
+    /** The parts of the result received so far; null if there are none. */
     private @Nullable Parts parts;
 
-    /** An addition to a counter that asks for no report of its delivery. */
+    /** Creates an addition to a counter, without a delivery report. */
     public OperationCall(
         Guard guard,
         OpResultCodec codec,
@@ -106,10 +109,11 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     }
 
     /**
-     * Any other.
+     * Creates any other operation.
      *
-     * @param report who has the change, where the operation asks for that; fails where the change does, and where nobody can tell
-     * @param answer runs on the thread of the session, so it calls no code of users
+     * @param report the stage for the delivery report, if one is requested; fails if the operation
+     *     fails or no report is available
+     * @param answer runs on the session's thread, so it must not call user code
      */
     public OperationCall(
         Guard guard,
@@ -145,7 +149,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
           : CodedOutputStream.computeMessageSize(Group.OPERATIONS_FIELD_NUMBER, operation);
     }
 
-    /** @param packed as an addition among others */
+    /** @param packed true to add it to the group's packed additions */
     void addTo(Group.Builder group, boolean packed) {
       if (packed) {
         group.addAdditions(amount);
@@ -155,19 +159,21 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       }
     }
 
-    /** How long after its result the report on its delivery may come; 0 where none was asked for. */
+    /**
+     * Returns how long after the result the delivery report may arrive, or 0 if none was requested.
+     */
     int deliveryMillis() {
       return operation != null && operation.hasDelivery()
           ? operation.getDelivery().getTimeoutMs()
           : 0;
     }
 
-    /** The answer is the value of a counter. */
+    /** Completes the call with a counter's value. */
     void count(long value) {
       tell(new OpResult.Count(value));
     }
 
-    /** Some of the answer; more follows. */
+    /** Adds a part of the result that is not the last. */
     void part(Result part) {
       if (parts == null) {
         parts = new Parts();
@@ -175,12 +181,12 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       parts.add(part);
     }
 
-    /** The parts come anew, from the first one on. */
+    /** Discards the parts received, because all will be sent again. */
     void forgetParts() {
       parts = null;
     }
 
-    /** Any other answer, or the last part of it; a refusal as well. */
+    /** Completes the call with any other result, the last part of a result, or a refusal. */
     void result(Result last) {
       try {
         tell(codec.decode(parts == null ? last : parts.joined(last), changes()));
@@ -189,7 +195,10 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       }
     }
 
-    /** Where the caller can make nothing of a result, that is no matter of the session or of the delivery. */
+    /**
+     * Completes the call. A failure to convert the result affects neither the session nor the
+     * delivery report.
+     */
     private void tell(OpResult result) {
       if (!take()) {
         return;
@@ -210,7 +219,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       notDelivered(why);
     }
 
-    /** Who has the change, where that was asked for; after the answer. */
+    /** Completes the delivery report, if one was requested. Called after the result. */
     void delivered(Delivered told) {
       if (told.hasRefusal()) {
         notDelivered(codec.endings().notWaitedFor(told.getRefusal()));
@@ -219,7 +228,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       }
     }
 
-    /** Who has the change will not be told. */
+    /** Fails the delivery report. */
     void notDelivered(RuntimeException why) {
       if (report != null) {
         report.completeExceptionally(why);
@@ -238,11 +247,11 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
     long number;
 
     /**
-     * Makes one.
+     * Creates a request.
      *
-     * @param request without a number
-     * @param changes whether it may change something; what does not is asked again where its answer is lost
-     * @param answer makes the answer of a response that is no refusal, or throws a {@link MisoException}
+     * @param request the message, without a number
+     * @param changes true if it may write; a read is retried if its response is lost
+     * @param answer converts a response that is not a refusal, or throws a {@link MisoException}
      */
     public RequestCall(
         Guard guard,
@@ -264,12 +273,12 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       return timeoutNanos;
     }
 
-    /** As how many operations it counts. */
+    /** Returns the number of operations that the request counts as. */
     int weight() {
       return Math.max(1, request.getBatch().getOperationsCount());
     }
 
-    /** @param response may be a refusal, or one that cannot be understood */
+    /** @param response may be a refusal, or malformed */
     void response(Response response) {
       try {
         T told = answer.apply(response);
@@ -283,14 +292,16 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
   }
 
   /**
-   * What many threads hand to one. Nobody waits for a lock, nothing is allocated, and the one thread takes all that is there at once: so
-   * what comes while it is busy becomes one group.
+   * A lock-free, allocation-free queue with many producers and one consumer. The consumer takes all
+   * calls at once, so calls that arrive while it is busy are batched.
    */
   public static final class Inbox {
 
     private final AtomicReference<@Nullable Call<?>> last = new AtomicReference<>();
 
-    /** True where it was empty: then its reader has to be woken. */
+    /**
+     * Adds a call. Returns true if the inbox was empty, in which case the consumer must be woken.
+     */
     public boolean put(Call<?> call) {
       while (true) {
         @Nullable Call<?> before = last.get();
@@ -305,7 +316,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
       return last.get() == null;
     }
 
-    /** Hands on all that is there, in the order in which it came. */
+    /** Removes all calls, and passes them to the reader in arrival order. */
     public void drain(Consumer<Call<?>> reader) {
       @Nullable Call<?> first = null;
       @Nullable Call<?> each = last.getAndSet(null);

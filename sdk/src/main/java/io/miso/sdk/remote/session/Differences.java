@@ -18,16 +18,19 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What changed in a large set or map since its reader took something: one entry for each element or field, however often that changed. */
+/**
+ * The changes to a large set or map that the reader has not taken yet. Each element or field has
+ * one entry, however often it changed.
+ */
 final class Differences implements Supplier<Feed.Event> {
 
   private final OpResultCodec codec;
   private final Map<Element, Boolean> elements = new LinkedHashMap<>();
 
-  /** What is in each now; null where that is nothing. */
+  /** The current value of each changed field; null if it was removed. */
   private final Map<Field, @Nullable Result> fields = new LinkedHashMap<>();
 
-  /** Of a field that goes on in the next difference. */
+  /** The parts of a field that continues in the next difference. */
   private final Parts parts = new Parts();
 
   private boolean isBeginning;
@@ -37,7 +40,7 @@ final class Differences implements Supplier<Feed.Event> {
     this.codec = codec;
   }
 
-  /** Of which set or map. */
+  /** Sets the CRDT that the differences belong to. */
   Differences of(CrdtRef large) {
     crdt = large;
     return this;

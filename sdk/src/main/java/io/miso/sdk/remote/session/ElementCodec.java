@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Elements as values of the protocol; exact in both directions. */
+/** Converts elements to and from protocol values, without loss in either direction. */
 final class ElementCodec {
 
   private ElementCodec() {}
@@ -23,7 +23,7 @@ final class ElementCodec {
     return value(PlainValues.of(element));
   }
 
-  /** @throws ProtocolFault if it is none that stands alone */
+  /** @throws ProtocolFault if the value is not valid at the top level */
   static Element decode(Value value) {
     Object plain = plain(value);
     if (plain == null) {

@@ -4,7 +4,7 @@ import io.miso.grpc.session.v1.Refusal;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding;
 
-/** The one place where what happened to an operation becomes an exception. */
+/** Creates the exceptions for all the ways in which an operation can fail. */
 public final class Endings {
 
   private static final String MAYBE = "; the change may or may not have been applied";
@@ -18,9 +18,9 @@ public final class Endings {
   }
 
   /**
-   * Why there is no connection where the node does not serve this program.
+   * Records why the node denied this client access.
    *
-   * @param reason empty where it is something else
+   * @param reason empty if the connection failed for another reason
    */
   public void refused(String reason) {
     refusal = reason;
@@ -30,7 +30,7 @@ public final class Endings {
     return new MisoException.NotAllowed("the node at " + address + " denied access: " + refusal);
   }
 
-  /** Never sent, for want of a connection. */
+  /** Returns the exception for a call that was never sent because there is no connection. */
   public MisoException notConnected(String reason) {
     if (!refusal.isEmpty()) {
       return notAllowed();
@@ -38,13 +38,13 @@ public final class Endings {
     return new MisoException.Unavailable(notReached(address, reason), null);
   }
 
-  /** Never sent, although there is a connection. */
+  /** Returns the exception for a call that was never sent although there is a connection. */
   MisoException notSent(String reason) {
     return new MisoException.Unavailable(
         "not sent to the node at " + address + ": " + reason, null);
   }
 
-  /** Sent, and not answered. */
+  /** Returns the exception for a call that was sent but not answered. */
   MisoException noAnswer(boolean changes, String reason) {
     if (!changes && !refusal.isEmpty()) {
       return notAllowed();
@@ -75,13 +75,13 @@ public final class Endings {
         null);
   }
 
-  /** It was applied, and the node waits for nobody. */
+  /** Returns the exception for an applied write whose delivery report the node refused. */
   MisoException notWaitedFor(Refusal refusal) {
     String message = Binding.Delivered.NOBODY_WAITS + refusal.getMessage();
     return refused(refusal.toBuilder().setMessage(message).build(), false);
   }
 
-  /** What the node said. */
+  /** Converts a refusal from the node to an exception. */
   public MisoException refused(Refusal refusal, boolean changes) {
     String field = refusal.getField();
     String message = field.isEmpty() ? refusal.getMessage() : field + ": " + refusal.getMessage();
@@ -110,7 +110,7 @@ public final class Endings {
         + "); check that the daemon is running and that MISO_HOST_IP and MISO_HOST_PORT point to it";
   }
 
-  /** The node said what the protocol does not allow. Nothing it says of this session counts any more. */
+  /** The node violated the protocol. Nothing more that it sends in this session is trusted. */
   public static final class ProtocolFault extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -17,15 +17,18 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What a session knows of one CRDT: the operations without an answer, in order. Their numbers follow from how many were answered before them, and stay when another
- * stream of the session takes them again.
+ * A session's unanswered operations on one CRDT, in order. Their numbers follow from the count of
+ * operations answered before them, and do not change when they are resent on another stream.
  */
 final class Lane {
 
-  /** Of a group without its operations, at most: tags, a length, the reference, two numbers, and the length of what is packed. */
+  /**
+   * The maximum overhead of a group: tags, a length, the reference, two numbers, and the length of
+   * the packed additions.
+   */
   static final int GROUP_BYTES = 48;
 
-  /** Of a reference without the name: tags, lengths and the number. */
+  /** The overhead of a reference, excluding the name: tags, lengths and the number. */
   private static final int REFERENCE_BYTES = 24;
 
   static final int UNBOUND = -1;
@@ -33,31 +36,31 @@ final class Lane {
   private final CrdtRef crdt;
   private final CrdtName name;
 
-  /** On this stream. */
+  /** The operations in flight on this stream. */
   private final ArrayDeque<OperationCall<?>> underWay = new ArrayDeque<>(1);
 
-  /** After those: taken by another stream of the session, and to be sent again. */
+  /** The next operations: sent on an earlier stream, and waiting to be resent. */
   private final ArrayDeque<OperationCall<?>> lost = new ArrayDeque<>(1);
 
-  /** Last: never sent. */
+  /** The last operations: never sent. */
   private final ArrayDeque<OperationCall<?>> unsent = new ArrayDeque<>(1);
 
-  /** Those that were applied, and of which nobody has told yet who else has them. */
+  /** The applied operations that wait for their delivery reports. */
   private final Map<Long, OperationCall<?>> unreported = new HashMap<>(0);
 
-  /** The number of the last one that was answered. */
+  /** The number of the last answered operation. */
   private long answered;
 
-  /** Up to which number the node was told that its results have arrived. */
+  /** The highest number whose result has been confirmed to the node. */
   private long confirmed;
 
-  /** The number that stands for it on this stream. Of {@link Lanes}. */
+  /** The CRDT's reference on this stream. Managed by {@link Lanes}. */
   int reference = UNBOUND;
 
-  /** Whether this stream was told what the reference stands for. Of {@link Lanes}. */
+  /** True once the reference's binding was sent on this stream. Managed by {@link Lanes}. */
   boolean isIntroduced;
 
-  /** @param earlier no operation on the CRDT had a higher number before */
+  /** @param earlier an upper bound on the numbers of earlier operations on the CRDT */
   Lane(CrdtRef crdt, long earlier) {
     this.crdt = crdt;
     this.answered = earlier;
@@ -81,12 +84,12 @@ final class Lane {
     return name.getSerializedSize() + REFERENCE_BYTES;
   }
 
-  /** Whether somebody waits for something. */
+  /** Returns true if any operation or delivery report is pending. */
   boolean isBusy() {
     return isUnderWay() || hasToSend();
   }
 
-  /** Whether this stream may tell something by its reference. */
+  /** Returns true if the node may still use the reference on this stream. */
   boolean isUnderWay() {
     return !underWay.isEmpty() || !unreported.isEmpty();
   }
@@ -95,7 +98,7 @@ final class Lane {
     return !lost.isEmpty() || !unsent.isEmpty();
   }
 
-  /** Whether those to be sent next were never sent. */
+  /** Returns true if the next operations to send are not resends. */
   boolean isNextUnsent() {
     return lost.isEmpty();
   }
@@ -117,17 +120,18 @@ final class Lane {
     return confirmed == answered;
   }
 
-  /** The node is told that its results have arrived; answers up to which number. */
+  /** Marks all received results as confirmed, and returns the number to send to the node. */
   long confirm() {
     confirmed = answered;
     return confirmed;
   }
 
   /**
-   * How many of the next operations fit a group, which is of those to be sent again or of others.
+   * Returns how many of the next operations fit into a group. A group never mixes resent and new
+   * operations.
    *
-   * @param most operations
-   * @param bytes for the operations
+   * @param most the maximum number of operations
+   * @param bytes the space available for the operations
    */
   int fitting(int most, long bytes) {
     boolean packed = true;
@@ -146,7 +150,7 @@ final class Lane {
     return count;
   }
 
-  /** The next operations, without the reference; they are under way from now on. */
+  /** Marks the next operations as in flight, and returns their group without its reference. */
   Group.Builder send(int count) {
     Group.Builder group =
         Group.newBuilder().setFirst(answered + underWay.size() + 1).setConfirmed(confirm());
@@ -160,7 +164,7 @@ final class Lane {
     return group;
   }
 
-  /** Bytes of the next operation. */
+  /** Returns the size of the next operation. */
   int nextBytes() {
     return next().element().unpackedBytes();
   }
@@ -180,7 +184,10 @@ final class Lane {
     return additions == count;
   }
 
-  /** The first operation, which is answered next; a {@link ProtocolFault} where none is under way. */
+  /**
+   * Returns the operation that is answered next. Throws a {@link ProtocolFault} if none is in
+   * flight.
+   */
   OperationCall<?> awaited() {
     OperationCall<?> first = underWay.peek();
     if (first == null) {
@@ -190,7 +197,7 @@ final class Lane {
     return first;
   }
 
-  /** The first operation is answered. */
+  /** Removes and returns the first operation in flight, which has been answered. */
   OperationCall<?> answer() {
     OperationCall<?> first = awaited();
     underWay.remove();
@@ -198,7 +205,7 @@ final class Lane {
     return first;
   }
 
-  /** The stream is gone: nothing is under way. */
+  /** Queues the operations in flight for resending, after the stream was lost. */
   void rewind() {
     if (!underWay.isEmpty()) {
       underWay.element().forgetParts();
@@ -210,9 +217,10 @@ final class Lane {
   }
 
   /**
-   * The session is gone: what was sent and may have changed something is told, and forgotten; the rest, reads among it, has yet to be sent.
+   * Handles the loss of the session. Writes that were sent are passed to the consumer and dropped.
+   * The other operations, including sent reads, are queued as unsent.
    *
-   * @return how many were sent and are now waiting
+   * @return the number of sent operations that were queued again
    */
   int restart(Consumer<OperationCall<?>> unconfirmed) {
     rewind();
@@ -231,7 +239,10 @@ final class Lane {
     return asked;
   }
 
-  /** Calls for each operation whose time is over; those that were sent stay, so that their numbers do. */
+  /**
+   * Passes each overdue operation to a consumer. Sent operations stay queued, to preserve the
+   * numbering.
+   */
   void expire(long nowNanos, Consumer<OperationCall<?>> sent, Consumer<OperationCall<?>> dropped) {
     if (expire(underWay, nowNanos, sent)) {
       expire(lost, nowNanos, sent);
@@ -241,7 +252,10 @@ final class Lane {
     }
   }
 
-  /** Whether the time of all is over: behind one that is still being answered, others wait. */
+  /**
+   * Returns true if all are overdue. Stops at the first that is not, because later operations wait
+   * for its result.
+   */
   private static boolean expire(
       Queue<OperationCall<?>> sent, long nowNanos, Consumer<OperationCall<?>> told) {
     for (OperationCall<?> each : sent) {
@@ -255,12 +269,12 @@ final class Lane {
     return true;
   }
 
-  /** Who has its change is told later. */
+  /** Registers an applied operation that waits for its delivery report. */
   void awaitReport(long number, OperationCall<?> applied) {
     unreported.put(number, applied);
   }
 
-  /** A report whose time is over is nobody's. */
+  /** Completes a delivery report, or ignores it if it has timed out. */
   void delivered(Delivered report) {
     OperationCall<?> applied = unreported.remove(report.getNumber());
     if (applied != null) {
@@ -268,7 +282,7 @@ final class Lane {
     }
   }
 
-  /** Nobody waits any more for word of who has some of the changes. */
+  /** Fails the pending delivery reports of the matching operations. */
   void giveUpReports(Predicate<OperationCall<?>> which, Supplier<MisoException> why) {
     for (Iterator<OperationCall<?>> each = unreported.values().iterator(); each.hasNext(); ) {
       OperationCall<?> applied = each.next();

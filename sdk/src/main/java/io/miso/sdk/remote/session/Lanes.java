@@ -29,29 +29,29 @@ import org.jspecify.annotations.Nullable;
 /** The operations of a session with a node of release 0.2, which numbers them per CRDT. See {@link Sequence} for later nodes. */
 final class Lanes implements OperationBacklog {
 
-  /** Of a confirmation, at most: tags, a length, the reference and the number. */
+  /** The maximum size of a confirmation: tags, a length, the reference and the number. */
   private static final int CONFIRMATION_BYTES = 24;
 
   private final Endings endings;
   private final long callTimeoutNanos;
   private final Map<CrdtRef, Lane> lanes = new HashMap<>();
 
-  /** The highest number in a CRDT that was forgotten: where it comes again, its numbers go on above that. */
+  /** The highest operation number of any discarded lane. A new lane continues above it. */
   private long forgotten;
 
-  /** Those with something to wait for. */
+  /** The lanes with pending operations or reports. */
   private final Set<Lane> busy = new LinkedHashSet<>();
 
-  /** Those that wait for their turn to send. */
+  /** The lanes that wait for their turn to send. */
   private final Set<Lane> ready = new LinkedHashSet<>();
 
-  /** Those with answers of which the node was not told yet that they have arrived. */
+  /** The lanes with results that have not been confirmed to the node. */
   private final Set<Lane> toConfirm = new LinkedHashSet<>();
 
-  /** By the numbers that stand for them on this stream. */
+  /** The lanes by their references on this stream. */
   private final List<Lane> bound = new ArrayList<>();
 
-  /** The same, in the order of their last use. */
+  /** The bound lanes, least recently used first. */
   private final LinkedHashMap<Lane, Boolean> byUse = new LinkedHashMap<>(16, 0.75f, true);
 
   private int mostBound;
@@ -154,7 +154,7 @@ final class Lanes implements OperationBacklog {
     room = limits.getFrameBytes();
     for (int turns = ready.size(); turns > 0 && underWay < most; turns--) {
       Lane lane = ready.iterator().next();
-      boolean isWanted = lane.isBusy(); // what waited may have been given up meanwhile
+      boolean isWanted = lane.isBusy(); // its queued operations may have expired meanwhile
       boolean isBound = lane.reference != Lane.UNBOUND || (isWanted && bind(lane));
       if (isWanted && isBound && !place(lane, frame, most - underWay, limits)) {
         break;
@@ -174,7 +174,7 @@ final class Lanes implements OperationBacklog {
     return isEmpty ? null : ClientFrame.newBuilder().setOperations(frame).build();
   }
 
-  /** False where the frame has no room for it. */
+  /** Adds the lane's next group to the frame. Returns false if the frame is too full. */
   private boolean place(Lane lane, Operations.Builder frame, int free, Limits limits) {
     int overhead = Lane.GROUP_BYTES + (lane.isIntroduced ? 0 : lane.referenceBytes());
     int count = lane.fitting(free, room - overhead);
@@ -193,12 +193,12 @@ final class Lanes implements OperationBacklog {
     if (count > 0) {
       unsent -= lane.isNextUnsent() ? count : 0;
       Group group = lane.send(count).setCrdt(lane.reference).build();
-      byUse.get(lane); // the latest
+      byUse.get(lane); // marks it as most recently used
       underWay += count;
       room -= group.getSerializedSize();
       frame.addGroups(group);
     } else {
-      toConfirm.add(lane); // another stream took its confirmation, and may have lost it
+      toConfirm.add(lane); // its confirmation on an earlier stream may have been lost
     }
     return true;
   }
@@ -300,7 +300,7 @@ final class Lanes implements OperationBacklog {
     return bound.get(reference);
   }
 
-  /** Whether it has a number now; false where all are used, and none can be taken away. */
+  /** Assigns a reference to the lane. Returns false if all are in use and none can be reclaimed. */
   private boolean bind(Lane lane) {
     if (bound.size() < mostBound) {
       lane.reference = bound.size();
@@ -320,7 +320,7 @@ final class Lanes implements OperationBacklog {
     return true;
   }
 
-  /** A function may use any number of CRDTs, one after the other. */
+  /** Discards an idle lane, because a function may use any number of CRDTs over time. */
   private void forget(Lane lane) {
     if (!lane.isBusy()) {
       lanes.remove(lane.crdt());
@@ -328,7 +328,10 @@ final class Lanes implements OperationBacklog {
     }
   }
 
-  /** Of those that the node tells nothing more by their number, and of which it keeps no results; null where there is none. */
+  /**
+   * Returns the least recently used lane with nothing in flight and no unconfirmed results, or null
+   * if there is none.
+   */
   private @Nullable Lane leastRecentlyUsed() {
     for (Lane lane : byUse.keySet()) {
       if (!lane.isUnderWay() && lane.isConfirmed()) {
@@ -345,7 +348,7 @@ final class Lanes implements OperationBacklog {
     }
   }
 
-  /** Takes it from those with something to wait for, unless there still is something. */
+  /** Removes the lane from the busy set if it has become idle. */
   private void settle(Lane lane) {
     if (!lane.isBusy()) {
       busy.remove(lane);

@@ -14,17 +14,17 @@ import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.remote.session.Endings.ProtocolFault;
 import java.util.List;
 
-/** What the node answers operations with, singly and in batches. */
+/** Decodes the results of single operations and of batches. */
 public record OpResultCodec(Endings endings) {
 
   private static final OpResult DONE = new OpResult.Done();
 
   /**
-   * What a result says.
+   * Decodes a result.
    *
-   * @param changes whether the operation may have changed something
-   * @throws MisoException if it is a refusal
-   * @throws ProtocolFault if it says nothing
+   * @param changes true if the operation may have changed something
+   * @throws MisoException if the result is a refusal
+   * @throws ProtocolFault if the result is empty
    */
   OpResult decode(Result result, boolean changes) {
     if (result.hasRefusal()) {
@@ -33,7 +33,7 @@ public record OpResultCodec(Endings endings) {
     return value(result);
   }
 
-  /** What a value says; one that cannot be told as well. */
+  /** Decodes a value. A refusal is returned as a result instead of being thrown. */
   OpResult value(Result result) {
     return switch (result.getKindCase()) {
       case DONE -> DONE;
@@ -65,10 +65,10 @@ public record OpResultCodec(Endings endings) {
   }
 
   /**
-   * A result for each operation of a batch.
+   * Decodes one result per operation of a batch.
    *
-   * @throws MisoException if one was refused, and so nothing applied
-   * @throws ProtocolFault if there is not one result for each
+   * @throws MisoException if an operation was rejected, so that none was applied
+   * @throws ProtocolFault if the number of results is wrong
    */
   public List<OpResult> decode(List<Binding.Part> parts, BatchResults told) {
     if (told.getResultsCount() != parts.size()) {
@@ -81,7 +81,10 @@ public record OpResultCodec(Endings endings) {
     return told.getResultsList().stream().map(this::value).toList();
   }
 
-  /** Where one of several is refused, the others are told that it was for the batch. */
+  /**
+   * Returns true if the batch was rejected. If one of several operations is rejected, the others
+   * have the reason {@code BATCH}.
+   */
   private static boolean isRefused(List<Binding.Part> parts, List<Result> results) {
     Refusal first = results.get(0).getRefusal();
     return results.size() == 1
@@ -93,7 +96,7 @@ public record OpResultCodec(Endings endings) {
     return result.getRefusal().getReason() == Refusal.Reason.BATCH;
   }
 
-  /** Whether the value alone cannot be told. */
+  /** Returns true if the operation succeeded, and only its value could not be returned. */
   private static boolean isApplied(Op op, Refusal refusal) {
     boolean isAboutTheValue = refusal.getReason() == Refusal.Reason.OUT_OF_RANGE
         || refusal.getReason() == Refusal.Reason.TOO_LARGE;

@@ -22,7 +22,7 @@ import io.miso.sdk.binding.Op;
 import io.miso.sdk.remote.session.Endings.ProtocolFault;
 import java.util.List;
 
-/** Operations as the protocol has them. */
+/** Encodes operations for the session protocol. */
 public final class OperationCodec {
 
   private OperationCodec() {}
@@ -62,7 +62,7 @@ public final class OperationCodec {
     return encoded.build();
   }
 
-  /** Operations that are applied all or none. */
+  /** Encodes an atomic batch. */
   public static Request.Builder encode(String objectId, List<Binding.Part> parts) {
     Batch.Builder batch = Batch.newBuilder().setObjectId(objectId);
     parts.forEach(part -> batch.addOperations(BatchOperation.newBuilder()

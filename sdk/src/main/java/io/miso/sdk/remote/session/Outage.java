@@ -4,17 +4,23 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.WhileAway;
 import org.jspecify.annotations.Nullable;
 
-/** The time without a stream: why there is none, and whether calls wait for the next one. */
+/** The state while there is no stream: the reason, and whether calls wait for the next stream. */
 final class Outage {
 
   private final WhileAway whileAway;
   private final Endings endings;
   private String reason = "no response yet";
 
-  /** Whether the last attempt has failed, and there is no connection for another one. Otherwise one is under way, and may succeed. */
+  /**
+   * True if the last attempt failed and there is no connection for another. Otherwise an attempt is
+   * in progress and may succeed.
+   */
   private boolean hasFailed;
 
-  /** Until when the node is expected, where it said that it goes on in another process: until then an attempt that fails is no reason to give up. */
+  /**
+   * Set if the node announced that another process takes over. Until this time, a failed attempt is
+   * no reason to give up.
+   */
   private @Nullable Long expectedUntilNanos;
 
   Outage(WhileAway whileAway, Endings endings) {
@@ -22,14 +28,14 @@ final class Outage {
     this.endings = endings;
   }
 
-  /** The stream is gone. */
+  /** Notes that the stream was lost. */
   void begin(String why, @Nullable Long untilNanos) {
     reason = why;
     hasFailed = false;
     expectedUntilNanos = untilNanos;
   }
 
-  /** There is a connection, over which the node has yet to welcome the session. */
+  /** Notes that a connection exists and the handshake is pending. */
   void attempt() {
     hasFailed = false;
   }
@@ -46,12 +52,12 @@ final class Outage {
     return expectedUntilNanos != null;
   }
 
-  /** Whether nothing may wait now. */
+  /** Returns true if calls must fail instead of waiting. */
   boolean isHopeless() {
     return whileAway.untilRefused() && (hasFailed || whileAway.operations() == 0);
   }
 
-  /** Why one more may not wait; null where it may. */
+  /** Returns the reason why another call cannot be queued, or null if it can. */
   @Nullable
   MisoException refusal(int waiting) {
     if (isHopeless()) {
@@ -62,7 +68,7 @@ final class Outage {
         : endings.notConnected(reason + "; the queue is full with " + waiting + " operations");
   }
 
-  /** Why something that was never sent ends. */
+  /** Returns the exception for a call that was never sent. */
   MisoException unsent() {
     return endings.notConnected(reason);
   }

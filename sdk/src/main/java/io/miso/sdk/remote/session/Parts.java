@@ -7,7 +7,7 @@ import io.miso.grpc.session.v1.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A large value that comes in parts, between which others are told. */
+/** Reassembles a large value from its parts, between which other results may arrive. */
 final class Parts {
 
   private final List<Result> parts = new ArrayList<>();
@@ -24,7 +24,7 @@ final class Parts {
     return parts.isEmpty();
   }
 
-  /** The whole value, with its last part; nothing is left. */
+  /** Adds the last part, returns the whole value, and clears the buffer. */
   Result joined(Result last) {
     parts.add(last);
     Result whole = join(parts);
@@ -37,13 +37,12 @@ final class Parts {
       return parts.get(0);
     }
     Result.Builder whole = Result.newBuilder();
-    parts.forEach(
-        whole::mergeFrom); // elements and entries one after the other; a refusal in place of the
-    // rest
+    // Concatenates elements and entries. A refusal replaces the other parts.
+    parts.forEach(whole::mergeFrom);
     return whole.hasMap() ? whole.setMap(joined(whole.getMap())).build() : whole.build();
   }
 
-  /** A field that comes again at once goes on. */
+  /** Merges consecutive entries of the same field. */
   private static MapContent joined(MapContent told) {
     MapContent.Builder all = MapContent.newBuilder();
     List<Result> values = new ArrayList<>();

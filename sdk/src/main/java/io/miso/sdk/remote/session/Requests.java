@@ -18,7 +18,9 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The requests of a session, which are counted over all of it and answered in any order. */
+/**
+ * The requests of a session. They are numbered across the whole session, and answered in any order.
+ */
 final class Requests implements Backlog {
 
   private final Endings endings;
@@ -26,15 +28,18 @@ final class Requests implements Backlog {
   /** Sent at any time in this session, and not answered. */
   private final TreeMap<Long, RequestCall<?>> numbered = new TreeMap<>();
 
-  /** To be sent: first those with a number, in its order, then those without. */
+  /** The requests to send: first the numbered ones in order, then those without a number. */
   private final ArrayDeque<RequestCall<?>> queue = new ArrayDeque<>();
 
-  /** Of those sent, the changes whose responses the node keeps, as far as is known here, and as how many operations they count. */
+  /** The weights of the sent writes whose responses the node is assumed to store, by number. */
   private final TreeMap<Long, Integer> kept = new TreeMap<>();
 
   private int keptWeight;
 
-  /** Changes without an answer: responses are confirmed up to the first of them. Reads are done again, so that none holds that up. */
+  /**
+   * The unanswered writes. Responses are confirmed up to the first of them. Reads can be repeated,
+   * so they do not delay confirmation.
+   */
   private final TreeSet<Long> changing = new TreeSet<>();
 
   private long highest;
@@ -49,13 +54,13 @@ final class Requests implements Backlog {
     queue.add(call);
   }
 
-  /** Takes the instance from the node, before anything else. */
+  /** Queues a request to unregister the instance, ahead of all others. */
   void unregister() {
     Request request =
         Request.newBuilder().setUnregister(Unregister.getDefaultInstance()).build();
     RequestCall<Response> call =
         new RequestCall<>(() -> null, request, true, Duration.ZERO, response -> response);
-    call.take(); // nobody waits for it
+    call.take(); // no caller waits for it
     queue.addFirst(call);
   }
 
@@ -106,7 +111,7 @@ final class Requests implements Backlog {
       long confirmed = changing.isEmpty() ? highest : changing.first() - 1;
       confirm(confirmed);
       if (queue.element().number == 0 && keptWeight >= limits.getUnanswered()) {
-        return null; // until the first change is answered: the node keeps what came after it
+        return null; // the node stores later responses until the first write is answered
       }
       RequestCall<?> call = queue.remove();
       Request request = call.request();

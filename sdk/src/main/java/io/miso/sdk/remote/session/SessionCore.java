@@ -21,21 +21,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a session on the side of the client, from the first stream to the last: without gRPC, threads and clock. What callers want,
- * what streams bring and the time come in; frames are asked for, and callers are answered from within. Not thread-safe; callers do not call
- * back while they are answered.
+ * The client's state machine for a session, across all its streams, without gRPC, threads or a
+ * clock. Its inputs are calls, stream events and the time. The owner polls it for frames, and it
+ * completes calls synchronously. Not thread-safe; a completion must not call back into it.
  *
- * <p>What was sent and not answered goes to the next stream with the numbers it had, where that resumes the session. Where it does not,
- * nobody can tell what was applied, and nothing that may change something is sent again.
+ * <p>If the next stream resumes the session, unanswered calls are resent with their original
+ * numbers. Otherwise it is unknown which of them were applied, and no write is resent.
  */
 public final class SessionCore {
 
-  /** How deep the messages of a frame may be nested: values of 32 levels in nested maps need some 130, and protobuf reads 100 unless it is told otherwise. */
+  /**
+   * The nesting limit for the messages of a frame. Values of 32 levels in nested maps need about
+   * 130, and protobuf's default is 100.
+   */
   public static final int MESSAGE_DEPTH = 256;
 
   private static final int PROTOCOL_VERSION = 1;
 
-  /** Of a frame around what it carries, at most. */
+  /** The maximum overhead of a frame around its payload. */
   private static final int FRAME_BYTES = 64;
 
   private final ConnectionSettings settings;
@@ -46,31 +49,36 @@ public final class SessionCore {
   private final Outage outage;
   private OperationBacklog operations;
 
-  /** Made for the first request: many functions have none, and start sooner so. */
+  /** Created for the first request. Many functions have none, and start faster this way. */
   private @Nullable Requests requests;
 
   /** The operations and, once there were any, the requests. */
   private final List<Backlog> backlogs = new ArrayList<>(2);
 
-  /** What streams are told of watches, as soon as nothing else is to be sent. */
+  /** Watch and unwatch frames, which are sent when there is nothing else to send. */
   private final ArrayDeque<ClientFrame> watchFrames = new ArrayDeque<>();
 
   private final Watches watches;
   private ByteString token = ByteString.EMPTY;
 
-  /** Of the node's disk, which has all that was told in this session; 0 where that is not known. */
+  /**
+   * The commit on the node's disk that covers everything received in this session; 0 if unknown.
+   */
   private long commit;
 
-  /** Those of the stream; null while there is none that was welcomed. */
+  /** The stream's limits; null until a stream has completed its handshake. */
   private @Nullable Limits limits;
 
-  /** How much may be sent before something is answered: operations, those of batches among them, and requests together. */
+  /** The maximum number of operations and requests in flight. Each operation of a batch counts. */
   private int window;
 
   /** Which of the backlogs sent last. */
   private int turn;
 
-  /** The user took the instance from the node; a new session, which registers it, takes it away again. */
+  /**
+   * True if the user unregistered the instance. A new session registers it, and so must unregister
+   * it again.
+   */
   private boolean isUnregistered;
 
   private boolean isLeaving;
@@ -89,7 +97,7 @@ public final class SessionCore {
     backlogs.add(operations);
   }
 
-  // What callers want.
+  // Calls from the user.
 
   public void take(Call<?> call, long nowNanos) {
     MisoException refusal = refusal();
@@ -113,12 +121,12 @@ public final class SessionCore {
     watches.remove(number);
   }
 
-  /** Nothing more is wanted: once everything is answered, the session says farewell. */
+  /** Starts a graceful close: the session sends its Farewell once all calls are answered. */
   public void leave() {
     isLeaving = true;
   }
 
-  // What streams bring.
+  // Stream events.
 
   /** The first frame of a stream. */
   public ClientFrame hello() {
@@ -153,9 +161,10 @@ public final class SessionCore {
   }
 
   /**
-   * A frame of the stream.
+   * Handles a frame from the node.
    *
-   * @throws ProtocolFault if it is none that the node may send now; the stream has to be ended, and {@link #faulted} be told
+   * @throws ProtocolFault if the node may not send this frame now; the caller must then close the
+   *     stream and call {@link #faulted}
    */
   public void received(ServerFrame frame, long nowNanos) {
     if (frame.hasWelcome() == isUp()) {
@@ -175,7 +184,7 @@ public final class SessionCore {
     commit = frame.getCommit() == 0 ? commit : frame.getCommit();
   }
 
-  /** The stream is over, or no stream came about. */
+  /** Handles the end of the stream, or a failure to open one. */
   public void lost(String reason, long nowNanos) {
     if (isUp()) {
       limits = null;
@@ -193,7 +202,10 @@ public final class SessionCore {
     dropUnsentWhereHopeless(nowNanos);
   }
 
-  /** The node broke the rules: this session is not gone on with. The stream is over. */
+  /**
+   * Handles a protocol violation by the node. The stream has ended, and the session will not be
+   * resumed.
+   */
   public void faulted(String reason, long nowNanos) {
     lost(reason, nowNanos);
     restart(reason);
@@ -201,9 +213,9 @@ public final class SessionCore {
     dropUnsentWhereHopeless(nowNanos);
   }
 
-  // The time.
+  // Timers.
 
-  /** Has to be called now and then while {@link #isBusy}. */
+  /** Expires overdue calls. Must be called periodically while {@link #isBusy} is true. */
   public void tick(long nowNanos) {
     backlogs.forEach(each -> each.expire(nowNanos, this::whyUnsent));
     operations.timeToConfirm();
@@ -226,22 +238,25 @@ public final class SessionCore {
     return limits != null;
   }
 
-  /** Whether the node is away, and said that it comes back. */
+  /** Returns true if the node is disconnected and has announced that it will return. */
   public boolean isExpected() {
     return !isUp() && outage.isExpected();
   }
 
-  /** Whether the farewell was said, or nobody is there to hear it and nothing to wait for. */
+  /** Returns true if the Farewell was sent, or the session was ended without one. */
   boolean hasLeft() {
     return hasLeft;
   }
 
-  /** Whether this stream takes nothing more: after the farewell, or where the node goes on elsewhere. */
+  /**
+   * Returns true if nothing more may be sent on this stream: after the Farewell, or if the node is
+   * moving.
+   */
   public boolean isStreamDone() {
     return hasLeft || isMoving;
   }
 
-  /** Ends everything that has no answer yet, without a word to the node. */
+  /** Fails all unanswered calls and ends the session, without notifying the node. */
   public void end(String reason, long nowNanos) {
     lost(reason, nowNanos);
     restart(reason);
@@ -250,16 +265,16 @@ public final class SessionCore {
     hasLeft = true;
   }
 
-  // What streams take.
+  // Outgoing frames.
 
-  /** The next frame to send; null where there is none, or none may be sent. */
+  /** Returns the next frame, or null if nothing can be sent. */
   public @Nullable ClientFrame nextFrame() {
     Limits allowed = limits;
     if (allowed == null || isStreamDone()) {
       return null;
     }
     ClientFrame frame = null;
-    // In turns, so that no kind of call takes the whole window for ever.
+    // Round robin, so that no kind of call monopolizes the window.
     for (int asked = 0; frame == null && asked < backlogs.size(); asked++) {
       turn = (turn + 1) % backlogs.size();
       frame = backlogs.get(turn).nextFrame(free(), allowed);
@@ -305,7 +320,10 @@ public final class SessionCore {
     backlogs.set(0, operations);
   }
 
-  /** As numbers that are not negative, and with the bytes that a frame has for what it carries. */
+  /**
+   * Clamps the unsigned limits to non-negative ints, and subtracts the overhead from the frame
+   * size.
+   */
   private static Limits bounded(Limits told) {
     if (told.getUnanswered() == 0 || told.getFrameBytes() == 0 || told.getReferences() == 0) {
       throw new ProtocolFault("the Welcome frame has a limit of 0: " + told);
@@ -359,12 +377,15 @@ public final class SessionCore {
     }
   }
 
-  /** A node that said it goes on is waited for like an answer. */
+  /**
+   * Returns how long calls wait without a stream: at least the call timeout if the node announced
+   * its return.
+   */
   private long patienceWhileAway() {
     return outage.isExpected() ? Math.max(callTimeoutNanos, whileAwayNanos) : whileAwayNanos;
   }
 
-  /** Why one more call may not wait; null where it may. */
+  /** Returns the reason why another call cannot be queued, or null if it can. */
   private @Nullable MisoException refusal() {
     int waiting = 0;
     for (Backlog each : backlogs) {

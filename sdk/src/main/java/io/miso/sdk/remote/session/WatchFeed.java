@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch, over all streams of its session: each tells every value anew, and what it does not tell is gone. What its reader has not taken is kept, of each
- * CRDT the latest value, in the order in which they came. The thread of the session puts, and values are decoded by the one that takes.
+ * One watch, across all streams of its session. Each stream sends every value again, and a CRDT
+ * that it omits was deleted. The feed keeps the latest unread value of each CRDT, in arrival order.
+ * The session's thread adds values, and the reader's thread decodes them.
  */
 public final class WatchFeed implements Feed {
 
@@ -38,15 +39,17 @@ public final class WatchFeed implements Feed {
   private final Runnable ready;
   private final LongConsumer unwatch;
 
-  /** What was told to have content. */
+  /** The CRDTs that were last reported to have content. */
   private final Set<Key> told = new HashSet<>();
 
-  /** What the new stream has told; null once it has told everything. */
+  /** The CRDTs that the new stream has reported; null once it has reported all. */
   private @Nullable Set<Key> seen = new HashSet<>();
 
   private final Parts parts = new Parts();
 
-  /** Of sets and maps of which it is told what changed, until they are those of one moment. */
+  /**
+   * The differences of large sets and maps, collected until they add up to a consistent snapshot.
+   */
   private final Map<Key, Differences> unfinished = new HashMap<>();
 
   private boolean isComplete;
@@ -85,7 +88,7 @@ public final class WatchFeed implements Feed {
     return watch;
   }
 
-  /** The stream is gone; the next one tells all values again. */
+  /** Handles the loss of the stream. The next stream sends all values again. */
   void lost() {
     parts.clear();
     unfinished.clear();
@@ -149,7 +152,7 @@ public final class WatchFeed implements Feed {
     put(new Untaken(key), differences.of(crdt));
   }
 
-  /** Deleted while nobody could tell. */
+  /** Reports the CRDTs that were deleted while there was no stream. */
   private void tellWhatIsGone(Set<Key> there) {
     for (Key key : List.copyOf(told)) {
       if (!there.contains(key)) {
@@ -163,22 +166,22 @@ public final class WatchFeed implements Feed {
     }
   }
 
-  /** A value, which may have been told before; a done where it was deleted. */
+  /** Queues a value, which may repeat an earlier one. {@code Done} stands for a deletion. */
   void changed(Change change) {
     Key key = new Key(change.getName(), change.getTypeValue());
     unfinished.remove(key);
     synchronized (this) {
-      waiting.remove(new Untaken(key)); // from what was before this value
+      waiting.remove(new Untaken(key)); // these differences predate the value
     }
     put(key, () -> event(change));
   }
 
-  /** Everything that there was has been told; once. */
+  /** Signals, once, that all initial values have been reported. */
   void complete() {
     put(Complete.COMPLETE, () -> Complete.COMPLETE);
   }
 
-  /** The watch is over; nothing comes after it. */
+  /** Queues the final event of the watch. */
   void ended(MisoException why) {
     put(Ended.class, () -> new Ended(why));
   }

@@ -11,20 +11,20 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The watches of a session, which each stream begins anew. */
+/** The watches of a session, which are registered again on each stream. */
 final class Watches {
 
   private final Endings endings;
   private final Queue<ClientFrame> frames;
   private final Map<Long, WatchFeed> byNumber = new LinkedHashMap<>();
 
-  /** Those of the stream; null while there is none. */
+  /** The stream's limits; null while there is no stream. */
   private @Nullable Limits limits;
 
-  /** Those that the stream was told of. */
+  /** The number of watches registered on this stream. */
   private int begun;
 
-  /** @param frames takes what streams are told */
+  /** @param frames the queue of frames to send */
   Watches(Endings endings, Queue<ClientFrame> frames) {
     this.endings = endings;
     this.frames = frames;
@@ -37,7 +37,7 @@ final class Watches {
     }
   }
 
-  /** Nothing is told of it any more. */
+  /** Ends a watch. It receives no further changes. */
   void remove(long number) {
     WatchFeed removed = byNumber.remove(number);
     if (removed != null && limits != null) {
@@ -48,7 +48,7 @@ final class Watches {
     }
   }
 
-  /** Another stream, which has to be told of all of them. */
+  /** Registers all watches on a new stream. */
   void begin(Limits allowed) {
     limits = allowed;
     List.copyOf(byNumber.values()).forEach(each -> begin(each, allowed));
@@ -73,7 +73,9 @@ final class Watches {
     byNumber.values().forEach(WatchFeed::lost);
   }
 
-  /** What is told of a watch that its user has ended came too late. */
+  /**
+   * Passes changes to their watch. Late changes for a watch that the user has ended are ignored.
+   */
   void changes(Changes changes) {
     WatchFeed feed = byNumber.get(changes.getWatch());
     if (feed == null) {
@@ -86,7 +88,7 @@ final class Watches {
     }
   }
 
-  /** The session is over for good. */
+  /** Ends all watches, because the session is closed permanently. */
   void end(String reason) {
     List.copyOf(byNumber.values()).forEach(each -> end(each, endings.noAnswer(false, reason)));
   }

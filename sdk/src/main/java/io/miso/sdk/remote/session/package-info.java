@@ -1,7 +1,7 @@
 /**
- * The rules of one session with a daemon, {@code miso.session.v1}, without threads, clock and transport: {@link
- * io.miso.sdk.remote.session.SessionCore} and what it holds. Calls of the function, frames of the node and the time enter; frames for the node leave, and each call
- * is told its answer.
+ * The state machine of one {@code miso.session.v1} session with a daemon, without threads, clock or
+ * transport: {@link io.miso.sdk.remote.session.SessionCore} and its components. In: the function's
+ * calls, frames from the node, and the time. Out: frames for the node, and the result of each call.
  */
 @NullMarked
 package io.miso.sdk.remote.session;
