@@ -37,14 +37,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what deltas did not bring to one peer, and has it sent: pure. Copies of functions that both nodes want are compared when the
- * stream opens, when one of them begins to want a function, and periodically. What this node only holds is offered to a peer that wants
- * it until the peer has it all.
+ * Finds and repairs the differences that deltas left between this node and one peer. Replicas of
+ * functions that both nodes want are compared when the stream opens, when either node starts to
+ * want a function, and periodically. Replicas that this node only holds are offered to a peer that
+ * wants them until it has them all. Pure.
  */
 public final class AntiEntropy {
   private static final double JITTER = 0.25;
 
-  /** After the first round of a stream, which leaves out what is just changing. */
+  /** The delay after a stream's first round, which skips replicas that are changing. */
   private static final long FOLLOW_UP_MS = 1_000;
 
   /** The other functions need their rounds during a long bulk transfer, too. */
@@ -68,7 +69,7 @@ public final class AntiEntropy {
   private final Divergence divergence;
   private final Churn churn;
 
-  /** What of the copies that are compared the peer was not seen to have. */
+  /** The compared replicas that the peer has not been found to have. */
   private final Unsettled differing = new Unsettled();
 
   private final Map<String, CatchUp> catchingUp = new HashMap<>();
@@ -92,10 +93,10 @@ public final class AntiEntropy {
   private long postponedUntilMs = Long.MIN_VALUE;
   private long nextOffersMs;
 
-  /** Of how many copies something was known or withheld after {@link #forgetDropped}. */
+  /** The number of known and withheld entries after the last {@link #forgetDropped}. */
   private int remembered;
 
-  /** Who is told what the peer has of copies that may be needed no more. */
+  /** Receives the peer's versions of replicas that this node may no longer need. */
   @FunctionalInterface
   public interface Acknowledgements {
     /** The peer had this version at that time or later. */
@@ -103,8 +104,8 @@ public final class AntiEntropy {
   }
 
   /**
-   * @param peer takes frames for the peer
-   * @param acknowledged told which versions the peer has of copies that may be needed no more
+   * @param peer receives the frames for the peer
+   * @param acknowledged receives the peer's versions of replicas that this node may no longer need
    */
   public AntiEntropy(
       NodeSettings.Replication settings,
@@ -201,7 +202,7 @@ public final class AntiEntropy {
 
     @Override
     public void repairAll(CopyDigest copy) {
-      // By its clock it is over. Who has some of it lacks the rest.
+      // It has expired by the peer's clock. A peer that has only some of it lacks the rest.
       if (copy.expires() && isKnown(copy)) {
         return;
       }
@@ -241,7 +242,7 @@ public final class AntiEntropy {
     }
   }
 
-  /** Until its row comes, nothing is known of what the peer wants. */
+  /** Forgets which functions the peer wants, until its next membership record arrives. */
   public void streamLost() {
     withheld.clear().forEach(outbox.known()::forget);
     reconciliation.mayFindMore();
@@ -256,7 +257,10 @@ public final class AntiEntropy {
     changed(before, now);
   }
 
-  /** The peer's row, or a newer one. What it does not want is not sent. */
+  /**
+   * Handles the peer's first or updated membership record. Functions that it does not want are not
+   * sent.
+   */
   public void peerRow(FunctionRow row, long now) {
     Set<String> before = sharing.compared();
     if (!sharing.isPeerKnown()) {
@@ -292,14 +296,14 @@ public final class AntiEntropy {
     return !filling.isEmpty() && filling.containsAll(sharing.compared());
   }
 
-  /** Whether the peer is told of a CRDT. */
+  /** Returns true if the CRDT is replicated to the peer. */
   private boolean isFor(CrdtKey key) {
     String function = key.object().function();
     return sharing.wantedThere(function)
         || (broughtTo().contains(function) && copies.isTombstone(key));
   }
 
-  /** Functions of which the peer is told what deletions left, and nothing else. */
+  /** Returns the functions for which the peer gets only tombstones. */
   private Set<String> broughtTo() {
     return takesLeftovers ? sharing.onlyHeldThere() : Set.of();
   }
@@ -311,7 +315,7 @@ public final class AntiEntropy {
       }
       followUp(now);
     }
-    // Offers need by key what comparisons no longer keep.
+    // Offers need entries by key for the versions that anti-entropy stops tracking.
     before.stream()
         .filter(sharing::offers)
         .forEach(function -> differing.forEachSettled(
@@ -343,7 +347,7 @@ public final class AntiEntropy {
     takesBulk = peer.readsLog();
   }
 
-  /** What deletions left, here and in what the peer sends. */
+  /** Returns the tracker for local and received tombstones. */
   public Leftovers leftovers() {
     return leftovers;
   }
@@ -379,15 +383,16 @@ public final class AntiEntropy {
     }
   }
 
-  /** As below, on a node that has room. */
+  /** Like {@link #tick(long, boolean)}, for a node whose heap is not full. */
   public void tick(long now) {
     tick(now, false);
   }
 
   /**
-   * Compares and offers, where it is time to.
+   * Starts a round and makes offers if they are due.
    *
-   * @param isFull whether the heap here is: then copies go on differing, however often they are compared
+   * @param isFull true if this node's heap is full; replicas then keep differing, however often
+   *     they are compared
    */
   public void tick(long now, boolean isFull) {
     long interval = settings.repairInterval().toMillis();
@@ -418,7 +423,7 @@ public final class AntiEntropy {
     if (outbox.known().size() + withheld.size() > remembered + maxEvicted) {
       forgetDropped();
     }
-    // Rounds that the peer begins put off those of this node, for ever where it is always first.
+    // The peer's rounds postpone this node's rounds, indefinitely if the peer is always first.
     boolean offersWait =
         now < postponedUntilMs && now - nextOffersMs < MAX_POSTPONED_ROUNDS * interval;
     if (!offersWait && (now >= nextOffersMs + extraMs || nextOffersMs - now > interval)) {
@@ -452,7 +457,7 @@ public final class AntiEntropy {
     return settled.unsettled(object.function(), copies.evictedRanges(object));
   }
 
-  /** Of copies that were dropped here, or left memory, something would be known for ever. */
+  /** Forgets the entries of dropped and evicted replicas, which would otherwise leak. */
   private void forgetDropped() {
     long held = Stream.of(sharing.compared(), sharing.offered(), broughtTo())
         .flatMap(Set::stream)
@@ -520,7 +525,7 @@ public final class AntiEntropy {
     }
   }
 
-  /** Whether the peer's row came on this stream. */
+  /** Returns true if the peer's membership record has arrived on this stream. */
   public boolean isPeerKnown() {
     return sharing.isPeerKnown();
   }
@@ -545,10 +550,11 @@ public final class AntiEntropy {
   }
 
   /**
-   * The peer says whether its heap is full. Then nothing waits for it any more that it may not have at all; once there is room, it gets what it did not
-   * take.
+   * Handles the peer's report of whether its heap is full. While it is, full states of CRDTs that
+   * the peer may not have at all are dropped from the queue. Once it has headroom, it gets the data
+   * that it rejected.
    *
-   * @param asked whether the peer asked for a CRDT
+   * @param asked tests whether the peer requested a CRDT
    */
   public void full(boolean isFull, Predicate<CrdtKey> asked, long now) {
     if (isFull == withheld.isFull()) {
@@ -561,7 +567,7 @@ public final class AntiEntropy {
           key -> outbox.known().get(key) == null && !copies.isTombstone(key) && !asked.test(key));
       return;
     }
-    // What came to be known since it was refused may be of a time before.
+    // A version that became known after the rejection may date from before it.
     withheld.clear().forEach(outbox.known()::forget);
     if (sharing.isPeerKnown()) {
       startRound(now);
@@ -570,12 +576,15 @@ public final class AntiEntropy {
     }
   }
 
-  /** What the peer is not sent because its heap is full. */
+  /** Returns the CRDTs that are withheld because the peer's heap is full. */
   public Withheld withheld() {
     return withheld;
   }
 
-  /** Whether the peer has no room for what it lacks of a copy, as far as is known. With a small one it is tried: another value may be as small as the last. */
+  /**
+   * Returns true if the peer is assumed to have no headroom for the missing data of a replica. A
+   * small replica is tried anyway, because its new value may be no larger than the old one.
+   */
   public boolean isInVain(Copies.Copy copy, long now) {
     CrdtKey key = copy.key();
     return withheld.isInVain(key, now)
@@ -584,7 +593,10 @@ public final class AntiEntropy {
         && !outbox.known().has(key, copy.latest().version());
   }
 
-  /** Of changes, those that the peer is sent: of a CRDT that it does not have a full one is told once there is room, or what a deletion left. */
+  /**
+   * Returns the deltas to send. A full peer gets tombstones, but gets a CRDT that it lacks only
+   * once it has headroom.
+   */
   public Map<CrdtKey, Delta> sent(Map<CrdtKey, Delta> deltas) {
     if (!withheld.isFull()) {
       return deltas;
@@ -662,7 +674,10 @@ public final class AntiEntropy {
     return copies.digests(function);
   }
 
-  /** The peer is to say once more that it has a copy, which is to go: what it had it may have lost. */
+  /**
+   * Asks the peer to acknowledge a replica again before this node drops it, because the peer may
+   * have lost it.
+   */
   public void confirm(CrdtKey key) {
     if (sharing.offers(key.object().function())) {
       outbox.known().forget(key);
@@ -670,7 +685,9 @@ public final class AntiEntropy {
     }
   }
 
-  /** Tells copies that may be needed no more what the peer just acknowledged of them. */
+  /**
+   * Passes the peer's latest acknowledgements to the replicas that this node may no longer need.
+   */
   public void tellAcknowledged() {
     for (Known.Has has : outbox.known().takeAcknowledged()) {
       if (sharing.offers(has.key().object().function()) || copies.isTombstone(has.key())) {

@@ -27,7 +27,7 @@ public final class DigestTable {
   private final Map<String, FunctionDigests> functions;
   private final List<Trie<DigestEntry>> parts = new ArrayList<>();
 
-  /** @param functions the copies to compare of each */
+  /** @param functions the digests to compare, by function */
   public DigestTable(Map<String, FunctionDigests> functions) {
     this.functions = functions;
     for (FunctionDigests function : functions.values()) {

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What deletions left, as one peer sees it: it is not compared any more once the peer is known to have it, since either side drops it when it
- * can, and must not get it back. Pure.
+ * Tracks which tombstones one peer has. A tombstone that the peer is known to have is no longer
+ * compared, because each node drops it when it can and must not get it back. Pure.
  */
 public final class Leftovers {
   private final Outbox outbox;
@@ -26,12 +26,10 @@ public final class Leftovers {
   private final Copies copies;
   private final AntiEntropy.Acknowledgements acknowledged;
 
-  /** What the peer is not known to have. */
+  /** The tombstones that the peer is not known to have. */
   private final Unsettled open = new Unsettled();
 
-  /**
-   * @param acknowledged told which versions the peer has
-   */
+  /** @param acknowledged receives the versions that the peer has */
   Leftovers(Outbox outbox, Copies copies, AntiEntropy.Acknowledgements acknowledged) {
     this.outbox = outbox;
     this.known = outbox.known();
@@ -39,13 +37,16 @@ public final class Leftovers {
     this.acknowledged = acknowledged;
   }
 
-  /** The copies of a function that are compared. */
+  /** Returns a function's digests without the tombstones that the peer is known to have. */
   FunctionDigests compared(String function, FunctionDigests digests) {
     open.settle(function, digests.leftovers(), 0, -1, this::isKnown);
     return new FunctionDigests(digests.live(), unknown(open.open(function)), digests.evicted());
   }
 
-  /** Has the peer sent what it is not known to have of functions that it only holds: what it has of them is not compared. */
+  /**
+   * Queues the tombstones that the peer is not known to have, for functions that it only holds.
+   * Those functions are not compared.
+   */
   void bring(Set<String> functions) {
     if (functions.isEmpty()) {
       return;
@@ -75,7 +76,10 @@ public final class Leftovers {
     return left;
   }
 
-  /** What was received is as safe here as it gets: where the peer sent just what is left here, it has all of it. */
+  /**
+   * Records that the peer has each local tombstone that equals the state it sent. Called once the
+   * received states are as durable as this node makes them.
+   */
   public void compare(Map<CrdtKey, Long> received) {
     received.forEach((key, digest) -> {
       Copies.Copy copy = copies.of(key);
@@ -87,7 +91,7 @@ public final class Leftovers {
     });
   }
 
-  /** Tells the copies that the peer has them. */
+  /** Notifies the tombstones that the peer is known to have. */
   void acknowledge(Set<String> functions) {
     for (String function : functions) {
       for (DigestEntry entry : copies.digests(function).leftovers()) {
@@ -98,17 +102,17 @@ public final class Leftovers {
     }
   }
 
-  /** It is no longer known what the peer has of a CRDT. */
+  /** Notes that the peer's version of a CRDT is no longer known. */
   void reopen(CrdtKey key) {
     open.reopen(key);
   }
 
-  /** Other functions are not compared any more. */
+  /** Forgets all other functions. */
   void retain(Set<String> functions) {
     open.retain(functions);
   }
 
-  /** Without what the peer is known to have under the hash of something else. */
+  /** Removes the tombstones that the peer is known to have, but that share a hash with others. */
   private Trie<DigestEntry> unknown(Trie<DigestEntry> entries) {
     List<DigestEntry> unknown = new ArrayList<>();
     for (DigestEntry entry : entries) {

@@ -9,14 +9,18 @@ import io.miso.node.replication.exchange.Withheld;
 import io.miso.node.replication.outbox.Outbox;
 import java.util.Set;
 
-/** What this node holds and does not want itself: a peer that wants it is sent it until it is known to have it all. Evicted replicas are offered once the engine has loaded them. Pure. */
+/**
+ * Sends the replicas that this node holds but does not want to a peer that wants them, until the
+ * peer is known to have them all. Evicted replicas are offered once the engine has loaded them.
+ * Pure.
+ */
 final class Offers {
   private final Outbox outbox;
   private final Copies copies;
   private final Sharing sharing;
   private final Withheld withheld;
 
-  /** What is offered, until the peer is known to have it. */
+  /** The offered replicas that the peer is not known to have yet. */
   private final Unsettled offered = new Unsettled();
 
   Offers(Outbox outbox, Copies copies, Sharing sharing, Withheld withheld) {
@@ -26,7 +30,10 @@ final class Offers {
     this.withheld = withheld;
   }
 
-  /** Whether a full peer has a CRDT is not known here: nothing is offered to it but what deletions left. */
+  /**
+   * Queues the offers. A full peer gets only tombstones, because this node does not know which
+   * CRDTs it has.
+   */
   void offer() {
     Set<CrdtKey> queued = outbox.unacknowledgedKeys();
     for (String function : sharing.offered()) {
@@ -36,17 +43,17 @@ final class Offers {
     }
   }
 
-  /** It is no longer known what the peer has of a CRDT. */
+  /** Notes that the peer's version of a CRDT is no longer known. */
   void reopen(CrdtKey key) {
     offered.reopen(key);
   }
 
-  /** Functions may be offered no more. */
+  /** Forgets the functions that are no longer offered. */
   void forgetUnshared() {
     offered.retain(sharing.offered());
   }
 
-  /** Whether the peer has it. */
+  /** Queues the entry's missing replicas. Returns true if the peer has them all. */
   private boolean offer(DigestEntry entry, Set<CrdtKey> queued) {
     boolean all = true;
     for (CopyDigest copy : entry.copies()) {

@@ -17,21 +17,25 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds out which copies of two nodes differ, by range-based set reconciliation (Meyer, "Range-Based Set Reconciliation", SRDS 2023): equal
- * ranges of key hashes cost a fingerprint, others are split until they are short enough to be listed. Pure, and each frame is answered from
- * the state at that time alone, so frames may be lost, or come twice or late: the next round repairs what that leaves.
+ * Finds the replicas that differ between two nodes, by range-based set reconciliation (Meyer,
+ * "Range-Based Set Reconciliation", SRDS 2023). An equal range of key hashes costs one fingerprint;
+ * other ranges are split until they are short enough to list. Pure. Each frame is answered from the
+ * current state alone, so frames may be lost, duplicated or delayed: the next round repairs any
+ * remaining differences.
  *
- * <p>A CRDT that differs because of a change that is on its way, or of which the peer is known to have all, is left out, but for no longer
- * than a change is on its way and not twice in succession: a link that delivers nothing must not hide behind changes that keep coming.
+ * <p>A CRDT is skipped if it differs because of a change in flight, or if the peer is known to have
+ * all of it. It is skipped only for as long as a change takes to arrive, and never twice in a row,
+ * so that continuous changes cannot hide a link that delivers nothing.
  *
- * <p>Where very much differs, a frame is followed in part, and the next one from another place: what never rests must not hide what stands behind it.
+ * <p>If very many ranges differ, only part of a frame is processed, and the next frame starts at
+ * another offset. Replicas that change constantly therefore cannot starve the ranges after them.
  */
 public final class Reconciliation {
 
-  /** What is known of the peer, and what comes of a frame. */
+  /** Provides knowledge about the peer, and receives the results of processing a frame. */
   public interface View {
 
-    /** Whether changes of the copy are on their way to the peer. */
+    /** Returns true if changes of the replica are in flight to the peer. */
     boolean isOnItsWay(CopyDigest copy);
 
     /** Returns true if the replica is changing, and all that the peer lacks of it is certain to arrive. This node does not repair it. */
@@ -39,13 +43,13 @@ public final class Reconciliation {
       return false;
     }
 
-    /** Whether the peer is known to have all of the copy. */
+    /** Returns true if the peer is known to have all of the replica. */
     boolean isKnown(CopyDigest copy);
 
-    /** The peer lacks something of the copy. */
+    /** Reports that the peer lacks part of the replica. */
     void repair(CopyDigest copy);
 
-    /** The peer has nothing of the copy. */
+    /** Reports that the peer lacks the whole replica. */
     default void repairAll(CopyDigest copy) {
       repair(copy);
     }
@@ -55,19 +59,21 @@ public final class Reconciliation {
       return false;
     }
 
-    /** The peer has the same. */
+    /** Reports that the peer has an equal replica. */
     void same(CopyDigest copy);
 
-    /** The peer has the same of all with hashes from first to last, both included. */
+    /**
+     * Reports that all replicas with hashes from first to last, inclusive, are equal on the peer.
+     */
     void same(DigestTable table, long first, long last);
   }
 
-  /** Lists of so many cost about as much as the next level of fingerprints. */
+  /** A list of this length costs about as much as the next level of fingerprints. */
   private static final int LISTED = 48;
 
   private static final int PARTS = 16;
 
-  /** Of one frame; the rest waits for the next round. */
+  /** The limit per frame. Further ranges wait for the next round. */
   private static final int MOST_RANGES = 4096;
 
   /** The digests that one frame may read from disk, which takes about a tenth of a second. */
@@ -76,7 +82,7 @@ public final class Reconciliation {
   /** This many evicted replicas are within the disk budget of a frame, even if each needs a scan of its own. */
   static final long ALWAYS_EXAMINED = MAX_DISK_COST / 20;
 
-  /** The fractions of its multiples spread evenly, whichever of them are taken in step. */
+  /** The fractional parts of its multiples are spread evenly, even if only every nth is used. */
   private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
   private static final long LAST = -1;
@@ -84,21 +90,21 @@ public final class Reconciliation {
   private final View view;
   private final long maxEvicted;
 
-  /** Hashes that are left out, and until when. */
+  /** The skipped hashes, and the end of each one's grace period. */
   private final NavigableMap<Long, Long> leftOut = new TreeMap<>(Long::compareUnsigned);
 
   private long nowMs;
 
-  /** How many frames were followed in part. */
+  /** The number of frames that were only partly processed. */
   private long partial;
 
   /** The number of evicted replicas that this frame may still list or repair. */
   private long evictedLeft;
 
-  /** How many of them this round has repaired. */
+  /** The number of evicted replicas that this round has repaired. */
   private long evictedRepaired;
 
-  /** How many rounds began since one did. */
+  /** The number of rounds started since one repaired an evicted replica. */
   private long fruitless;
 
   public Reconciliation(View view) {
@@ -121,7 +127,7 @@ public final class Reconciliation {
     return fruitless > 2 && evictedRepaired == 0;
   }
 
-  /** What rounds found so far says nothing of what the peer lacks now. */
+  /** Notes that earlier rounds no longer show which data the peer lacks. */
   void mayFindMore() {
     fruitless = 0;
   }
@@ -131,14 +137,14 @@ public final class Reconciliation {
     evictedRepaired = 0;
   }
 
-  /** The first frame of a round. */
+  /** Starts a round, and returns its first frame. */
   public Digests start(DigestTable table) {
     begin();
     leftOut.keySet().removeIf(hash -> !table.hasInMemory(hash));
     return Digests.newBuilder().addRanges(fingerprint(table, 0, LAST)).build();
   }
 
-  /** Whether a frame begins a round of the peer. */
+  /** Returns true if the frame starts a round of the peer. */
   static boolean isStart(Digests frame) {
     return frame.getRangesCount() == 1
         && frame.getRanges(0).hasFingerprint()
@@ -146,7 +152,7 @@ public final class Reconciliation {
         && frame.getRanges(0).getLast() == LAST;
   }
 
-  /** Follows a frame of the peer; the answer, where there is one. */
+  /** Processes a frame from the peer, and returns the response if there is one. */
   Optional<Digests> take(Digests frame, DigestTable table, long now) {
     nowMs = now;
     Digests.Builder answer = Digests.newBuilder();
@@ -174,7 +180,7 @@ public final class Reconciliation {
         case ALL -> compareAll(range, table, answer);
         case DIFFERING -> repairDiffering(range.getDiffering(), table);
         case CONTENT_NOT_SET -> {
-          // Of a later version.
+          // From a later version.
         }
       }
     }
@@ -194,7 +200,7 @@ public final class Reconciliation {
     } else if (mine.getCount() <= LISTED) {
       answer.addRanges(of(range).setAll(list(table.within(first, last, 2 * LISTED))));
     } else if (theirs.getCount() <= LISTED) {
-      // It is the peer that lists what it has.
+      // Let the peer list its replicas.
       answer.addRanges(fingerprint(table, first, last));
     } else {
       split(first, last, table, answer);
@@ -249,7 +255,7 @@ public final class Reconciliation {
     if (differing.getHashesCount() > 0) {
       answer.addRanges(of(range).setDiffering(differing));
     }
-    // What a deletion left goes once the peer knows as well that this node has it.
+    // A tombstone can be dropped once the peer also knows that this node has it.
     equal.forEach(hash -> answer.addRanges(DigestRange.newBuilder()
         .setFirst(hash)
         .setLast(hash)
@@ -276,7 +282,9 @@ public final class Reconciliation {
     view.same(table, first, last);
   }
 
-  /** Where the peer has nothing at all, no change that is on its way is enough. */
+  /**
+   * Repairs a replica that the peer lacks entirely. An ordinary change in flight would not suffice.
+   */
   private void lacking(DigestEntry entry) {
     leftOut.remove(entry.hash());
     if (entry.isEvicted() ? evictedLeft > 0 : !view.getsEverythingInBulk() && !isStreaming(entry)) {

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which functions this node and a peer have to tell each other about, from their rows: pure. Nothing is told of a function to a peer that does
- * not want it.
+ * Derives from their membership records which functions this node and a peer replicate to each
+ * other. A peer gets no updates of a function that it does not want. Pure.
  */
 final class Sharing {
   private FunctionRow own;
@@ -42,7 +42,7 @@ final class Sharing {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** What the peer wants is not known until its next row. */
+  /** Forgets which functions the peer wants, until its next membership record arrives. */
   void peerUnknown() {
     peerKnown = false;
     wantedThere = Set.of();
@@ -55,7 +55,7 @@ final class Sharing {
     return emptyThere.contains(function);
   }
 
-  /** Whether it is known what the peer wants. */
+  /** Returns true if it is known which functions the peer wants. */
   boolean isPeerKnown() {
     return peerKnown;
   }
@@ -70,24 +70,30 @@ final class Sharing {
     return wantedThere.contains(function);
   }
 
-  /** Whether the peer wants what this node may have of a function and does not want itself. */
+  /** Returns true if the peer wants the function and this node does not. */
   boolean offers(String function) {
     return !wantedHere.contains(function) && wantedThere.contains(function);
   }
 
-  /** What the peer holds and does not want, in order: it is told what deletions left, and nothing else. */
+  /**
+   * Returns the sorted functions that the peer holds but does not want. It gets only their
+   * tombstones.
+   */
   Set<String> onlyHeldThere() {
     return onlyHeldThere;
   }
 
-  /** What both want, in order: their copies are compared. */
+  /** Returns the sorted functions that both nodes want. Their replicas are compared. */
   Set<String> compared() {
     Set<String> both = new TreeSet<>(wantedHere);
     both.retainAll(wantedThere);
     return both;
   }
 
-  /** What this node holds, does not want itself, and the peer wants, in order: the peer is told what it is not known to have. */
+  /**
+   * Returns the sorted functions that this node holds and only the peer wants. The peer is sent the
+   * replicas that it is not known to have.
+   */
   Set<String> offered() {
     Set<String> offered = new TreeSet<>();
     for (FunctionEntry entry : own.getFunctionsList()) {

@@ -17,33 +17,35 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Of which copies of some functions something has still to be done for one peer: of those that changed since they were settled. Pure. What did
- * not change is not looked at.
+ * Tracks the replicas that still need work for one peer: those that changed since they were last
+ * settled. Unchanged replicas are not visited. Pure.
  */
 final class Unsettled {
 
-  /** One function: its copies when they were looked at last, and those of them that are not settled. */
+  /** The last examined snapshot of one function's replicas, and the unsettled ones among them. */
   private static final class Copies {
     private Trie<DigestEntry> looked = Trie.empty();
     private Trie<DigestEntry> open = Trie.empty();
 
-    /** About how many of those are in a tree of their own, which shares nothing with the other. */
+    /**
+     * The approximate number of unsettled entries whose tree shares no structure with the snapshot.
+     */
     private int apart;
   }
 
-  /** So many copies are not worth a thought. */
+  /** The memory for this many replicas is negligible. */
   private static final int FEW = 20_000;
 
-  /** Of all copies: where so many changed, going through all does not cost much more. */
+  /** Once one in this many replicas has changed, visiting all of them costs little more. */
   private static final int PART = 32;
 
   private final Map<String, Copies> functions = new HashMap<>();
 
   /**
-   * Settles copies of a function with hashes from first to last, both included.
+   * Settles a function's replicas with hashes from first to last, inclusive.
    *
-   * @param now all copies of the function
-   * @param settled answers whether nothing has to be done any more until the copy changes
+   * @param now all current replicas of the function
+   * @param settled returns true if a replica needs no more work until it changes
    */
   void settle(
       String function,
@@ -64,10 +66,10 @@ final class Unsettled {
   }
 
   /**
-   * Lets go of what copies were, where there are many: it would take as much memory as what they are. Where very much changed and was not settled, nothing is
-   * settled any more.
+   * Releases large outdated snapshots, which could take as much memory as the current ones. If very
+   * many replicas changed and are unsettled, all become unsettled.
    *
-   * @param now all copies of a function
+   * @param now returns all current replicas of a function
    */
   void letGo(Function<String, Trie<DigestEntry>> now) {
     functions.forEach((function, copies) -> {
@@ -81,7 +83,7 @@ final class Unsettled {
     });
   }
 
-  /** What was not settled of a function. */
+  /** Returns the unsettled replicas of a function. */
   Trie<DigestEntry> open(String function) {
     Copies copies = functions.get(function);
     return copies == null ? Trie.empty() : copies.open;
@@ -130,7 +132,7 @@ final class Unsettled {
     }
   }
 
-  /** Settled or not, something has to be done of a CRDT again. */
+  /** Marks a CRDT as unsettled. */
   void reopen(CrdtKey key) {
     Copies copies = functions.get(key.object().function());
     DigestEntry entry = copies == null ? null : copies.looked.get(KeyHash.of(key));
@@ -139,12 +141,12 @@ final class Unsettled {
     }
   }
 
-  /** What is known of other functions is forgotten: nothing of them is settled. */
+  /** Forgets all other functions, so that none of their replicas is settled. */
   void retain(Set<String> these) {
     functions.keySet().retainAll(these);
   }
 
-  @SuppressWarnings("ReferenceEquality") // the very same: nothing changed
+  @SuppressWarnings("ReferenceEquality") // the same instance if nothing changed
   private static void look(Copies copies, Trie<DigestEntry> now) {
     if (copies.looked.isEmpty()) {
       copies.open = now;
@@ -157,8 +159,8 @@ final class Unsettled {
     copies.looked = now;
   }
 
-  /** Whether this is what the function has under the hash; it may have gone, or have another state. */
-  @SuppressWarnings("ReferenceEquality") // a copy may come back to a state, as another one
+  /** Returns true if the entry is current. Its replica may have been dropped or changed. */
+  @SuppressWarnings("ReferenceEquality") // a replica may return to an earlier state as a new entry
   private static boolean isOf(Trie<DigestEntry> now, DigestEntry entry) {
     return now.get(entry.hash()) == entry;
   }

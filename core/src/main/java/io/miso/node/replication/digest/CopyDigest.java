@@ -6,14 +6,17 @@ import io.miso.node.operation.CrdtKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy as it is compared with that of a peer. It does not hold the state, so that old ones may stay in use for long.
+ * The digest of one replica, for comparison with a peer. It does not reference the state, so old
+ * digests can be retained cheaply.
  *
- * @param hash of the key: {@link io.miso.node.operation.KeyHash}
- * @param version of the state
- * @param digest of the state; never 0, which stands for nothing
- * @param live whether there is more than what a deletion left
- * @param quietAtMs from when on a peer without the last change lacks it
- * @param expires whether it is over at some time: then a peer whose clock is ahead has it no more, and lacks nothing
+ * @param hash the key's {@link io.miso.node.operation.KeyHash}
+ * @param version the state's version
+ * @param digest the state's digest; never 0, which means no state
+ * @param live false if the replica is only a tombstone
+ * @param quietAtMs the time from which the last change counts as missing on a peer, instead of in
+ *     flight
+ * @param expires true if it has an expiry time; a peer whose clock is ahead may then have dropped
+ *     it, and needs no repair
  */
 public record CopyDigest(
     CrdtKey key,
@@ -24,13 +27,13 @@ public record CopyDigest(
     long quietAtMs,
     boolean expires) {
 
-  /** Of a copy that stays. */
+  /** Creates the digest of a replica that does not expire. */
   public CopyDigest(
       CrdtKey key, long hash, long version, long digest, boolean live, long quietAtMs) {
     this(key, hash, version, digest, live, quietAtMs, false);
   }
 
-  /** Null where nothing was written. */
+  /** Returns the digest of a state, or null if the state is empty. */
   public static @Nullable CopyDigest of(CrdtKey key, long hash, Published latest) {
     Crdt<?> state = latest.unretainedState();
     if (state.isEmpty()) {

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is held under one hash of a key ({@link KeyHash}): one copy, or more where hashes collide. */
+/** The replicas with one {@link KeyHash}: one replica, or several if hashes collide. */
 public interface DigestEntry extends Trie.Entry {
   long hash();
 
   List<CopyDigest> copies();
 
-  /** One digest for all of it; never 0, which stands for nothing. */
+  /** Returns one digest for all the replicas; never 0, which means no state. */
   long digest();
 
   default boolean isEvicted() {
@@ -26,7 +26,7 @@ public interface DigestEntry extends Trie.Entry {
     return hash();
   }
 
-  /** Of one copy or more, all of one hash. */
+  /** Creates an entry for one or more replicas with the same hash. */
   static DigestEntry of(List<CopyDigest> copies) {
     long hash = copies.get(0).hash();
     long sum = 0;
@@ -39,7 +39,7 @@ public interface DigestEntry extends Trie.Entry {
   /**
    * Returns a trie in which one replica has its current digest.
    *
-   * @param now null where the copy is none of those of the trie
+   * @param now null if the replica does not belong in this trie
    */
   static Trie<DigestEntry> replace(
       Trie<DigestEntry> trie, long hash, CrdtKey key, @Nullable CopyDigest now) {
@@ -56,9 +56,9 @@ public interface DigestEntry extends Trie.Entry {
   }
 
   /**
-   * Copies in memory.
+   * Replicas in memory.
    *
-   * @param sum of the hashes of each key and its state's digest
+   * @param sum the sum of the hashes of each key and its state's digest
    */
   record OfCopies(long hash, List<CopyDigest> copies, long sum) implements DigestEntry {
     @Override

@@ -12,19 +12,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the digests of the copies of one function up to date at the cost of those that changed, when somebody looks. Thread-safe.
+ * Maintains the digests of one function's replicas. They are updated on demand, at a cost
+ * proportional to the number of changed replicas. Thread-safe.
  *
- * <p>A copy that changes pays for it once between two looks: it notes its key here, unless it did since it was looked at last. A key is
- * taken out before its copy is armed again, and the copy is armed before it is read. So a change at any moment is either read, or noted
- * for the next look: it cannot come after the read without finding the copy armed.
+ * <p>A replica notes its key here on its first change after its digest was read, so it pays at most
+ * once between two calls of {@link #look}. Invariant: a key is dequeued before its replica's change
+ * callback is armed again, and the callback is armed before the replica is read. Every change is
+ * therefore either read or noted for the next call, because a change after the read finds the
+ * callback armed.
  */
 public final class DigestIndex {
   /** A copy that can be compared. */
   public interface Source {
     /**
-     * Its digest as it is now; null where nothing was written.
+     * Returns the current digest, or null if nothing was written.
      *
-     * @param whenChanged told once of the next change after this
+     * @param whenChanged called once, on the next change
      */
     @Nullable
     CopyDigest digest(Consumer<CrdtKey> whenChanged);
@@ -68,7 +71,7 @@ public final class DigestIndex {
   private final @Nullable Evicted evicted;
   private final Queue<CrdtKey> changed = new ConcurrentLinkedQueue<>();
 
-  /** At least as many as there are keys that changed. */
+  /** An upper bound on the number of changed keys. */
   private final AtomicInteger noted = new AtomicInteger();
 
   /** Written only while the lock is held. */
@@ -79,10 +82,13 @@ public final class DigestIndex {
   /** The part of {@link #latest} that earlier releases can decode; null while that is all of it. */
   private @Nullable FunctionDigests withoutCells;
 
-  /** Before, nothing is noted. */
+  /** True after the first {@link #look}. No change is noted before it. */
   private volatile boolean looked;
 
-  /** @param copies those of the function; others change it, at any time, and note each key after that */
+  /**
+   * @param copies the function's replicas; other threads may change them at any time, and note each
+   *     key afterwards
+   */
   public DigestIndex(Sources copies) {
     this(copies, null);
   }
@@ -92,7 +98,7 @@ public final class DigestIndex {
     this.evicted = evicted;
   }
 
-  /** The copy of a key came, went or changed. */
+  /** Notes that a replica was added, removed or changed. */
   public void note(CrdtKey key) {
     // The first look reads all copies anyway, and a node without peers is spared the digests.
     if (looked) {
@@ -101,9 +107,12 @@ public final class DigestIndex {
     }
   }
 
-  /** The copies as they are now: at least all changes that were over when this was called. Who looks at the same time waits for one work. */
+  /**
+   * Returns the current digests, which include at least all changes completed before the call.
+   * Concurrent callers share the work of one update.
+   */
   public synchronized FunctionDigests look() {
-    // Not what is noted meanwhile as well: a copy that never rests would keep this busy for ever.
+    // Ignore keys noted meanwhile, or a constantly changing replica would prolong this for ever.
     FunctionDigests before = latest;
     int many = noted.get();
     if (many > Math.min(latest.count(), FEW + latest.count() / 2) || !looked) {
@@ -199,7 +208,10 @@ public final class DigestIndex {
             || visitor.test(entry));
   }
 
-  /** Where nobody looks any more, keys of copies that are long gone must not add up. */
+  /**
+   * Drains a long queue, so that the keys of dropped replicas do not accumulate if {@link #look} is
+   * no longer called.
+   */
   public void trim() {
     if (noted.get() > 1_000 + 2 * copies.size()) {
       look();

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The written copies of one function as they are at one moment, by the hashes of their keys: immutable. What did not change from one moment
- * to the next is the very same in both.
+ * An immutable snapshot of the digests of one function's written replicas, by key hash. Successive
+ * snapshots share their unchanged entries.
  *
  * @param live the replicas in memory that have content
  * @param leftovers the tombstones
@@ -23,12 +23,12 @@ public record FunctionDigests(
     this(live, leftovers, EvictedDigests.NONE);
   }
 
-  /** Of no copies. */
+  /** Returns a snapshot without replicas. */
   public static FunctionDigests empty() {
     return new FunctionDigests(Trie.empty(), Trie.empty());
   }
 
-  /** Built at once, which is cheaper than one copy after the other. */
+  /** Builds a snapshot in one step, which is cheaper than adding the replicas one by one. */
   public static FunctionDigests of(Collection<CopyDigest> copies) {
     List<CopyDigest> live = new ArrayList<>(copies.size());
     List<CopyDigest> leftovers = new ArrayList<>();
@@ -88,9 +88,9 @@ public record FunctionDigests(
   }
 
   /**
-   * With a copy as it is now.
+   * Returns a snapshot with one replica's current digest.
    *
-   * @param now null where there is no such copy, or nothing was written
+   * @param now null if the replica does not exist or nothing was written
    */
   public FunctionDigests with(long hash, CrdtKey key, @Nullable CopyDigest now) {
     boolean isLive = now != null && now.live();

@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The copies that this node holds, as they are when asked for. */
+/** A live view of this node's replicas. */
 public interface Copies extends LogReview.Replicas {
 
-  /** One copy and its latest state that other nodes may be told of. */
+  /** A replica, and its latest state that may be sent to peers. */
   record Copy(CrdtKey key, Published latest) {
 
     /** Returns the whole state to send. */
@@ -77,25 +77,25 @@ public interface Copies extends LogReview.Replicas {
     return new Page(Map.of(), null);
   }
 
-  /** Whether there is a copy in memory: of others nothing is remembered for one peer. */
+  /** Returns true if the replica is in memory. No per-peer state is kept for other replicas. */
   @Override
   default boolean isHere(CrdtKey key) {
     Copy copy = of(key);
     return copy != null && copy.latest().version() > 0;
   }
 
-  /** Of how many copies of a function that is so. */
+  /** Returns the number of a function's replicas that are in memory. */
   default int here(String function) {
     FunctionDigests digests = digests(function);
     return digests.live().count() + digests.leftovers().count();
   }
 
-  /** Whether peers may be told of the latest states of all that is asked for. */
+  /** Returns true if the latest states of all requested replicas may be sent to peers. */
   default boolean areSaved(CrdtAddress asked) {
     return true;
   }
 
-  /** What the function's copies are compared with those of peers by. */
+  /** Returns the digests of the function's replicas, for anti-entropy. */
   FunctionDigests digests(String function);
 
   /** Returns what any caller of {@link #digests} got last, which costs nothing. */
@@ -119,7 +119,7 @@ public interface Copies extends LogReview.Replicas {
     return copy == null ? null : copy.latest();
   }
 
-  /** Whether a deletion left all there is here of a CRDT. */
+  /** Returns true if the local replica is only a tombstone. */
   @Override
   default boolean isTombstone(CrdtKey key) {
     Copy copy = of(key);

@@ -6,10 +6,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a sync is about.
+ * The scope of a sync.
  *
- * @param crdt one of the object; null for all of them
- * @param onlyLocalWrites true if the peer need not have the states that this node joined from others, which can save visiting every replica
+ * @param crdt one CRDT of the object, or null for all of them
+ * @param onlyLocalWrites true if the peer need not have the states that this node joined from
+ *     others, which can save visiting every replica
  */
 public record Covered(ObjectKey object, @Nullable CrdtKey crdt, boolean onlyLocalWrites)
     implements Predicate<CrdtKey> {

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Frames from what they say. */
+/** Builds the frames of the peer protocol. */
 public final class Frames {
   private Frames() {}
 
@@ -37,7 +37,7 @@ public final class Frames {
         .build();
   }
 
-  /** Of whom this node knows. */
+  /** Returns a frame that lists the nodes known to this node. */
   public static PeerFrame knownNodes(List<PeerIdentity> peers) {
     KnownNodes.Builder nodes = KnownNodes.newBuilder();
     for (PeerIdentity peer : peers) {
@@ -49,7 +49,7 @@ public final class Frames {
     return PeerFrame.newBuilder().setKnownNodes(nodes).build();
   }
 
-  /** A node never comes back. */
+  /** Returns a frame that announces the permanent removal of a node. */
   public static PeerFrame gone(GoneNode gone) {
     return PeerFrame.newBuilder()
         .setFunctionTable(FunctionTable.newBuilder().addGone(gone))
@@ -61,9 +61,9 @@ public final class Frames {
   }
 
   /**
-   * A batch was taken.
+   * Returns the acknowledgement of a batch.
    *
-   * @param isSaved whether what was in it is as safe as this node's settings want it
+   * @param isSaved true if its states are as durable as this node's settings require
    */
   public static PeerFrame acknowledgement(long sequence, boolean isSaved) {
     return PeerFrame.newBuilder()
@@ -73,9 +73,9 @@ public final class Frames {
   }
 
   /**
-   * Some of a batch was not taken.
+   * Returns the response to a partly rejected batch.
    *
-   * @param untaken what was not taken
+   * @param untaken the rejected states
    */
   public static PeerFrame refusal(long sequence, boolean isSaved, BatchRefusal untaken) {
     return PeerFrame.newBuilder()
@@ -84,10 +84,10 @@ public final class Frames {
   }
 
   /**
-   * A heartbeat that tells more.
+   * Adds this node's status to a heartbeat.
    *
-   * @param isFull whether the heap of this node is
-   * @param timeMs that of this node
+   * @param isFull true if this node's heap is full
+   * @param timeMs this node's current time
    */
   public static PeerFrame heartbeat(PeerFrame heartbeat, boolean isFull, long timeMs) {
     return PeerFrame.newBuilder()
@@ -137,7 +137,7 @@ public final class Frames {
         .build();
   }
 
-  /** Of an update that was decoded before. */
+  /** Returns the key of an update that has already been decoded successfully. */
   public static CrdtKey key(CrdtUpdate update) {
     int field = update.getState().getTypeCase().getNumber();
     return key(update.getAddress(), CrdtType.ofNumber(field - StateCodec.FIRST_TYPE_FIELD));
@@ -152,9 +152,10 @@ public final class Frames {
   }
 
   /**
-   * An address in a batch, without what goes without saying: the id of a default object alone is longer than the delta of a counter.
+   * Returns an address for a batch that omits the parts that can be inferred. The id of a default
+   * object alone is longer than a counter's delta.
    *
-   * @param before the object of the update before; null for the first
+   * @param before the object of the previous update; null for the first
    */
   public static CrdtAddress shortAddress(CrdtKey key, @Nullable ObjectKey before) {
     return shortAddress(key.object(), key.name(), before);
@@ -171,7 +172,7 @@ public final class Frames {
     return address.build();
   }
 
-  /** The same batch with whole addresses in the place of {@link #shortAddress short} ones. */
+  /** Returns the batch with its {@link #shortAddress short} addresses expanded. */
   public static Batch spelledOut(Batch batch) {
     Batch.Builder whole = Batch.newBuilder().setSequence(batch.getSequence());
     @Nullable ObjectKey object = null;

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Questions to one peer for rights in bounded counters, and what this node says when the peer asks: pure. Every question gets one answer; a broken
- * stream answers that there is nothing. What was given then is in the giver's row, and comes with the next delta.
+ * Requests rights in bounded counters from one peer, and answers its requests. Each request
+ * completes exactly once, with nothing if the stream breaks. Any rights granted in that case are in
+ * the giver's row of the counter, and arrive with the next delta. Pure.
  */
 public final class RightsExchange {
   private record Question(PeerFrame frame, Runnable answered) {}
@@ -26,9 +27,9 @@ public final class RightsExchange {
   private long lastRequest;
 
   /**
-   * The frame that asks.
+   * Returns the frame for a request.
    *
-   * @param answered run once what the peer has of the counter is joined
+   * @param answered runs once the peer's state of the counter is joined
    */
   public PeerFrame ask(RightsQuestion question, Runnable answered) {
     long request = ++lastRequest;
@@ -44,7 +45,10 @@ public final class RightsExchange {
     return frame;
   }
 
-  /** The frames that ask over another stream what was not answered over the one before: more than was asked for is given at most. */
+  /**
+   * Returns the unanswered requests, to resend on a new stream. At worst, the peer grants more
+   * rights than were requested.
+   */
   public List<PeerFrame> again() {
     return open.values().stream().map(Question::frame).toList();
   }
@@ -76,13 +80,13 @@ public final class RightsExchange {
     return Frames.key(request.getAddress(), CrdtType.BOUNDED_COUNTER);
   }
 
-  /** What the copy here is told. */
+  /** Converts a request to the command for the local replica. */
   public static GiveRights gift(RightsRequest request) throws MalformedStateException {
     return GiveRights.to(
         RightsCodec.decode(request.getAsker()), request.getEra(), request.getTotal());
   }
 
-  /** What is on disk here of the counter. */
+  /** Returns a response with the counter's saved state. */
   public static PeerFrame answer(RightsRequest request, Copies copies) {
     RightsAnswer.Builder answer = RightsAnswer.newBuilder().setRequest(request.getRequest());
     Outbox.Snapshot latest = copies.snapshot(counter(request));

@@ -11,10 +11,16 @@ import io.miso.node.replication.outbox.Outbox;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What this node says of its copies so that a peer sends no more than they lack, and what a peer says of its own: pure. */
+/**
+ * Exchanges summaries of large replicas with a peer, so that each node sends only the data that the
+ * other lacks. Pure.
+ */
 public final class SummaryExchange {
 
-  /** Summaries are about so much smaller than their states, down to so many dots for each hash. */
+  /**
+   * Sets roughly how much smaller a summary is than its state. Each hash covers at least
+   * {@link #LEAST_PER_RANGE} dots.
+   */
   private static final long WEIGHT_PER_DOT_IN_RANGE = 16 * 1024;
 
   private static final int LEAST_PER_RANGE = 16;
@@ -22,9 +28,9 @@ public final class SummaryExchange {
   private SummaryExchange() {}
 
   /**
-   * The answer to a peer.
+   * Answers a peer's request for a summary.
    *
-   * @throws MalformedStateException if the request names no type that this node knows
+   * @throws MalformedStateException if the request names a type that this node does not know
    */
   public static SummaryAnswer answer(SummaryRequest request, Copies copies)
       throws MalformedStateException {
@@ -43,10 +49,11 @@ public final class SummaryExchange {
   }
 
   /**
-   * Follows the answer of a peer.
+   * Handles a peer's response.
    *
-   * @param snapshots the latest full state of a CRDT that the peer is to have; null where this node has no copy of it any more
-   * @throws MalformedStateException if it is not one of a type that this node knows
+   * @param snapshots returns the latest full state to send for a CRDT, or null if this node no
+   *     longer has a replica
+   * @throws MalformedStateException if the response is not of a type that this node knows
    */
   public static void answered(
       SummaryAnswer answer,
@@ -66,7 +73,7 @@ public final class SummaryExchange {
             key, answer.getNumber(), SummaryCodec.decode(answer.getSummary()), snapshots, nowMs);
       }
       case CONTENT_NOT_SET -> {
-        // Of a later version: the question is asked again.
+        // From a later version. The request will be repeated.
       }
     }
   }

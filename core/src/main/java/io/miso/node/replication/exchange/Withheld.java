@@ -8,36 +8,45 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What a peer is not sent because its heap is full: pure. While there is room, nothing. */
+/**
+ * Tracks the CRDTs that are not sent to a peer because its heap is full. Empty while the peer has
+ * headroom. Pure.
+ */
 public final class Withheld {
 
-  /** Of what a copy there would grow by, something may have gone meanwhile: after so many intervals of the repair it is tried again. */
+  /**
+   * A rejected update is retried after this many repair intervals, because it may have become
+   * smaller meanwhile.
+   */
   private static final int INTERVALS_UNTIL_TRIED = 6;
 
   private final long pauseMs;
   private boolean full;
 
-  /** What the peer does not have at all. */
+  /** The CRDTs that the peer does not have at all. */
   private Set<CrdtKey> lacking = new HashSet<>();
 
-  /** What it has, and did not take more of; until when nobody tries. */
+  /** The CRDTs that the peer has but refused to grow, and the earliest time for each retry. */
   private Map<CrdtKey, Long> growing = new HashMap<>();
 
   public Withheld(Duration repairInterval) {
     this.pauseMs = INTERVALS_UNTIL_TRIED * repairInterval.toMillis();
   }
 
-  /** Whether the peer takes nothing that makes it grow. */
+  /** Returns true if the peer rejects states that need more memory. */
   public boolean isFull() {
     return full;
   }
 
-  /** From now on it takes nothing that makes it grow. */
+  /** Notes that the peer's heap is full. */
   public void begin() {
     full = true;
   }
 
-  /** There is room again, or nobody knows; answers what it did not have all of. */
+  /**
+   * Resets, because the peer has headroom again or its state is unknown. Returns the CRDTs that it
+   * lacked in whole or in part.
+   */
   public Set<CrdtKey> clear() {
     Set<CrdtKey> all = lacking;
     all.addAll(growing.keySet());
@@ -52,12 +61,12 @@ public final class Withheld {
     lacking.add(key);
   }
 
-  /** The full peer did not take more of a CRDT that it has. */
+  /** Notes that the full peer rejected an update to a CRDT that it has. */
   public void grows(CrdtKey key, long nowMs) {
     growing.put(key, nowMs + pauseMs);
   }
 
-  /** The peer turned out to have it, or is to have what a deletion left of it. */
+  /** Notes that the peer has the CRDT after all, or is to get its tombstone. */
   public void has(CrdtKey key) {
     lacking.remove(key);
   }
@@ -66,7 +75,7 @@ public final class Withheld {
     return lacking.contains(key);
   }
 
-  /** Whether the whole state would be sent in vain, as far as is known. */
+  /** Returns true if the peer is expected to reject the full state. */
   public boolean isInVain(CrdtKey key, long nowMs) {
     return lacking.contains(key) || nowMs < growing.getOrDefault(key, Long.MIN_VALUE);
   }

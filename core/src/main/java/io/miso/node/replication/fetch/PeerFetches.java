@@ -250,7 +250,7 @@ public final class PeerFetches {
     }
   }
 
-  /** Call this whenever more may be known of what the peer has. */
+  /** Must be called whenever more may be known about the peer's replicas. */
   public void progressed() {
     catchUps.confirm();
   }

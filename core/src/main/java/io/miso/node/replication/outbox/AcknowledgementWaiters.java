@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Who waits until the peer has what waits for it now: pure. What is queued later holds nobody up. */
+/**
+ * Tracks callers that wait until the peer acknowledges the changes that were pending when the wait
+ * began. Later changes do not extend a wait. Pure.
+ */
 final class AcknowledgementWaiters {
   private static final class Wait {
     private final Predicate<CrdtKey> covers;
@@ -43,19 +46,19 @@ final class AcknowledgementWaiters {
     return waits.size();
   }
 
-  /** Whether somebody waits for what is queued of a CRDT. */
+  /** Returns true if a wait includes queued changes of the CRDT. */
   boolean isUnsent(CrdtKey key) {
     return waits.stream().anyMatch(wait -> wait.unsent.contains(key));
   }
 
   /**
-   * A new wait.
+   * Starts a wait.
    *
-   * @param unsent keys of which something is queued
-   * @param transferring keys of which something is on its way in parts
-   * @param batches numbers of the batches in flight that hold something of it
-   * @param positions of the unacknowledged log entries that hold something of it
-   * @param over told true once all of it is acknowledged, false where the stream breaks before
+   * @param unsent the keys with queued changes
+   * @param transferring the keys that are being sent in parts
+   * @param batches the numbers of the batches in flight with covered changes
+   * @param positions the positions of the unacknowledged log entries with covered changes
+   * @param over receives true once everything is acknowledged, or false if the stream breaks first
    */
   void begin(
       Predicate<CrdtKey> covers,
@@ -73,7 +76,7 @@ final class AcknowledgementWaiters {
     settle();
   }
 
-  /** What was queued of a CRDT goes out with a batch. */
+  /** Notes that the queued changes of a CRDT were sent in a batch. */
   void shipped(CrdtKey key, long sequence) {
     for (Wait wait : waits) {
       if (wait.unsent.remove(key)) {
@@ -83,9 +86,10 @@ final class AcknowledgementWaiters {
   }
 
   /**
-   * What was queued of a CRDT does not go out after all.
+   * Notes that the queued changes of a CRDT will not be sent.
    *
-   * @param gone whether this node dropped its copy, so that the peer may lack some of it for ever: then whoever waits for it waits in vain
+   * @param gone true if this node dropped its replica; the peer may then never get the changes, so
+   *     waits for them fail
    */
   void untold(CrdtKey key, boolean gone) {
     if (gone) {
@@ -99,7 +103,7 @@ final class AcknowledgementWaiters {
     }
   }
 
-  /** What was queued of a CRDT goes out in parts. */
+  /** Notes that the queued changes of a CRDT are being sent in parts. */
   void transferring(CrdtKey key) {
     for (Wait wait : waits) {
       if (wait.unsent.remove(key)) {
@@ -108,13 +112,13 @@ final class AcknowledgementWaiters {
     }
   }
 
-  /** Every part is with the peer. */
+  /** Notes that the peer has all parts. */
   void transferred(CrdtKey key) {
     waits.forEach(wait -> wait.transferring.remove(key));
     settle();
   }
 
-  /** What went out in parts is queued again. */
+  /** Notes that a transfer in parts was queued again. */
   void requeued(CrdtKey key) {
     for (Wait wait : waits) {
       if (wait.transferring.remove(key)) {
@@ -123,7 +127,7 @@ final class AcknowledgementWaiters {
     }
   }
 
-  /** A batch was not acknowledged, and what was in it is queued again. */
+  /** Notes that the contents of an unacknowledged batch were queued again. */
   void requeued(long sequence, Collection<CrdtKey> keys) {
     for (Wait wait : waits) {
       if (wait.unacknowledged.remove(sequence)) {
@@ -139,9 +143,9 @@ final class AcknowledgementWaiters {
   }
 
   /**
-   * Some CRDTs are no longer sent: who waits for one of them waits in vain.
+   * Fails the waits for CRDTs that are no longer sent.
    *
-   * @param batches numbers of the batches in flight that held something of them
+   * @param batches the numbers of the batches in flight that contained them
    */
   void drop(Collection<CrdtKey> dropped, Collection<Long> batches) {
     List<Wait> vain = waits.stream()
@@ -184,14 +188,14 @@ final class AcknowledgementWaiters {
     failed.forEach(wait -> wait.over.accept(false));
   }
 
-  /** Nobody waits for the peer any more. */
+  /** Fails all waits. */
   void lost() {
     List<Wait> lost = List.copyOf(waits);
     waits.clear();
     lost.forEach(wait -> wait.over.accept(false));
   }
 
-  /** Ends a wait without telling. */
+  /** Cancels a wait without calling its callback. */
   void stop(Consumer<Boolean> over) {
     waits.removeIf(wait -> wait.over == over);
   }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Known {
 
-  /** As of a time that nobody knows. */
+  /** Stands for an unknown time. */
   public static final long SOMETIME = Long.MIN_VALUE;
 
   /**
    * A version that the peer has.
    *
-   * @param asOfMs it had it at that time or later
+   * @param asOfMs the peer had the version at this time or later
    */
   public record Has(CrdtKey key, long version, long asOfMs) {
     private Has and(Has other) {
@@ -66,24 +66,24 @@ public final class Known {
     }
   }
 
-  /** Whether the peer has the state of this version, or of a later one. */
+  /** Returns true if the peer has this version or a later one. */
   public boolean has(CrdtKey key, long version) {
     Has has = get(key);
     return has != null && has.version() >= version;
   }
 
-  /** The version that the peer has; 0, before which there is nothing, where none is known. */
+  /** Returns the version that the peer has, or 0 (the empty state) if none is known. */
   long version(CrdtKey key) {
     Has has = get(key);
     return has == null ? 0 : has.version();
   }
 
-  /** Of how many CRDTs something is known. */
+  /** Returns the number of entries. */
   public int size() {
     return known.size();
   }
 
-  /** The peer has the same as this node in a version. */
+  /** Notes that the peer's replica equals this version of the local one. */
   public void same(CrdtKey key, long version) {
     if (version != Versions.EVICTED) {
       known.merge(key, new Has(key, version, SOMETIME), Has::and);
@@ -91,10 +91,10 @@ public final class Known {
   }
 
   /**
-   * The peer acknowledged a state, or a delta: that tells what it has where it is known to have what was before. Of what was before it says
-   * nothing new.
+   * Notes that the peer acknowledged a state or delta. A delta advances the known version only if
+   * the peer is known to have the preceding one, and does not refresh that version's timestamp.
    *
-   * @param sentAtMs when what it acknowledged was sent
+   * @param sentAtMs when the acknowledged data was sent
    */
   void acknowledged(CrdtKey key, Versions versions, long sentAtMs) {
     Has before = versions.from() == 0 ? new Has(key, 0, sentAtMs) : get(key);
@@ -105,14 +105,14 @@ public final class Known {
     }
   }
 
-  /** What the peer acknowledged since this was asked last. */
+  /** Returns and clears the versions acknowledged since the last call. */
   public List<Has> takeAcknowledged() {
     List<Has> taken = acknowledged;
     acknowledged = new ArrayList<>();
     return taken;
   }
 
-  /** Has somebody told of each CRDT of which it is no longer known what the peer has. */
+  /** Sets the listener for CRDTs whose version on the peer becomes unknown. */
   public void whenForgotten(Consumer<CrdtKey> told) {
     forgotten = told;
   }

@@ -34,18 +34,18 @@ import org.jspecify.annotations.Nullable;
 public final class Outbox {
 
   /**
-   * A whole state and its version.
+   * A full state and its version.
    *
-   * @param isLive whether there is more than what a deletion or an end left
+   * @param isLive false if the state is only the tombstone of a deleted or expired CRDT
    */
   public record Snapshot(Crdt<?> state, long version, boolean isLive) {
 
-    /** A state of which nothing is over. */
+    /** Creates a snapshot of a state in which nothing has expired. */
     public Snapshot(Crdt<?> state, long version) {
       this(state, version, state.isLive());
     }
 
-    /** There is a copy, and the peer is to hear nothing of it. */
+    /** Returns the snapshot for a replica that exists but must not be sent to the peer. */
     public static Snapshot nothing(CrdtKey key) {
       return new Snapshot(key.type().empty(), 0);
     }
@@ -54,14 +54,14 @@ public final class Outbox {
   /**
    * The bounds of an outbox.
    *
-   * @param window batches that may be unacknowledged
-   * @param batchBytes of one batch; what is larger goes in parts
-   * @param pendingBytes of all deltas that wait
-   * @param resendMs after which a batch without an acknowledgement, and a question without an answer, goes out again
+   * @param window the maximum number of unacknowledged batches
+   * @param batchBytes the size of one batch; larger states are sent in parts
+   * @param pendingBytes the maximum total size of the queued deltas
+   * @param resendMs the time after which an unacknowledged batch or unanswered question is resent
    */
   public record Bounds(int window, long batchBytes, long pendingBytes, long resendMs) {
 
-    /** What a small delta that waits takes of the heap, with its names and all that is known of it. */
+    /** The heap used by a small queued delta, including its names and bookkeeping. */
     private static final int BYTES_OF_ENTRY = 1024;
 
     private static final int MIN_BULK = 2;
@@ -77,7 +77,10 @@ public final class Outbox {
       return Math.max(MIN_BULK, Math.min(MAX_BULK, maxEvicted() / 64));
     }
 
-    /** Those of the settings, towards a peer that accepts frames of so many bytes. Sizes are estimates: encoded, text may take three times as much. */
+    /**
+     * Returns the configured bounds for a peer with the given frame limit. Sizes are estimates:
+     * encoded text may be three times as large.
+     */
     public static Bounds of(NodeSettings.Replication settings, long maxFrameBytes) {
       return new Bounds(
           settings.window(),
@@ -97,7 +100,7 @@ public final class Outbox {
   private final Undelivered undelivered;
   private final Packing packing;
 
-  /** The fewest CRDTs that waited since {@link #shed} went through them. */
+  /** The smallest queue size since {@link #shed} last scanned the queue. */
   private int fewest;
 
   /** Whether the peer acknowledged something that it could not write to its disk. */
@@ -118,13 +121,13 @@ public final class Outbox {
     return log;
   }
 
-  /** A delta of local updates to send. */
+  /** Queues a delta of local updates. */
   public void add(CrdtKey key, Delta delta) {
     undelivered.queued(key, delta.sinceMs());
     add(key, delta.state(), delta.versions());
   }
 
-  /** Deltas that go in one batch, unless that has no room for them. */
+  /** Queues deltas to be sent in one batch, unless they are too large for that. */
   public void add(Map<CrdtKey, Delta> deltas) {
     deltas.forEach(this::add);
     if (deltas.size() > 1) {
@@ -136,21 +139,23 @@ public final class Outbox {
     pending.add(key, new Pending.Changes(delta, versions));
   }
 
-  /** The full state is to be sent, as it is when its turn comes. */
+  /** Queues the full state, which is read when it is sent. */
   public void addFull(CrdtKey key) {
     pending.mark(key);
   }
 
   /**
-   * Leaves to comparisons what waits of copies that are not in memory, beyond the oldest {@link Bounds#maxEvicted}: else a peer that is away or slow would
-   * cost memory for each CRDT that ever changed. The peer is then known to have nothing of them, so a sync sends them whole.
+   * Drops the queued changes of evicted replicas beyond the oldest {@link Bounds#maxEvicted}, and
+   * leaves them to anti-entropy. Otherwise an offline or slow peer would cost memory for every CRDT
+   * that ever changed. The peer's versions of them become unknown, so a sync sends their full
+   * states.
    */
   public void shed(Predicate<CrdtKey> isHere) {
     fewest = Math.min(fewest, pending.size());
     if (pending.size() <= Math.max(bounds.maxEvicted(), fewest + fewest / 4)) {
       return;
     }
-    // The acknowledgement of an earlier change must not pass for that of all.
+    // The acknowledgement of an earlier change must not be mistaken for that of all changes.
     Set<CrdtKey> underWay = new HashSet<>(transfers.active());
     inFlight.keys().forEach(underWay::add);
     List<CrdtKey> beyond = pending.entries().stream()
@@ -174,7 +179,7 @@ public final class Outbox {
     return bounds;
   }
 
-  /** Of how many CRDTs something waits for a batch. */
+  /** Returns the number of CRDTs that wait for a batch. */
   public int waiting() {
     return pending.size();
   }
@@ -184,26 +189,27 @@ public final class Outbox {
     return pending.size() + pending.largeCount();
   }
 
-  /** Which versions the peer is known to have. */
+  /** Returns the versions that the peer is known to have. */
   public Known known() {
     return known;
   }
 
   /**
-   * What to send next, where there is room for it and something waits.
+   * Returns the next message, or empty if nothing is queued or the window is full.
    *
-   * @param snapshots the latest full state of a CRDT; null where this node has no copy of it any more
+   * @param snapshots returns a CRDT's latest full state, or null if this node no longer has a
+   *     replica
    */
   public Optional<Outgoing> next(Function<CrdtKey, @Nullable Snapshot> snapshots, long nowMs) {
     return packing.next(snapshots, nowMs);
   }
 
-  /** The peer has what this node had when it asked the question of this number. */
+  /** Notes that the peer has the state that this node had when it asked the given question. */
   public void answeredSame(CrdtKey key, long number) {
     transfers.question(key, number).ifPresent(question -> transferred(key, question));
   }
 
-  /** The peer says what it has of a CRDT it was asked about; what it lacks is sent next. */
+  /** Handles the peer's summary of a CRDT, and starts sending the difference. */
   public void answered(
       CrdtKey key,
       long number,
@@ -240,24 +246,29 @@ public final class Outbox {
     waits.transferred(key);
   }
 
-  /** The peer joined a batch, and keeps it; answers what it was, nothing where it is not one that is in flight. */
+  /**
+   * Notes that the peer joined and saved a batch. Returns its items, or none if the batch is not in
+   * flight.
+   */
   public List<Item> acknowledge(long sequence) {
     return acknowledge(sequence, true);
   }
 
   /**
-   * The peer took a batch; answers what was in it.
+   * Notes that the peer joined a batch, and returns its items.
    *
-   * @param isSaved false where the peer may lose it: it has it now, and is not known to
+   * @param isSaved false if the peer may lose the batch; its versions are then not recorded as
+   *     known
    */
   public List<Item> acknowledge(long sequence, boolean isSaved) {
     return acknowledge(sequence, isSaved, key -> false);
   }
 
   /**
-   * As above, where the peer did not take all of a batch.
+   * Notes that the peer joined only some of a batch, and returns its items.
    *
-   * @param refused what it did not take goes out no more: whoever waits for it waits in vain, and it is no longer taken for known
+   * @param refused selects the rejected CRDTs: they are not resent, waits for them fail, and their
+   *     known versions are forgotten
    */
   public List<Item> acknowledge(long sequence, boolean isSaved, Predicate<CrdtKey> refused) {
     mayLose |= !isSaved;
@@ -298,8 +309,9 @@ public final class Outbox {
   }
 
   /**
-   * A batch cannot be sent at all: it no longer takes room in the window, and whoever waits for it waits in vain. What was in it is no
-   * longer taken for known, so a later sync does not claim that the peer has it.
+   * Gives up a batch that cannot be sent, and frees its place in the window. Waits for it never
+   * succeed. The known versions of its items are forgotten, so a later sync does not claim that the
+   * peer has them.
    */
   public void abandon(long sequence) {
     InFlight.Flight flight = inFlight.remove(sequence);
@@ -320,26 +332,26 @@ public final class Outbox {
     return abandoned;
   }
 
-  /** What the peer should have acknowledged or answered long ago goes out again. */
+  /** Queues overdue batches and questions again. */
   public void resendOverdue(long nowMs) {
     long overdueMs = nowMs - bounds.resendMs();
     inFlight.sentBefore(overdueMs).forEach(this::requeue);
     transfers.askedBefore(overdueMs).forEach(key -> requeueTransfer(key, false));
   }
 
-  /** The stream broke: whatever is in flight waits again, and nobody waits for it any more. */
+  /** Handles a broken stream: queues everything in flight again, and fails all waits. */
   public void streamLost() {
     streamReplaced();
     waits.lost();
   }
 
-  /** Another stream takes the place of this one: whatever is in flight goes out on that, and who waits for it waits on. */
+  /** Handles a replaced stream: queues everything in flight again, and keeps the waits. */
   public void streamReplaced() {
     inFlight.all().forEach(this::requeue);
     List.copyOf(transfers.active()).forEach(key -> requeueTransfer(key, false));
   }
 
-  /** The peer was started again. Where it may have lost what it acknowledged, whoever waits for the rest waits in vain. */
+  /** Handles a restart of the peer. All waits fail if it may have lost acknowledged data. */
   public void peerRestarted() {
     known.forgetAll();
     if (mayLose) {
@@ -364,7 +376,7 @@ public final class Outbox {
     waits.requeued(sequence, again);
   }
 
-  /** Which of the parts arrived, the peer will say. */
+  /** Restarts a transfer. The peer's summary will show which parts arrived. */
   private void requeueTransfer(CrdtKey key, boolean sent) {
     transfers.end(key);
     addFull(key);
@@ -372,14 +384,14 @@ public final class Outbox {
     undelivered.transferRequeued(key, sent);
   }
 
-  /** What matches is no longer sent, not even again, and no longer taken for known. */
+  /** Stops sending and resending the matching CRDTs, and forgets their known versions. */
   public void drop(Predicate<CrdtKey> matches) {
     known.coverage().endIf(function -> true);
     known.forgetIf(matches);
     dropUnsent(matches);
   }
 
-  /** Whole states that match and that wait are not sent; whoever waits for them waits in vain. */
+  /** Drops the matching full states from the queue. Waits for them fail. */
   public void dropWhole(Predicate<CrdtKey> matches) {
     Set<CrdtKey> dropped = pending.marked();
     dropped.removeIf(matches.negate());
@@ -406,9 +418,10 @@ public final class Outbox {
   }
 
   /**
-   * Waits for everything that waits or is in flight now and matches.
+   * Waits for all matching changes that are now queued or in flight.
    *
-   * @param over told true once all of it is acknowledged, false where the stream breaks before, or some of it is dropped
+   * @param over receives true once all are acknowledged, or false if the stream breaks first or
+   *     some are dropped
    */
   public void whenAcknowledged(Predicate<CrdtKey> matches, Consumer<Boolean> over) {
     waits.begin(
@@ -420,7 +433,10 @@ public final class Outbox {
         over);
   }
 
-  /** The peer is to have these versions, or later ones: what it is not known to have, and what is not on its way either, goes in full. */
+  /**
+   * Makes sure that the peer gets these versions or later ones. Queues the full state for each
+   * version that is neither known to the peer nor already queued or in flight.
+   */
   public void bring(Map<CrdtKey, Long> versions) {
     Map<CrdtKey, Long> lacking = new LinkedHashMap<>(versions);
     lacking.entrySet().removeIf(copy -> known.has(copy.getKey(), copy.getValue()));
@@ -447,7 +463,9 @@ public final class Outbox {
     }
   }
 
-  /** Which version the peer will have, if it has some version before. */
+  /**
+   * Advances the version that the peer will reach, if the given changes follow it without a gap.
+   */
   private void advance(Map<CrdtKey, Long> reached, CrdtKey key, Versions more) {
     long before = reached.getOrDefault(key, known.version(key));
     if (more.isKnown() && more.from() <= before) {
@@ -455,22 +473,22 @@ public final class Outbox {
     }
   }
 
-  /** Ends a wait without telling. */
+  /** Cancels a wait without calling its callback. */
   public void stopWaiting(Consumer<Boolean> over) {
     waits.stop(over);
   }
 
-  /** Whether somebody waits for the peer, so that what is to be sent is urgent. */
+  /** Returns true if a caller waits for the peer, which makes sending urgent. */
   public boolean isAwaited() {
     return !waits.isEmpty();
   }
 
-  /** CRDTs with something unacknowledged. */
+  /** Returns the number of CRDTs with unacknowledged changes. */
   public int unacknowledged() {
     return unacknowledgedKeys().size();
   }
 
-  /** CRDTs with something queued or on its way. */
+  /** Returns the CRDTs with changes that are queued or in flight. */
   public Set<CrdtKey> unacknowledgedKeys() {
     Set<CrdtKey> keys = queuedByKey();
     log.queue().keys().forEach(keys::add);
@@ -484,7 +502,7 @@ public final class Outbox {
     return keys;
   }
 
-  /** When the batch was sent; empty where it is not unacknowledged. */
+  /** Returns when the batch was sent, or empty if it is not in flight. */
   public OptionalLong sentAtMs(long sequence) {
     return inFlight.sentAtMs(sequence);
   }
@@ -494,7 +512,7 @@ public final class Outbox {
     return inFlight.states(sequence);
   }
 
-  /** How long local updates have been on their way. */
+  /** Returns the tracker for the age of unacknowledged local updates. */
   public Undelivered undelivered() {
     return undelivered;
   }
@@ -511,15 +529,15 @@ public final class Outbox {
   }
 
   /**
-   * How much an outbox holds.
+   * The size of an outbox.
    *
-   * @param pendingBytes of deltas that wait
-   * @param unacknowledged CRDTs with something queued or on its way
+   * @param pendingBytes the size of the queued deltas
+   * @param unacknowledged the CRDTs with changes that are queued or in flight
    * @param byKey those of them that are not only in log entries, and so have state of their own
-   * @param batches that the peer has not acknowledged
-   * @param transfers on their way in parts, or asked about
-   * @param waits of those who want to know when the peer has something
-   * @param known CRDTs of which the peer is known to have some version
+   * @param batches the batches that the peer has not acknowledged
+   * @param transfers the CRDTs that are being sent in parts, or wait for a summary
+   * @param waits the pending waits for acknowledgements
+   * @param known the CRDTs of which the peer is known to have some version
    */
   public record Load(
       long pendingBytes,

@@ -22,15 +22,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of an outbox goes out next: pure. Questions first, since their answers take their time; then what waits, oldest first, and parts
- * of what is large in the room that is left.
+ * Selects an outbox's next message. Questions go first, because their answers take a round trip.
+ * Queued changes follow, oldest first, and parts of large states fill the remaining space. Pure.
  */
 public final class Packing {
 
-  /** About what a summary takes: a state that is no larger is sent without asking. */
+  /**
+   * The approximate size of a summary. A state up to this size is sent without asking the peer
+   * first.
+   */
   public static final int DIRECT_BYTES = 2048;
 
-  /** The peer may start an actor for each before it can look at its heap again. */
+  /** The peer may start an actor for each item before it can check its heap again. */
   private static final int MOST_ITEMS = 1_000;
 
   private boolean isLogsTurn;
@@ -60,9 +63,10 @@ public final class Packing {
   }
 
   /**
-   * What to send next, where there is room for it and something waits.
+   * Returns the next message, or empty if nothing is queued or the window is full.
    *
-   * @param snapshots the latest full state of a CRDT; null where this node has no copy of it any more
+   * @param snapshots returns a CRDT's latest full state, or null if this node no longer has a
+   *     replica
    */
   Optional<Outgoing> next(Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots, long nowMs) {
     while (true) {
@@ -160,7 +164,9 @@ public final class Packing {
     return packed;
   }
 
-  /** The item, and those that were changed with it, unless they are too large for one batch. */
+  /**
+   * Returns the item and those changed together with it, or only the item if they exceed one batch.
+   */
   private List<Item> together(Item first, Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots) {
     List<Item> together = new ArrayList<>();
     together.add(first);
@@ -183,7 +189,7 @@ public final class Packing {
       Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots) {
     Outbox.Snapshot latest = snapshots.apply(key);
     Outbox.Snapshot snapshot = latest == null || latest.state().isEmpty() ? null : latest;
-    // A delta from before a deletion must not come after what the deletion left was dropped there.
+    // A delta from before a deletion must not arrive after the peer has dropped the tombstone.
     if (delta.isPresent()
         && (snapshot == null
             || (snapshot.isLive()
@@ -202,7 +208,7 @@ public final class Packing {
     return item.weight() > most;
   }
 
-  /** False where the CRDT has to wait for its turn. */
+  /** Starts sending a large item. Returns false if the CRDT has to wait for its turn. */
   private boolean startTransfer(Item item, long nowMs) {
     CrdtKey key = item.key();
     if (item.kind() == Kind.FULL) {
@@ -222,7 +228,7 @@ public final class Packing {
   private void addParts(List<Item> items, long packed) {
     long weight = packed;
     while (weight < bounds.batchBytes()) {
-      // One that is larger than a batch goes alone.
+      // A part that is larger than a batch is sent alone.
       long room = items.isEmpty() ? Long.MAX_VALUE : bounds.batchBytes() - weight;
       Optional<Item> part = transfers.nextPart(inFlight.nextSequence(), room);
       if (part.isEmpty()) {
@@ -248,7 +254,7 @@ public final class Packing {
   /** Batches that the peer has not acknowledged: pure. */
   static final class InFlight {
 
-    /** What was in a batch. */
+    /** The contents of a batch. */
     record Flight(List<Item> items, List<Long> positions, int states, long weight, long sentAtMs) {}
 
     private static final Flight NONE = new Flight(List.of(), List.of(), 0, 0, 0);
@@ -274,7 +280,7 @@ public final class Packing {
       return flight == null ? OptionalLong.empty() : OptionalLong.of(flight.sentAtMs());
     }
 
-    /** The number of the next batch. Numbers never come again. */
+    /** Returns the number of the next batch. Numbers are never reused. */
     long nextSequence() {
       return lastSequence + 1;
     }
@@ -296,7 +302,7 @@ public final class Packing {
       return flights.getOrDefault(sequence, NONE).states();
     }
 
-    /** A batch, which is not in flight any more; one of nothing where it was not. */
+    /** Removes and returns a batch. Returns an empty one if it was not in flight. */
     Flight remove(long sequence) {
       Flight flight = flights.remove(sequence);
       return flight == null ? NONE : flight;
@@ -306,7 +312,7 @@ public final class Packing {
       return List.copyOf(flights.keySet());
     }
 
-    /** Numbers of batches sent before the time. */
+    /** Returns the numbers of the batches sent before the given time. */
     List<Long> sentBefore(long timeMs) {
       return flights.entrySet().stream()
           .filter(flight -> flight.getValue().sentAtMs() < timeMs)
@@ -314,7 +320,7 @@ public final class Packing {
           .toList();
     }
 
-    /** Numbers of batches that hold something that matches. */
+    /** Returns the numbers of the batches that have a matching item. */
     List<Long> with(Predicate<CrdtKey> matches) {
       return flights.entrySet().stream()
           .filter(flight -> flight.getValue().items().stream().map(Item::key).anyMatch(matches))
@@ -331,7 +337,7 @@ public final class Packing {
           flight.sentAtMs()));
     }
 
-    /** In the order in which they were sent. */
+    /** Returns the items in the order in which they were sent. */
     Stream<Item> items() {
       return flights.values().stream().map(Flight::items).flatMap(Collection::stream);
     }
@@ -341,7 +347,7 @@ public final class Packing {
     }
   }
 
-  /** What is to be sent to a peer next. */
+  /** The next message for a peer. */
   public sealed interface Outgoing {
 
     /** A batch. */
@@ -349,16 +355,16 @@ public final class Packing {
         implements Outgoing {}
 
     /**
-     * The peer is to be asked what it has of a large state.
+     * Asks the peer for its summary of a large state.
      *
-     * @param digest of this node's
+     * @param digest the digest of this node's state
      */
     record Question(CrdtKey key, long number, long digest) implements Outgoing {}
 
     /**
      * A state in a batch.
      *
-     * @param versions which changes of the copy it brings; unknown of a part
+     * @param versions the replica's versions that it covers; unknown for a part
      */
     record Item(CrdtKey key, Crdt<?> state, Kind kind, Versions versions) {
 
@@ -368,7 +374,7 @@ public final class Packing {
       }
     }
 
-    /** What an item is of the state of its CRDT. */
+    /** Whether an item is a delta or a full state, and whether it is only a part. */
     enum Kind {
       DELTA,
       FULL,

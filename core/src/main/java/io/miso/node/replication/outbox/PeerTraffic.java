@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts of what was exchanged with one peer, and how long that took. Sizes are encoded ones, which a message computes once and needs
- * again when it is written. Not thread-safe: the peer's actor owns it.
+ * Traffic and latency statistics for one peer. Sizes are encoded sizes, which a message caches and
+ * needs anyway when it is written. Not thread-safe: the peer's actor owns it.
  */
 public final class PeerTraffic {
 
-  /** Frames or batches that went one way, and their bytes. */
+  /** The number and total size of the frames or batches in one direction. */
   private static final class Messages {
     private long count;
     private long bytes;
@@ -59,33 +59,33 @@ public final class PeerTraffic {
 
   private final PeerEvents events;
 
-  /** @param mostFunctions of which it counts what was exchanged of each */
+  /** @param mostFunctions the maximum number of functions with statistics of their own */
   public PeerTraffic(int mostFunctions, PeerEvents events) {
     this.events = events;
     this.functions = new FunctionCounts(mostFunctions);
   }
 
-  /** What this node runs, keeps or holds now. */
+  /** Sets the functions that this node now runs, keeps or holds. */
   public void ownRow(FunctionRow row) {
     functions.here(row.getFunctionsList().stream()
         .map(FunctionEntry::getFunction)
         .collect(Collectors.toSet()));
   }
 
-  /** Any frame, those that are counted as something else as well. */
+  /** Counts a sent frame of any kind, even if another counter also includes it. */
   public void frameSent(PeerFrame frame) {
     framesSent.add(frame.getSerializedSize());
   }
 
-  /** Any frame, those that are counted as something else as well. */
+  /** Counts a received frame of any kind, even if another counter also includes it. */
   public void frameReceived(PeerFrame frame) {
     framesReceived.add(frame.getSerializedSize());
   }
 
   /**
-   * A batch went out.
+   * Counts a sent batch.
    *
-   * @param again whether some of it went out before
+   * @param again true if some of it was sent before
    */
   public void batchSent(long bytes, boolean again) {
     batchesSent.add(bytes);
@@ -97,7 +97,7 @@ public final class PeerTraffic {
     events.answered(by, crdts, tookMs);
   }
 
-  /** A batch is too large for the peer. */
+  /** Counts a batch that is too large for the peer. */
   public void batchUnsent() {
     batchesUnsent++;
   }
@@ -132,29 +132,29 @@ public final class PeerTraffic {
     statesReceived(function, full, 1, bytes);
   }
 
-  /** The peer acknowledged a change, so long after the first local update in it. */
+  /** Records the time from a change's first local update to its acknowledgement. */
   public void delivered(String function, long lagMs) {
     events.acknowledged(lagMs);
     lag.add(lagMs);
     functions.of(function).ifPresent(exchanged -> exchanged.lag.add(lagMs));
   }
 
-  /** The peer is asked what it has of a large state. */
+  /** Counts a request for the peer's summary of a large state. */
   public void asked() {
     questions++;
   }
 
-  /** This node began a comparison. */
+  /** Counts an anti-entropy round that this node started. */
   public void repairRound() {
     repairRounds++;
   }
 
-  /** A comparison found a CRDT to differ. */
+  /** Counts a CRDT that anti-entropy found to differ. */
   public void repaired() {
     repaired++;
   }
 
-  /** States of the peer were not taken for want of room on the heap. */
+  /** Counts states from the peer that were rejected because the heap is full. */
   public void refused(int states) {
     refused += states;
   }
@@ -196,12 +196,13 @@ public final class PeerTraffic {
   }
 
   /**
-   * Counts of what was exchanged of each function with one peer. A peer may name any number of functions: those that this node knows are
-   * counted, and of others no more than there is room for, since a function is known only after its first state came. Not thread-safe.
+   * The traffic with one peer, per function. A function becomes known only after its first state
+   * arrives, so unknown functions are counted too. A peer may name any number of them, so they are
+   * counted only while there is space. Not thread-safe.
    */
   static final class FunctionCounts {
 
-    /** Of one function. */
+    /** The statistics of one function. */
     static final class Exchanged {
       final StateCounts sent = new StateCounts();
       final StateCounts received = new StateCounts();
@@ -216,7 +217,10 @@ public final class PeerTraffic {
       this.most = most;
     }
 
-    /** Which functions this node runs, keeps or holds now. The counts of one that is gone go with it. */
+    /**
+     * Sets the functions that this node now runs, keeps or holds, and discards the counts of
+     * removed ones.
+     */
     void here(Set<String> functions) {
       here.removeAll(functions);
       byFunction.keySet().removeAll(here);
@@ -224,7 +228,7 @@ public final class PeerTraffic {
       here.addAll(functions);
     }
 
-    /** Nothing where there are too many. */
+    /** Returns the function's statistics, or empty if there are too many functions. */
     Optional<Exchanged> of(String function) {
       if (byFunction.size() >= most && !byFunction.containsKey(function)) {
         byFunction.keySet().retainAll(here);
@@ -236,9 +240,9 @@ public final class PeerTraffic {
     }
 
     /**
-     * What was exchanged of the functions that this node knows.
+     * Returns the traffic of the functions that this node knows.
      *
-     * @param oldestMs age of the oldest local update that is not acknowledged, by function
+     * @param oldestMs the age of the oldest unacknowledged local update, by function
      */
     List<FunctionTraffic> status(Map<String, Long> oldestMs) {
       Set<String> known = new TreeSet<>(byFunction.keySet());
@@ -295,7 +299,7 @@ public final class PeerTraffic {
     }
   }
 
-  /** What a state is counted as. */
+  /** The category in which a state is counted. */
   enum As {
     DELTA,
     FULL,
@@ -303,7 +307,7 @@ public final class PeerTraffic {
     AGAIN
   }
 
-  /** States that went one way, by what they were, and their encoded bytes. Not thread-safe. */
+  /** The number and encoded size of the states in one direction, by category. Not thread-safe. */
   static final class StateCounts {
 
     private final StateTraffic.Builder counted = StateTraffic.newBuilder();
@@ -342,45 +346,51 @@ public final class PeerTraffic {
     }
   }
 
-  /** Tells whoever measures or traces a node, where somebody does, what its peers did for it. Thread-safe. */
+  /**
+   * Passes replication events to the node's metrics and tracing observers, if there are any.
+   * Thread-safe.
+   */
   public static final class PeerEvents {
 
-    /** Told by actors: it has to be quick. */
+    /** Called by actors, so it must return quickly. */
     public interface Observer {
 
-      /** A peer acknowledged a change, so long after the first local update in it. */
+      /** Reports the time from a change's first local update to its acknowledgement by a peer. */
       void acknowledged(long lagMs);
 
-      /** Peers were asked for what they have of a CRDT or an object. */
+      /** Reports the outcome of fetching a CRDT or an object from peers. */
       void restored(Restored result);
     }
 
-    /** Told by actors: it has to be quick. */
+    /** Called by actors, so it must return quickly. */
     public interface BatchObserver {
 
-      /** A peer answered a batch with the states of so many CRDTs, so long after it was sent. */
+      /**
+       * Reports a peer's acknowledgement of a batch, with its number of CRDTs and its round-trip
+       * time.
+       */
       void answered(PeerIdentity peer, int crdts, long tookMs);
     }
 
-    /** What came of asking. */
+    /** The outcome of a fetch. */
     public enum Restored {
-      /** Somebody had something. */
+      /** A peer had data. */
       FOUND,
-      /** Nobody had, or there was nobody to ask. */
+      /** No peer had data, or there was no peer to ask. */
       NOTHING,
-      /** Somebody did not answer in time, and nobody else had anything. */
+      /** A peer timed out, and no other peer had data. */
       TIMEOUT
     }
 
     private volatile @Nullable Observer observer;
     private volatile @Nullable BatchObserver ofBatches;
 
-    /** Takes the place of whom was told before; null tells nobody. */
+    /** Replaces the observer; null removes it. */
     public void tell(@Nullable Observer told) {
       observer = told;
     }
 
-    /** Takes the place of whom was told before; null tells nobody. */
+    /** Replaces the batch observer; null removes it. */
     public void tellOfBatches(@Nullable BatchObserver told) {
       ofBatches = told;
     }

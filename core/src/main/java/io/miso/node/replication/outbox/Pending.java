@@ -16,11 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Deltas that wait to be sent, joined by CRDT, and marks "send the full state": pure. Past a bound in bytes a delta gives way to the mark. */
+/**
+ * The queued deltas, joined per CRDT, and markers for full states to send. Beyond a size limit, a
+ * delta is replaced by a marker. Pure.
+ */
 final class Pending {
   private final long mostBytes;
 
-  /** Deltas joined, and which changes of the copy they are. */
+  /** Joined deltas, and the replica's versions that they cover. */
   record Changes(Crdt<?> state, Versions versions) {
     private Changes and(Changes more) {
       return new Changes(Crdt.join(state, more.state), versions.and(more.versions));
@@ -30,10 +33,10 @@ final class Pending {
   /** By key, oldest first; an empty value marks the full state. */
   private final Map<CrdtKey, Optional<Changes>> entries = new LinkedHashMap<>();
 
-  /** Whose deltas go in one batch, by each of them; they share the set. */
+  /** Maps each key to the shared set of keys whose deltas must be sent in one batch. */
   private final Map<CrdtKey, Set<CrdtKey>> bound = new HashMap<>();
 
-  /** What is too large to go as it is: the peer is asked first what it has of it. */
+  /** The states that are too large to send directly. The peer is first asked for a summary. */
   private final Set<CrdtKey> large = new LinkedHashSet<>();
 
   private long weight;
@@ -54,7 +57,7 @@ final class Pending {
     }
   }
 
-  /** The full state is to be sent, as it is when its turn comes, whatever else does. */
+  /** Queues the full state in place of any deltas. It is read when it is sent. */
   void mark(CrdtKey key) {
     if (!large.contains(key)) {
       unbind(key);
@@ -62,12 +65,12 @@ final class Pending {
     }
   }
 
-  /** The full state, as it is when its turn comes, is too large to go at once. */
+  /** Queues a full state that is too large to send directly. It is read when its turn comes. */
   void markLarge(CrdtKey key) {
     large.add(key);
   }
 
-  /** Of {@link #entries}. */
+  /** Returns the size of {@link #entries}. */
   int size() {
     return entries.size();
   }
@@ -76,14 +79,16 @@ final class Pending {
     return large.size();
   }
 
-  /** One of which the peer is to be asked, which does not wait any more. */
+  /** Removes and returns a matching large state, for which the peer is then asked for a summary. */
   Optional<CrdtKey> takeLarge(Predicate<CrdtKey> matches) {
     Optional<CrdtKey> next = large.stream().filter(matches).findFirst();
     next.ifPresent(large::remove);
     return next;
   }
 
-  /** The deltas of these, and of those that they are bound to already, were changed together. */
+  /**
+   * Binds deltas that were changed together into one batch, along with those already bound to them.
+   */
   void bind(Collection<CrdtKey> changed) {
     Set<CrdtKey> all = new LinkedHashSet<>();
     for (CrdtKey key : changed) {
@@ -95,14 +100,14 @@ final class Pending {
     all.forEach(key -> bound.put(key, all));
   }
 
-  /** The others whose deltas go in the same batch. */
+  /** Returns the other keys whose deltas must be sent in the same batch. */
   List<CrdtKey> boundTo(CrdtKey key) {
     return bound.getOrDefault(key, Set.of()).stream()
         .filter(other -> !other.equals(key))
         .toList();
   }
 
-  /** It goes by itself. */
+  /** Lets the key be sent on its own. */
   private void unbind(CrdtKey key) {
     Set<CrdtKey> others = bound.remove(key);
     if (others != null) {
@@ -119,7 +124,9 @@ final class Pending {
     return entries.getOrDefault(key, Optional.empty());
   }
 
-  /** Which changes of a copy wait; those that come until its turn included, where its full state is to be sent. */
+  /**
+   * Returns the queued versions of a replica. A queued full state also covers all future versions.
+   */
   Versions versions(CrdtKey key) {
     Optional<Changes> entry = entries.get(key);
     return entry == null
@@ -138,14 +145,14 @@ final class Pending {
     large.removeIf(matches);
   }
 
-  /** Modifiable. */
+  /** Returns a modifiable copy of all queued keys. */
   Set<CrdtKey> keys() {
     Set<CrdtKey> keys = new HashSet<>(entries.keySet());
     keys.addAll(large);
     return keys;
   }
 
-  /** Those of which the full state is to be sent; modifiable. */
+  /** Returns a modifiable copy of the keys whose full states are queued. */
   Set<CrdtKey> marked() {
     Set<CrdtKey> marked = new HashSet<>(large);
     entries.forEach((key, delta) -> {
@@ -156,7 +163,7 @@ final class Pending {
     return marked;
   }
 
-  /** Of the deltas. */
+  /** Returns the total weight of the deltas. */
   long weight() {
     return weight;
   }

@@ -20,26 +20,35 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States and deltas that are too large for one item of a batch: pure. Of a whole state the peer is asked first what it has, and gets what it
- * lacks; either goes in parts, each a delta in its own right, cut from one immutable snapshot. A few are on their way at the same time, so
- * that what they hold stays bounded; of the others {@link Pending} remembers the keys alone.
+ * Sends states and deltas that are too large for one item of a batch. For a full state, the peer is
+ * first asked for a summary and gets only the difference. Both are split into parts, each a valid
+ * delta, from one immutable snapshot. Only a few transfers run at once, which bounds their memory;
+ * {@link Pending} keeps just the keys of the others. Pure.
  */
 public final class Transfers {
   public static final int MOST_ACTIVE = 4;
 
-  /** The version that the peer has in the end, and when it was asked or sent the first of it. */
+  /**
+   * The version that the peer will have after a transfer, and the time of the question or first
+   * part.
+   */
   record Began(long version, long atMs) {}
 
-  /** One on its way. */
+  /** A running transfer. */
   private static final class Transfer {
-    /** The version that the peer has once all parts are acknowledged; 0 where the parts are those of a delta. */
+    /**
+     * The version that the peer has once all parts are acknowledged; 0 for the parts of a delta.
+     */
     private long version;
 
     private final long beganAtMs;
     private long question;
     private @Nullable Iterator<? extends Crdt<?>> parts;
 
-    /** They wait until the peer has all other parts: else what was written again would be missing there, and for good where this node is lost. */
+    /**
+     * Removals wait until the peer has all other parts. Otherwise the peer would lack data that was
+     * rewritten, and permanently so if this node is lost.
+     */
     private Iterator<? extends Crdt<?>> removals = Collections.emptyIterator();
 
     private @Nullable Crdt<?> first;
@@ -54,7 +63,7 @@ public final class Transfers {
       return parts != null && first() == null && unacknowledged.isEmpty();
     }
 
-    /** The first of the parts that are left. */
+    /** Returns the next part without consuming it. */
     private @Nullable Crdt<?> first() {
       if (first == null && parts != null) {
         if (!parts.hasNext() && unacknowledged.isEmpty()) {
@@ -77,7 +86,7 @@ public final class Transfers {
     return active.size() < MOST_ACTIVE;
   }
 
-  /** The peer is asked what it has; answers the number of the question. */
+  /** Notes that the peer is asked for a summary, and returns the number of the question. */
   long asked(CrdtKey key, long version, long nowMs) {
     Transfer transfer = new Transfer(version, nowMs);
     transfer.question = ++questions;
@@ -85,7 +94,7 @@ public final class Transfers {
     return questions;
   }
 
-  /** The version that was asked with, and when; empty where no answer to this question is awaited. */
+  /** Returns the version and time of a question, or empty if its answer is not awaited. */
   Optional<Began> question(CrdtKey key, long number) {
     Transfer transfer = active.get(key);
     return transfer == null || transfer.parts != null || transfer.question != number
@@ -94,7 +103,7 @@ public final class Transfers {
   }
 
   /**
-   * Cuts what the peer lacks, or a delta where the version is 0, into parts of a weight.
+   * Splits a difference, or a delta if the version is 0, into parts of the given weight.
    *
    * @param known the dots that the peer may have
    */
@@ -116,9 +125,9 @@ public final class Transfers {
   }
 
   /**
-   * The next part of any, where it is small enough. Those that begin first end first.
+   * Returns the next part, if it is small enough. The oldest transfer is served first.
    *
-   * @param sequence of the batch that it goes with
+   * @param sequence the number of the batch that carries the part
    */
   Optional<Item> nextPart(long sequence, long mostWeight) {
     for (Map.Entry<CrdtKey, Transfer> entry : active.entrySet()) {
@@ -138,7 +147,10 @@ public final class Transfers {
     return Optional.empty();
   }
 
-  /** A batch with a part is acknowledged; answers the transfer where it was the last one; its version is 0 after a delta. */
+  /**
+   * Notes that a batch with a part was acknowledged. Returns the transfer if that completed it; its
+   * version is 0 for a delta.
+   */
   Optional<Began> acknowledged(CrdtKey key, long sequence) {
     Transfer transfer = active.get(key);
     if (transfer == null || !transfer.unacknowledged.remove(sequence) || !transfer.isOver()) {
@@ -147,12 +159,12 @@ public final class Transfers {
     return Optional.of(new Began(transfer.version, transfer.beganAtMs));
   }
 
-  /** Ends one, wherever it stands. */
+  /** Ends a transfer, regardless of its progress. */
   void end(CrdtKey key) {
     active.remove(key);
   }
 
-  /** Those of which the peer was asked before the time and that it did not answer. */
+  /** Returns the keys with unanswered questions from before the given time. */
   List<CrdtKey> askedBefore(long timeMs) {
     List<CrdtKey> unanswered = new ArrayList<>();
     active.forEach((key, transfer) -> {

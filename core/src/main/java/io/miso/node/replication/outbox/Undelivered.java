@@ -14,12 +14,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Since when local updates wait for the acknowledgement of one peer, wherever they are on their way there: pure. What goes out together is
- * one change, as old as the first local update in it.
+ * Tracks how long local updates have waited for one peer's acknowledgement, whether queued or in
+ * flight. Updates that are sent together count as one change, which is as old as the first of them.
+ * Pure.
  */
 public final class Undelivered {
 
-  /** A change that the peer acknowledged, and when its first local update was. */
+  /** A change that the peer acknowledged, and the time of its first local update. */
   public record Delivered(String function, CrdtKey key, long sinceMs) {
     public Delivered(CrdtKey key, long sinceMs) {
       this(key.object().function(), key, sinceMs);
@@ -27,10 +28,10 @@ public final class Undelivered {
   }
 
   /**
-   * What is known of something on its way.
+   * An unacknowledged change.
    *
-   * @param sinceMs when the first local update in it was; {@link #NEVER} where it has none
-   * @param again whether some of it went out before
+   * @param sinceMs the time of its first local update, or {@link #NEVER} if it has none
+   * @param again true if some of it was sent before
    */
   private record Change(long sinceMs, boolean again) {
     private static final long NEVER = Long.MAX_VALUE;
@@ -49,7 +50,7 @@ public final class Undelivered {
   private final Map<CrdtKey, Change> transferring = new HashMap<>();
   private final Map<Long, Map<CrdtKey, Change>> inFlight = new HashMap<>();
 
-  /** Of each function the first that was left to comparisons, which stands for all. */
+  /** The first change of each function that was left to anti-entropy, which stands for all. */
   private final Map<String, Map.Entry<CrdtKey, Change>> shed = new HashMap<>();
 
   private final Supplier<Stream<Map.Entry<CrdtKey, Long>>> logged;
@@ -77,17 +78,17 @@ public final class Undelivered {
     waiting.merge(key, new Change(sinceMs, false), Change::and);
   }
 
-  /** What was queued of a CRDT goes out with a batch. */
+  /** Notes that the queued changes of a CRDT were sent in a batch. */
   void shipped(CrdtKey key, long sequence) {
     inFlight.computeIfAbsent(sequence, s -> new HashMap<>()).put(key, takeWaiting(key));
   }
 
-  /** There is nothing to tell of a CRDT after all. */
+  /** Notes that there is nothing to send for a CRDT after all. */
   void settled(CrdtKey key) {
     waiting.remove(key);
   }
 
-  /** What was queued of a CRDT is left to comparisons. */
+  /** Notes that the queued changes of a CRDT are left to anti-entropy. */
   void shed(CrdtKey key) {
     Change change = takeWaiting(key);
     if (change.isLocal()) {
@@ -95,22 +96,25 @@ public final class Undelivered {
     }
   }
 
-  /** Whether the peer may lack local updates that were left to comparisons; what is covered has to be whole functions. */
+  /**
+   * Returns true if the peer may lack local updates that were left to anti-entropy. The predicate
+   * must select whole functions.
+   */
   public boolean hasShed(Predicate<CrdtKey> covers) {
     return shed.values().stream().map(Map.Entry::getKey).anyMatch(covers);
   }
 
-  /** Comparisons have no more to bring of these functions. */
+  /** Notes that anti-entropy has nothing more to repair for these functions. */
   public void caughtUp(Predicate<String> functions) {
     shed.keySet().removeIf(functions);
   }
 
-  /** What was queued of a CRDT goes out in parts. */
+  /** Notes that the queued changes of a CRDT are being sent in parts. */
   void transferring(CrdtKey key) {
     transferring.merge(key, takeWaiting(key), Change::and);
   }
 
-  /** Every part is with the peer. */
+  /** Notes that the peer has all parts. */
   void transferred(CrdtKey key) {
     Change change = transferring.remove(key);
     if (change != null) {
@@ -118,15 +122,15 @@ public final class Undelivered {
     }
   }
 
-  /** What went out in parts goes out no more. */
+  /** Notes that a transfer in parts was cancelled. */
   void transferEnded(CrdtKey key) {
     transferring.remove(key);
   }
 
   /**
-   * What was to go in parts is queued again.
+   * Notes that a transfer in parts was queued again.
    *
-   * @param sent whether a part of it was sent
+   * @param sent true if any part was sent
    */
   void transferRequeued(CrdtKey key, boolean sent) {
     Change change = transferring.remove(key);
@@ -135,7 +139,7 @@ public final class Undelivered {
     }
   }
 
-  /** A batch was not acknowledged, and what was in it is queued again. */
+  /** Notes that the contents of an unacknowledged batch were queued again. */
   void requeued(long sequence) {
     remove(sequence).forEach((key, change) -> requeue(key, change, true));
   }
@@ -144,38 +148,38 @@ public final class Undelivered {
     remove(sequence).forEach(this::deliver);
   }
 
-  /** The peer did not take something of a batch. */
+  /** Notes that the peer rejected an item of a batch. */
   void refused(CrdtKey key, long sequence) {
     inFlight.getOrDefault(sequence, new HashMap<>()).remove(key);
   }
 
-  /** A batch is not sent after all, and never will be. */
+  /** Notes that a batch will never be sent. */
   void abandoned(long sequence) {
     inFlight.remove(sequence);
   }
 
-  /** What matches is no longer sent. */
+  /** Stops tracking the matching CRDTs, which are no longer sent. */
   void drop(Predicate<CrdtKey> matches) {
     waiting.keySet().removeIf(matches);
     transferring.keySet().removeIf(matches);
     inFlight.values().forEach(changes -> changes.keySet().removeIf(matches));
   }
 
-  /** Whether some of an item of a batch in flight went out before, as far as that can be told of parts. */
+  /** Returns true if some of an item in flight was sent before. For parts, this is approximate. */
   public boolean isAgain(long sequence, Item item) {
     Map<CrdtKey, Change> changes =
         item.kind().isPart() ? transferring : inFlight.getOrDefault(sequence, Map.of());
     return changes.getOrDefault(item.key(), Change.OF_OTHERS).again();
   }
 
-  /** What the peer acknowledged since this was asked last. */
+  /** Returns and clears the changes acknowledged since the last call. */
   public List<Delivered> takeDelivered() {
     List<Delivered> taken = delivered;
     delivered = new ArrayList<>();
     return taken;
   }
 
-  /** When the oldest local update was that the peer has not acknowledged. */
+  /** Returns the time of the oldest unacknowledged local update. */
   OptionalLong oldestMs() {
     return changes().mapToLong(entry -> entry.getValue().sinceMs()).min();
   }
@@ -185,7 +189,7 @@ public final class Undelivered {
     return changes().anyMatch(entry -> entry.getKey().object().function().equals(function));
   }
 
-  /** The same by function. */
+  /** Returns the time of each function's oldest unacknowledged local update. */
   Map<String, Long> oldestMsByFunction() {
     Map<String, Long> oldest = new HashMap<>();
     changes()

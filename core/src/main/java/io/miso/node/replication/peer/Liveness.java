@@ -5,17 +5,18 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * How long a peer has been silent, and what follows from it: pure, time is an input.
+ * Detects the failure of a peer from how long it has been silent. Pure: time is an input.
  *
- * <p>Any frame ends a silence, but heartbeats alone teach the detector what the rhythm of this peer is: they come at a fixed interval whatever
- * else is sent, so their jitter is that of the link. Batches come in bursts, ten milliseconds apart one moment and not at all the next; a
- * detector that took those for the rhythm would suspect every peer that has nothing to send. What the detector is asked is how it judges a
- * silence of this length, counted from the last frame of any kind.
+ * <p>Any frame ends a silence, but only heartbeats train the detector. They are sent at a fixed
+ * interval regardless of other traffic, so their jitter is that of the link. Batches come in
+ * bursts, sometimes ten milliseconds apart and sometimes not at all; a detector trained on them
+ * would suspect every idle peer. The detector judges the time since the last frame of any kind.
  *
- * <p>Each stream starts anew: what was learnt of the way that broke says little of the next one, and the gap between the two is no rhythm.
+ * <p>Each stream gets a new detector. The statistics of a broken connection say little about the
+ * next one, and the gap between the two is not a heartbeat interval.
  */
 public final class Liveness {
-  /** For how long a stream is waited for that takes the place of another one: more than the way of a Hello. */
+  /** How long to wait for a replacement stream. It is longer than a Hello takes to arrive. */
   public static final Duration BETWEEN_STREAMS = Duration.ofSeconds(1);
 
   private static final int PAUSES_UNTIL_LOST = 2;
@@ -26,7 +27,7 @@ public final class Liveness {
     /** A heartbeat came, or the stream opened. */
     void heartbeat(long nowMs);
 
-    /** Whether a peer that has been silent for so long is to be suspected. */
+    /** Returns true if a silence of this length makes the peer suspect. */
     boolean suspects(long silentMs);
   }
 
@@ -41,12 +42,15 @@ public final class Liveness {
     this.detector = detectors.get();
   }
 
-  /** A stream without a frame for longer is taken for broken. */
+  /** Returns the length of silence after which a stream is considered broken. */
   public static Duration untilLost(Duration acceptablePause) {
     return acceptablePause.multipliedBy(PAUSES_UNTIL_LOST);
   }
 
-  /** By then everybody here knows that a stream is broken that has been silent since now: it is found so at a heartbeat, and then told. */
+  /**
+   * Returns how long it takes until the whole node knows that a silent stream is broken. The loss
+   * is detected at a heartbeat, and then propagated.
+   */
   public static Duration untilLossIsKnown(Peers settings) {
     return untilLost(settings.acceptablePause())
         .plus(settings.heartbeatInterval().multipliedBy(HEARTBEATS_UNTIL_KNOWN));
@@ -73,12 +77,16 @@ public final class Liveness {
     return nowMs - lastFrameMs;
   }
 
-  /** Nobody waits for the peer until its next frame. */
+  /**
+   * Returns true if the peer is suspected. Callers then do not wait for it until its next frame.
+   */
   boolean suspected(long nowMs) {
     return detector.suspects(silentMs(nowMs));
   }
 
-  /** The stream is taken for broken, even if nobody says so, and however long the detector would wait. */
+  /**
+   * Returns true if the stream is considered broken, regardless of the transport and the detector.
+   */
   boolean lost(long nowMs) {
     return silentMs(nowMs) > untilLostMs;
   }

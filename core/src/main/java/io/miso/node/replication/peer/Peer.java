@@ -52,30 +52,34 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The conversation with one peer: what it is told, when, and over which stream. Pure but for the stream, which takes its frames; time
- * is an input. What was not acknowledged outlives a broken stream; what was asked does not.
+ * The state machine for one peer, which decides what to send, when, and on which stream. Pure
+ * except that it writes frames to the stream; time is an input. Unacknowledged changes survive a
+ * broken stream, but pending requests do not.
  */
 public final class Peer {
 
-  /** What a peer asks of its surroundings. */
+  /** The services that this state machine needs from its environment. */
   public interface Effects {
 
-    /** Has {@link Peer#wake} called after so long. */
+    /** Schedules a call of {@link Peer#wake} after the delay. */
     void wakeAfter(long ms);
 
-    /** Has {@link Peer#flushFetches} called soon. Thread-safe. */
+    /** Schedules a prompt call of {@link Peer#flushFetches}. Thread-safe. */
     default void wakeForFetches() {}
 
     /** Returns the number of peers that receive a function's deltas. */
     int receivers(String function);
 
-    /** The peer had this version of a copy that may be needed no more, at that time or later. */
+    /**
+     * Reports that the peer had this version, at that time or later, of a replica that this node
+     * may no longer need.
+     */
     void acknowledged(CrdtKey key, long version, long asOfMs);
 
     /**
-     * Runs the action once what was joined and written before is as safe here as it gets.
+     * Runs the action once all earlier joins and writes are as durable as this node can make them.
      *
-     * @param action told whether that is as safe as the settings want it
+     * @param action receives true if they are as durable as the settings require
      */
     void whenSafe(Consumer<Boolean> action);
 
@@ -84,15 +88,21 @@ public final class Peer {
       return false;
     }
 
-    /** The time of this node, in milliseconds since the epoch; 0 where it is not told. */
+    /**
+     * Returns this node's time in milliseconds since the epoch, or 0 if it is not shared with
+     * peers.
+     */
     default long timeMs() {
       return 0;
     }
 
-    /** The peer has this time now. */
+    /** Reports the peer's current time. */
     default void hasTime(long millis) {}
 
-    /** Has a copy here give rights; the action runs once it has, or at once where there is no copy. */
+    /**
+     * Makes a local replica grant rights. The action runs afterwards, or at once if there is no
+     * replica.
+     */
     default void give(CrdtKey key, GiveRights gift, Runnable given) {
       given.run();
     }
@@ -149,7 +159,8 @@ public final class Peer {
     this.shipping = new Shipping(identity, outbox, copies, evicted, traffic, this::isUnwanted);
     this.pace = new BatchRateLimiter(replication.batchesPerSecond());
     this.stream = new StreamInUse(liveness, traffic);
-    // By ids, which are random: no two pairs keep step, and a simulation stays repeatable.
+    // Seeded with the random node ids, so pairs do not run in lockstep and a simulation is
+    // repeatable.
     FunctionRow ownRow = view.get().ownRow();
     traffic.ownRow(ownRow);
     SplittableRandom jitter =
@@ -237,17 +248,17 @@ public final class Peer {
     return identity;
   }
 
-  /** How much waits for it here. */
+  /** Returns the size of the peer's outbox. */
   Outbox.Load load() {
     return outbox.load();
   }
 
-  /** Whether this is the stream in use; frames and ends of those before mean nothing any more. */
+  /** Returns true if this is the current stream. Events of earlier streams are ignored. */
   public boolean uses(StreamLink link) {
     return link == stream.link();
   }
 
-  /** A stream passed the handshake; it replaces the one before. */
+  /** Adopts a stream that has passed the handshake, in place of the previous one. */
   public void attached(PeerIdentity who, StreamLink link, long nowMs) {
     attachedAtMs = nowMs;
     StreamLink before = stream.link();
@@ -265,7 +276,7 @@ public final class Peer {
     stream.opened(link, nowMs);
     pace.reset();
     if (effects.isFull()) {
-      // Before the row, after which the peer sends states.
+      // Before the membership record, after which the peer starts to send states.
       send(heartbeat());
     }
     rows.attached(who.rowReceiver(), nowMs).forEach(this::send);
@@ -273,7 +284,9 @@ public final class Peer {
     rights.again().forEach(this::send);
   }
 
-  /** The stream ended. Where another one is to take its place, who waits for the peer waits on. */
+  /**
+   * Handles the end of the stream. Waits for the peer continue if a replacement stream is expected.
+   */
   public void detached(long nowMs) {
     if (stream.ended(nowMs)) {
       replaced();
@@ -288,12 +301,15 @@ public final class Peer {
     lost();
   }
 
-  /** A frame came. */
+  /** Records the arrival of a frame. */
   public void heard(PeerFrame frame, long nowMs) {
     stream.heard(frame, nowMs);
   }
 
-  /** Deltas of one function for this peer, unless it said meanwhile that it does not want them. Several go in one batch. */
+  /**
+   * Queues deltas of one function for the same batch, unless the peer has said meanwhile that it
+   * does not want the function.
+   */
   public void enqueue(Map<CrdtKey, Delta> deltas, long nowMs) {
     String function = deltas.keySet().iterator().next().object().function();
     if (!antiEntropy.isUnwanted(function)) {
@@ -320,7 +336,10 @@ public final class Peer {
     ship(nowMs);
   }
 
-  /** The peer is to say whether it has all of a copy, which this node is to drop; one that nobody waits for is not asked. */
+  /**
+   * Asks the peer to confirm that it has all of a replica that this node is about to drop. Does
+   * nothing unless the peer is reachable.
+   */
   public void confirm(CrdtKey key, long nowMs) {
     if (reachable(nowMs) && identity.reads(key.type())) {
       antiEntropy.confirm(key);
@@ -328,7 +347,7 @@ public final class Peer {
     }
   }
 
-  /** This node's own row changed. */
+  /** Handles a change of this node's membership record. */
   public void ownRow(FunctionRow changed, long nowMs) {
     traffic.ownRow(changed);
     send(rows.row(changed, nowMs));
@@ -337,16 +356,17 @@ public final class Peer {
     ship(nowMs);
   }
 
-  /** Sends a frame where there is a stream for it. */
+  /** Sends a frame if there is a stream. */
   public void send(PeerFrame frame) {
     stream.send(frame);
   }
 
   /**
-   * Has the peer told what this node holds now of what is covered.
+   * Sends the peer the covered data that this node has now.
    *
-   * @param over told true once the peer has it; false where nobody waits for this peer, its stream breaks before, it has no room, or
-   *     it is sent nothing, since it has not said itself yet that it wants the function
+   * @param over receives true once the peer has it; false if the peer is not reachable, its stream
+   *     breaks first, its heap is full, or it has not yet announced itself that it wants the
+   *     function
    */
   public void sync(Covered covered, Consumer<Boolean> over, long nowMs) {
     if (!reachable(nowMs) || isUnwanted(covered.object().function())) {
@@ -395,14 +415,16 @@ public final class Peer {
     return copies.hides(covered);
   }
 
-  /** Whether the peer is there, and has no room for more. */
+  /** Returns true if the peer is connected and its heap is full. */
   public boolean isFull() {
     return stream.isOpen() && antiEntropy.withheld().isFull();
   }
 
   /**
-   * Whether a full node takes whatever the peer sends of a CRDT: where it asked for it, and has no answer yet, or where the peer would take the refusal for a batch that was
-   * lost, and send it again and again, after the CRDT was deleted as well.
+   * Returns true if this node accepts the peer's states of a CRDT even when its heap is full. It
+   * does so while its own fetch of the CRDT is pending, or if the peer does not understand
+   * refusals. Such a peer would treat the batch as lost and resend it indefinitely, even after the
+   * CRDT was deleted.
    */
   public boolean isAlwaysTaken(CrdtKey key) {
     return !identity.knowsRefusals() || fetches.isAsked(key);
@@ -422,7 +444,7 @@ public final class Peer {
     }
   }
 
-  /** Ends a wait of {@link #sync} or {@link #awaitQueued} without telling. */
+  /** Cancels a wait of {@link #sync} or {@link #awaitQueued} without calling its callback. */
   public void stopWaiting(Consumer<Boolean> over) {
     outbox.stopWaiting(over);
     evicted.stop(over);
@@ -459,7 +481,8 @@ public final class Peer {
   /**
    * Asks the peer for rights in a bounded counter.
    *
-   * @param answered run once its answer is joined; at once where nobody waits for this peer, or it knows no such question
+   * @param answered runs once the response is joined, or at once if the peer is not reachable or
+   *     does not support the request
    */
   public void askForRights(RightsQuestion question, Runnable answered, long nowMs) {
     if (identity.givesRights() && reachable(nowMs)) {
@@ -469,7 +492,7 @@ public final class Peer {
     }
   }
 
-  /** A copy here is about to go: the peer may ask for its rights. */
+  /** Invites the peer to request the rights of a local replica that is about to be dropped. */
   public void offerRights(CrdtKey key) {
     if (identity.givesRights()) {
       send(RightsExchange.offer(key));
@@ -569,7 +592,10 @@ public final class Peer {
     }
   }
 
-  /** What a function was answered here just now may be what it looks for there: that is waited for, and nothing else. */
+  /**
+   * Answers a fetch. The peer may be looking for a write that this node has just acknowledged to a
+   * function, so it waits for a commit, but only if the requested replicas are unsaved.
+   */
   private void answer(RestoreRequest request, long nowMs) {
     if (copies.areSaved(request.getAddress())) {
       shipping.answer(request, antiEntropy::unsettled, this::send);
@@ -581,7 +607,7 @@ public final class Peer {
     });
   }
 
-  /** What is given is told once it is on disk, and by the state alone. */
+  /** Grants rights. The response is sent once the grant is on disk, and carries only the state. */
   private void give(RightsRequest request) throws MalformedStateException {
     effects.give(
         RightsExchange.counter(request),
@@ -589,7 +615,7 @@ public final class Peer {
         () -> whenSafe(isSaved -> send(RightsExchange.answer(request, copies))));
   }
 
-  /** Runs the action where the stream is still the same. */
+  /** Runs the action after the commit, unless the stream has changed by then. */
   private void whenSafe(Consumer<Boolean> action) {
     StreamLink from = stream.link();
     effects.whenSafe(isSaved -> {
@@ -599,7 +625,10 @@ public final class Peer {
     });
   }
 
-  /** The heartbeat is due. The stream of a peer that was silent for too long is taken for broken instead, which leads to a new one. */
+  /**
+   * Sends a heartbeat and does the periodic work. If the peer has been silent for too long,
+   * abandons the stream instead, which causes a reconnect.
+   */
   public void tick(long nowMs) {
     outbox.shed(copies::isHere);
     fetches.tick(nowMs, effects.isFull());
@@ -633,7 +662,7 @@ public final class Peer {
     return Frames.heartbeat(rows.heartbeat(), effects.isFull(), effects.timeMs());
   }
 
-  /** The gap between two batches is over. */
+  /** Resumes sending after the pause between two batches. */
   public void wake(long nowMs) {
     pace.woken();
     ship(nowMs);
@@ -697,7 +726,7 @@ public final class Peer {
     return !antiEntropy.withheld().isFull() && (bulk.advance(nowMs) || bulkCompleted);
   }
 
-  /** What was under way goes out on the next stream, questions too. */
+  /** Queues everything in flight, including requests, for the next stream. */
   private void replaced() {
     outbox.streamReplaced();
     pauseTransfers();

@@ -54,11 +54,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the conversation with one {@link Peer}: hands it what this node and the peer's frames say, and has what the peer sent merged or joined before
- * it counts. Lives as long as the peer is known.
+ * The actor logic around one {@link Peer}. It forwards local commands and the peer's frames, and
+ * merges or joins a frame's contents before the frame takes effect. Lives as long as the peer is
+ * known.
  */
 public final class PeerCore implements Core<PeerCore.Command> {
-  /** What it is told. */
+  /** A message to this actor. */
   @FunctionalInterface
   public interface Command {
     void on(PeerCore core);
@@ -80,7 +81,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Has the peer say whether it has all of a copy; told to the copy where it does. */
+  /** Asks the peer whether it has all of a replica, and notifies the replica if so. */
   record Confirm(CrdtKey key) implements Command {
     @Override
     public void on(PeerCore core) {
@@ -96,7 +97,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** A copy here is about to go: the peer may ask for its rights. */
+  /** Invites the peer to request the rights of a local replica that is about to be dropped. */
   record OfferRights(CrdtKey key) implements Command {
     @Override
     public void on(PeerCore core) {
@@ -114,7 +115,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** This node's own row changed. */
+  /** This node's membership record changed. */
   record OwnRow(FunctionRow row) implements Command {
     @Override
     public void on(PeerCore core) {
@@ -122,7 +123,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Tells the peer about other nodes. */
+  /** Sends the peer a frame about other nodes. */
   record Tell(PeerFrame frame) implements Command {
     @Override
     public void on(PeerCore core) {
@@ -130,7 +131,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Answers once the peer has what this node holds now of what is covered, or cannot be reached. */
+  /** Replies once the peer has the covered data that this node has now, or is unreachable. */
   record Sync(Covered covered, Consumer<SyncAnswer> reply, CompletableFuture<Void> cancelled)
       implements Command {
     @Override
@@ -140,10 +141,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   /**
-   * How a sync went with this peer.
+   * The outcome of a sync with this peer.
    *
-   * @param acknowledged false where it could not be reached, from the start or before it acknowledged, or where it is full
-   * @param full true if it cannot take all of it, because its heap is full or it does not know a type
+   * @param acknowledged false if the peer was or became unreachable before it acknowledged, or is
+   *     full
+   * @param full true if it cannot take all of the data, because its heap is full or it does not
+   *     know a type
    */
   record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {}
 
@@ -165,7 +168,10 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Runs the action, which must only send a message, once what waits and is covered is acknowledged or the peer cannot be reached. */
+  /**
+   * Runs the action once the covered pending changes are acknowledged or the peer is unreachable.
+   * The action must only send a message.
+   */
   record Drain(Predicate<CrdtKey> covers, Runnable drained) implements Command {
     @Override
     public void on(PeerCore core) {
@@ -180,7 +186,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** The peer is gone for good. */
+  /** The peer was removed permanently. */
   record Stop() implements Command {
     @Override
     public void on(PeerCore core) {
@@ -191,7 +197,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   /** After this long without an interruption, the two nodes are assumed to have exchanged the changes of an earlier partition. */
   private static final long IN_SYNC_AFTER_MS = 15 * 60_000;
 
-  /** A batch with fewer holds up nothing. */
+  /** A batch with fewer states never pauses reading. */
   private static final int MANY_STATES = 100;
 
   /** While too many replicas wait for a commit, the next frame is read at most this much later. */
@@ -255,7 +261,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     });
   }
 
-  /** For who looks on. */
+  /** Returns the state machine, for inspection. */
   Peer peer() {
     return peer;
   }
@@ -275,7 +281,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         .whenComplete((done, error) -> runner.tell(core -> core.peer.stopWaiting(over)));
   }
 
-  /** Frames of an attached link go there. */
+  /** Returns a receiver that forwards an attached link's events to the peer's actor. */
   static StreamLink.Receiver receiver(Mailbox<Command> peer) {
     return new StreamLink.Receiver() {
       @Override
@@ -313,8 +319,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   /**
-   * What deletions left may be collected without a node that is gone: what it has may be just that, and would come back with it. It hears
-   * that it is gone and starts over (docs/adr/0015-forgotten-nodes.md).
+   * Returns true if the peer was removed from the cluster. Tombstones may have been collected
+   * without it, so its states could resurrect deleted data. It learns of its removal and starts
+   * over (docs/adr/0015-forgotten-nodes.md).
    */
   private boolean isGone() {
     return scope.directory().view().isGone(peer.identity().id());
@@ -334,8 +341,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   /**
-   * Has what the frame brings merged or joined: all that is taken of it, or nothing where any of it is malformed. A row that is merged counts in every
-   * flush, so nothing falls between.
+   * Merges or joins the accepted contents of a frame, or nothing if any part is malformed. A merged
+   * membership record applies to every later flush, so no change is missed in between.
    */
   private void merge(StreamLink link, PeerFrame frame, Runnable handled)
       throws MalformedStateException {
@@ -393,7 +400,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** The peer's own row, or all that it knows. */
+  /** Returns the peer's own membership record, or its whole table. */
   private FunctionTable rows(PeerFrame frame) {
     return frame.hasFunctionRow()
         ? FunctionTable.newBuilder()
@@ -412,7 +419,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     return states;
   }
 
-  /** What a frame brought is merged or joined, as far as it is taken, so that the frame counts. */
+  /** Lets a frame take effect, after its accepted contents have been merged or joined. */
   private void count(StreamLink link, PeerFrame frame, Runnable handled) {
     handled.run();
     if (!peer.uses(link)) {
@@ -438,7 +445,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         link.close();
       }
       default -> {
-        // Of no concern to the overlay.
+        // Irrelevant to the overlay.
       }
     }
   }
@@ -449,7 +456,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     broadcasts.closeIfEnded();
   }
 
-  /** Performs what the peer decides. */
+  /** Executes the effects that the state machine requests. */
   private final class Effects implements Peer.Effects {
     private final PeerIdentity identity;
 
@@ -520,11 +527,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   /**
-   * What the conversations with all peers of a node share.
+   * The dependencies shared by all peer actors of a node.
    *
-   * @param rows takes what peers say of functions
-   * @param liveness tells of one peer whether it was silent for too long
-   * @param firstRound done when the first discovery round is over, as far as a function waits for it; always completes, bounded
+   * @param rows receives the membership records that peers send
+   * @param liveness creates the failure detector for one peer
+   * @param firstRound completes when a function need no longer wait for the first discovery round;
+   *     always completes within a bounded time
    */
   public record Scope(
       NodeSettings settings,

@@ -42,7 +42,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands deltas to exactly the peers that run the function. What it needs is started after the objects, which need it: what comes before waits for that.
+ * Sends deltas to exactly the peers that run the function. Its dependencies start after the engine,
+ * which needs this class, so earlier calls wait for them.
  */
 public final class PeerReplication implements Replication {
   private final FunctionDirectory directory;
@@ -65,10 +66,10 @@ public final class PeerReplication implements Replication {
   }
 
   /**
-   * What was needed is there.
+   * Supplies the dependencies once they have started.
    *
-   * @param firstHeld told of a function when state of it came into being here
-   * @param lastReleased told of a function when its last copy was dropped here
+   * @param firstHeld receives a function when this node first has state of it
+   * @param lastReleased receives a function when this node has dropped its last replica
    */
   public void started(
       Mailbox<Consumer<PeersCore>> started,
@@ -263,7 +264,10 @@ public final class PeerReplication implements Replication {
     return table;
   }
 
-  /** The ways to the peers by node id, so that a delta finds its own without passing through anybody else. Thread-safe. */
+  /**
+   * The peers' mailboxes by node id, so that a delta reaches its peer without an intermediate
+   * actor. Thread-safe.
+   */
   public static final class PeerTable {
     private static final int MOST_REMEMBERED = 20;
 
@@ -309,12 +313,12 @@ public final class PeerReplication implements Replication {
       fetchTargets.put(node, target);
     }
 
-    /** Who a node said it is when it was last connected. */
+    /** Returns the identity that a node announced when it last connected. */
     public @Nullable PeerIdentity identity(NodeId node) {
       return identities.get(node);
     }
 
-    /** Whether a peer takes all beginnings of a bounded counter for one. */
+    /** Returns true if any peer cannot distinguish the generations of a bounded counter. */
     boolean hasOlder() {
       return identities.values().stream().anyMatch(identity -> !identity.givesRights());
     }
@@ -339,7 +343,10 @@ public final class PeerReplication implements Replication {
       return allEndFields;
     }
 
-    /** Where to find some of them again: few, as they are written again and again; what was known before where there are none yet. */
+    /**
+     * Returns the addresses of some peers, or the previous list if there are no peers yet. The list
+     * is short because it is written repeatedly.
+     */
     public KnownNodes some(KnownNodes before) {
       List<PeerIdentity> some = identities.values().stream()
           .sorted(Comparator.comparing(PeerIdentity::id))
@@ -391,7 +398,7 @@ public final class PeerReplication implements Replication {
       return peers.size();
     }
 
-    /** In the order of the ids, so that one input has one outcome. */
+    /** Returns the peers sorted by id, for determinism. */
     Map<NodeId, Mailbox<PeerCore.Command>> all() {
       return new TreeMap<>(peers);
     }

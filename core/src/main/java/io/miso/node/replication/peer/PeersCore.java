@@ -28,14 +28,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The peers of a node: starts and ends the conversation with each, and what asks several of them. */
+/** Starts and stops the actor of each peer, and runs the requests that involve several peers. */
 public final class PeersCore implements Core<Consumer<PeersCore>> {
   /**
-   * Who hears of what peers say about the overlay; called from any thread.
+   * Callbacks for the peers' messages about the overlay; called from any thread.
    *
-   * @param rowReceived a peer's row is merged
-   * @param introduced a peer knows of nodes
-   * @param departed a peer said goodbye for good
+   * @param rowReceived a peer's membership record was merged
+   * @param introduced a peer sent the nodes that it knows
+   * @param departed a peer left permanently
    */
   public record Listeners(
       Consumer<PeerIdentity> rowReceived,
@@ -69,7 +69,10 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     message.accept(this);
   }
 
-  /** A stream to a peer passed the handshake; the action, which must only send a message, runs once its frames are taken. */
+  /**
+   * Attaches a stream that has passed the handshake. The action runs once the peer's actor receives
+   * the stream's frames, and must only send a message.
+   */
   public void attach(PeerIdentity identity, StreamLink link, Runnable attached) {
     PeerIdentity before = table.identity(identity.id());
     if (before != null && before.readsCells() != identity.readsCells()) {
@@ -95,7 +98,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     return peer;
   }
 
-  /** A peer is gone for good. */
+  /** Removes a peer permanently. */
   public void remove(NodeId node) {
     @Nullable Mailbox<PeerCore.Command> peer = table.remove(node);
     if (peer != null) {
@@ -103,12 +106,12 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     }
   }
 
-  /** This node's own row changed. */
+  /** Sends this node's changed membership record to all peers. */
   public void ownRow(FunctionRow row) {
     table.all().values().forEach(peer -> peer.tell(new PeerCore.OwnRow(row)));
   }
 
-  /** Tells every peer about nodes. */
+  /** Sends a frame about nodes to all peers. */
   public void tellAll(PeerFrame frame) {
     table.all().values().forEach(peer -> peer.tell(new PeerCore.Tell(frame)));
   }
@@ -118,7 +121,10 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     runner.tellAfter("fetches", delay, peers -> action.run());
   }
 
-  /** Asks all holders of an object; answers how many could not be reached, once what the others sent is joined. */
+  /**
+   * Fetches an object from all its holders. Once the responses are joined, completes with the
+   * number of unreachable holders.
+   */
   public void askAll(ObjectKey object, CompletableFuture<Integer> unreached) {
     List<CompletableFuture<Boolean>> reached = new ArrayList<>();
     for (NodeId holder : scope.directory().view().holdingPeers(object.function())) {
@@ -131,7 +137,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
             unreached.complete((int) reached.stream().filter(one -> !one.join()).count()));
   }
 
-  /** Whether the peer was there to answer. */
+  /** Fetches an object from one peer. Completes with true if the peer was reachable. */
   private static CompletableFuture<Boolean> ask(Mailbox<PeerCore.Command> peer, ObjectKey object) {
     CompletableFuture<PeerStatus> status = new CompletableFuture<>();
     peer.tell(new PeerCore.Ask(object, "", had -> peer.tell(new PeerCore.GetStatus(status))));
@@ -139,10 +145,11 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   }
 
   /**
-   * See {@link io.miso.node.operation.NodeOperations#sync} and {@link io.miso.node.operation.NodeOperations#deliver}.
+   * See {@link io.miso.node.operation.NodeOperations#sync} and
+   * {@link io.miso.node.operation.NodeOperations#deliver}.
    *
-   * @param enough is over once so many peers acknowledged; 0 waits for all
-   * @param reply gives up the wait where it is cancelled
+   * @param enough the number of acknowledging peers that ends the sync; 0 waits for all
+   * @param reply cancelling it ends the wait
    */
   public void sync(
       Covered covered, int enough, Duration timeout, CompletableFuture<SyncResult> reply) {
@@ -163,14 +170,17 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     runner.whenOver(sync, peers -> peers.syncs--);
   }
 
-  /** Answers once every reachable peer acknowledged what waits for it and is covered. */
+  /** Runs the action once every reachable peer has acknowledged its covered pending changes. */
   public void drain(Predicate<CrdtKey> covers, Runnable drained) {
     askEach(
         (peer, one) -> peer.tell(new PeerCore.Drain(covers, () -> one.complete(null))),
         all -> drained.run());
   }
 
-  /** Has what is pending of a function go out; the action, which must only send a message, runs once every reachable peer has it. */
+  /**
+   * Sends a function's pending changes. The action runs once every reachable peer has them, and
+   * must only send a message.
+   */
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void handOver(String function, Runnable handedOver) {
     scope
@@ -180,7 +190,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
             peers -> peers.drain(key -> key.object().function().equals(function), handedOver)));
   }
 
-  /** Answers how things stand with each peer, by node id. */
+  /** Replies with the status of each peer, sorted by node id. */
   public void status(CompletableFuture<List<PeerStatus>> reply) {
     this.<PeerStatus>askEach(
         (peer, one) -> peer.tell(new PeerCore.GetStatus(one)), reply::complete);
@@ -200,7 +210,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
         () -> answered.accept(answers.stream().map(CompletableFuture::join).toList()));
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // what follows does not fail
+  @SuppressWarnings("FutureReturnValueIgnored") // the action does not fail
   private static <T> void whenAll(List<CompletableFuture<T>> all, Runnable action) {
     CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenRun(action);
   }

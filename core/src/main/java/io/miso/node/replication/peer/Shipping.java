@@ -44,14 +44,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes frames that one peer accepts of what waits for it, and follows what it says of them: pure. What is too large for it stays unsent. */
+/**
+ * Turns one peer's outbox into frames that the peer accepts, and handles its responses. Data that
+ * exceeds the peer's frame limit is not sent. Pure.
+ */
 final class Shipping {
   private static final Logger LOG = LoggerFactory.getLogger(Shipping.class);
 
   /** Tag and length around a batch. */
   private static final int FRAME_OVERHEAD = 16;
 
-  /** Answers that wait for large states; who asks and does not take what it asked for gets no more. */
+  /**
+   * The maximum number of responses that wait for large states. A peer that keeps requesting
+   * without receiving gets incomplete responses.
+   */
   static final int MOST_ANSWERS = 100;
 
   private PeerIdentity to;
@@ -72,7 +78,10 @@ final class Shipping {
   private final Set<String> functionsSent = new HashSet<>();
   private int answersUnderWay;
 
-  /** @param unwanted whether the peer does not want updates of a function: then it is told what deletions left of it, and what it asks for */
+  /**
+   * @param unwanted tests whether the peer does not want a function's updates; it then gets only
+   *     tombstones and the states that it requests
+   */
   Shipping(
       PeerIdentity to,
       Outbox outbox,
@@ -88,7 +97,7 @@ final class Shipping {
     this.unwanted = unwanted;
   }
 
-  /** The peer is there, as it is now. */
+  /** Adopts the identity and limits from the peer's latest handshake. */
   final void attached(PeerIdentity who) {
     to = who;
     mostBytes = who.maxFrameBytes() - FRAME_OVERHEAD;
@@ -104,7 +113,7 @@ final class Shipping {
     return isForThem ? latest : Outbox.Snapshot.nothing(key);
   }
 
-  /** The next frame to send, where there is room for it and something waits. */
+  /** Returns the next frame, or empty if nothing is queued or the window is full. */
   Optional<PeerFrame> next(long nowMs) {
     if (!to.readsLog()) {
       outbox.log().spillAll();
@@ -150,7 +159,7 @@ final class Shipping {
     countDelivered(nowMs);
   }
 
-  /** The peer did not take all of a batch, as its heap is full. */
+  /** Handles a batch that the peer partly rejected because its heap is full. */
   void refused(BatchRefusal batch, Withheld withheld, long nowMs) {
     Set<Long> lacking = new HashSet<>(batch.getLackingList());
     Set<Long> growing = new HashSet<>(batch.getGrowingList());
@@ -172,9 +181,9 @@ final class Shipping {
   }
 
   /**
-   * The peer says what it has of a large state.
+   * Handles the peer's summary of a large state.
    *
-   * @throws MalformedStateException if that is not of a type that this node knows
+   * @throws MalformedStateException if it is not of a type that this node knows
    */
   void answered(SummaryAnswer answer, long nowMs) throws MalformedStateException {
     SummaryExchange.answered(answer, outbox, this::snapshot, nowMs);
@@ -294,9 +303,9 @@ final class Shipping {
       this.batchesPerSecond = batchesPerSecond;
     }
 
-    /** Whether the next batch has to wait; asks to be woken when it has. */
+    /** Returns true if the next batch has to wait, and schedules a wake-up in that case. */
     boolean waits(long nowMs, Peer.Effects effects) {
-      // A clock that was set back must not hold anything up.
+      // A clock that was set back must not delay sending.
       if (nowMs >= nextMs || nextMs - nowMs > gapMs) {
         return false;
       }
@@ -312,7 +321,7 @@ final class Shipping {
       nextMs = nowMs + gapMs;
     }
 
-    /** Another stream: nothing was sent on it. */
+    /** Resets the limiter for a new stream. */
     void reset() {
       gapMs = 0;
       nextMs = 0;

@@ -11,8 +11,9 @@ import io.miso.node.replication.stream.StreamLink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream to one peer, where there is one, how long the peer has been silent on it, and what goes over it. Where two nodes dial each other
- * they keep one stream of two, and the other may end here before the one that stays is there: the peer is waited for meanwhile.
+ * The current stream to one peer, if any, with its liveness and traffic counts. If two nodes dial
+ * each other, they keep only one of the two streams. The other may end before the surviving one is
+ * attached, and the peer counts as reachable in between.
  */
 final class StreamInUse {
   private final Liveness liveness;
@@ -28,7 +29,7 @@ final class StreamInUse {
     this.traffic = traffic;
   }
 
-  /** Null where there is no stream. */
+  /** Returns null if there is no stream. */
   @Nullable
   StreamLink link() {
     return link;
@@ -46,7 +47,7 @@ final class StreamInUse {
     liveness.opened(nowMs);
   }
 
-  /** The stream ended; answers whether another one is to take its place. */
+  /** Notes that the stream ended. Returns true if a replacement is expected. */
   boolean ended(long nowMs) {
     awaitsNext = saidGoodbye(DUPLICATE_STREAM);
     isStopped |= saidGoodbye(SHUTTING_DOWN);
@@ -60,7 +61,7 @@ final class StreamInUse {
         && link.farewell().map(Goodbye::getReason).filter(reason::equals).isPresent();
   }
 
-  /** No stream is wanted any more. */
+  /** Closes the stream, and expects no replacement. */
   void close() {
     StreamLink open = link;
     link = null;
@@ -70,14 +71,14 @@ final class StreamInUse {
     }
   }
 
-  /** Whether the stream that was to take the place of another one did not come; true once. */
+  /** Returns true, once, if the expected replacement stream has not arrived in time. */
   boolean isNextMissing(long nowMs) {
     boolean isMissing = awaitsNext && nowMs >= nextUntilMs;
     awaitsNext &= !isMissing;
     return isMissing;
   }
 
-  /** Sends a frame where there is a stream for it. */
+  /** Sends a frame if there is a stream. */
   void send(PeerFrame frame) {
     if (link != null) {
       traffic.frameSent(frame);
@@ -85,7 +86,7 @@ final class StreamInUse {
     }
   }
 
-  /** A frame came. */
+  /** Records the arrival of a frame. */
   void heard(PeerFrame frame, long nowMs) {
     traffic.frameReceived(frame);
     if (frame.hasHeartbeat()) {
@@ -95,17 +96,20 @@ final class StreamInUse {
     }
   }
 
-  /** The peer was silent for so long that the stream is taken for broken. */
+  /** Returns true if the peer has been silent for so long that the stream is considered broken. */
   boolean lost(long nowMs) {
     return liveness.lost(nowMs);
   }
 
-  /** Since the last frame, on this stream or the one before; 0 where there never was one. */
+  /**
+   * Returns the time since the last frame on this stream or the previous one; 0 if there never was
+   * a stream.
+   */
   long silentMs(long nowMs) {
     return wasOpen ? liveness.silentMs(nowMs) : 0;
   }
 
-  /** Whether the peer said that it is stopped, and has not come back. */
+  /** Returns true if the peer announced its shutdown and has not reconnected. */
   boolean isStopped() {
     return isStopped;
   }

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Rows travel on the streams between peers: each peer is told this node's row and table, and what it says is handed on. What
- * it needs is started after it.
+ * Exchanges membership records over the peer streams: sends this node's record and table to each
+ * peer, and forwards those received. Its dependencies start after it.
  */
 public final class StreamedRows
     implements FunctionDiscoveryStrategy, FunctionDiscoveryStrategy.Receiver {

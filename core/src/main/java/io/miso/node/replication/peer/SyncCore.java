@@ -21,8 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One sync: has pending changes of what it covers flushed, then waits for every interested peer, until it acknowledged or can no longer
- * be reached, or enough of them acknowledged. It does not wait for the return of a peer whose stream broke.
+ * One sync. It flushes the covered pending changes, then waits until each interested peer has
+ * acknowledged or become unreachable, or until enough have acknowledged. It does not wait for a
+ * peer to reconnect after its stream broke.
  */
 final class SyncCore implements Core<Runnable> {
   private final PeerCore.Scope scope;
@@ -40,17 +41,17 @@ final class SyncCore implements Core<Runnable> {
   private final List<NodeInfo> acknowledged = new ArrayList<>();
   private final List<NodeInfo> unreachable = new ArrayList<>();
 
-  /** They have no room for it, or cannot decode all of it. */
+  /** The peers whose heaps are full, or that cannot decode all of the data. */
   private final List<NodeInfo> full = new ArrayList<>();
 
   private int unflushed;
 
   /**
-   * Begins.
+   * Starts the sync.
    *
    * @param covered at least one, all of the same function
-   * @param enough is over once so many peers acknowledged; 0 waits for all
-   * @param reply gives up the wait where it is cancelled
+   * @param enough the number of acknowledging peers that ends the sync; 0 waits for all
+   * @param reply cancelling it ends the wait
    */
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   SyncCore(
@@ -116,7 +117,7 @@ final class SyncCore implements Core<Runnable> {
     finishIfOver();
   }
 
-  /** The peer ended here, with what it was asked or before. */
+  /** Handles the termination of a peer's actor, before or after it got the request. */
   private void forgotten(NodeId node) {
     @Nullable NodeInfo left = waiting.remove(node);
     if (left != null) {
@@ -125,7 +126,10 @@ final class SyncCore implements Core<Runnable> {
     finishIfOver();
   }
 
-  /** Who was not even asked, because changes here were not flushed in time, is missing as well. */
+  /**
+   * Ends the sync. Peers that were never asked, because the local flush took too long, also count
+   * as missing.
+   */
   private void timedOut() {
     if (unflushed > 0) {
       targets().forEach(node -> waiting.put(node, described(node)));
@@ -137,7 +141,10 @@ final class SyncCore implements Core<Runnable> {
     return scope.directory().view().interestedPeers(covered.get(0).object().function());
   }
 
-  /** Who did not answer by the time that others were enough is in no list: nobody waited for it. */
+  /**
+   * Ends the sync if possible. Peers that have not responded when enough others have are in no list
+   * of the result.
+   */
   private void finishIfOver() {
     boolean isEnough = enough > 0 && acknowledged.size() >= enough;
     if (isEnough || waiting.isEmpty()) {

@@ -7,7 +7,7 @@ import io.miso.node.replication.stream.PeerIdentity;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The latest row of a peer that was followed: pure. */
+/** The latest membership record of a peer that has been applied. Pure. */
 final class TheirRow {
   private final Supplier<FunctionView> view;
   private FunctionRow row = FunctionRow.getDefaultInstance();
@@ -16,7 +16,9 @@ final class TheirRow {
     this.view = view;
   }
 
-  /** A row to follow, unless it comes late and is older than the one before. */
+  /**
+   * Returns the record to apply, or empty if it arrived late and is older than the previous one.
+   */
   Optional<FunctionRow> taken(FunctionRow merged) {
     if (merged.getIncarnation() == row.getIncarnation()
         && Long.compareUnsigned(merged.getVersion(), row.getVersion()) < 0) {
@@ -27,9 +29,10 @@ final class TheirRow {
   }
 
   /**
-   * The row that this stream should have brought may be known from another: then the peer takes it for told, and does not send it again.
+   * Returns a record that this stream should have delivered, if this node has it from another
+   * stream. The peer then considers it delivered and does not resend it.
    *
-   * @param known whether a row came on this stream
+   * @param known true if a record has arrived on this stream
    */
   Optional<FunctionRow> missed(Heartbeat heartbeat, boolean known, PeerIdentity peer) {
     FunctionRow heard = view.get().row(peer.id());

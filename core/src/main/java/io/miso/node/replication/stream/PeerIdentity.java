@@ -8,17 +8,19 @@ import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.settings.NodeSettings.Seed;
 
 /**
- * Who is at the other end, from its Hello.
+ * The identity and capabilities of a peer, from its Hello.
  *
- * @param address where it says it can be dialled
+ * @param address the address that it advertises
  * @param maxFrameBytes the largest frame it accepts
- * @param durable whether it comes back under its id wherever it starts again
- * @param givesRights whether it tells the beginnings of a bounded counter apart, and answers who asks it for rights
+ * @param durable true if it keeps its id wherever it restarts
+ * @param givesRights true if it distinguishes the generations of a bounded counter, and answers
+ *     requests for rights
  * @param knowsExpiry true if it supports expiry
  * @param knowsFieldEnds true if it supports the expiry of map fields
- * @param readsShortAddresses whether a batch need not spell out the object of each update
+ * @param readsShortAddresses true if a batch need not repeat the object in each update
  * @param knowsWriteTimes true if it records write times and supports open lifetimes
- * @param batchesFetches true if it answers a {@code FetchRequest}, and confirms that this node has caught up
+ * @param batchesFetches true if it answers a {@code FetchRequest}, and confirms that this node has
+ *     caught up
  * @param readsLog true if it reads log entries, and therefore bulk transfers
  * @param readsCells true if it can decode the {@linkplain CrdtType#isCellBased cell-based} types
  * @param readsBroadcasts true if it exchanges pub/sub messages
@@ -72,13 +74,13 @@ public record PeerIdentity(
         false);
   }
 
-  /** A node of this release. */
+  /** Creates the identity of a node of this release. */
   public PeerIdentity(
       NodeId id, long incarnation, String name, Seed address, long maxFrameBytes, boolean durable) {
     this(id, incarnation, name, address, maxFrameBytes, durable, true);
   }
 
-  /** A node of this release, or of one in which nothing expires. */
+  /** Creates the identity of a node of this release, or of a release without expiry. */
   public PeerIdentity(
       NodeId id,
       long incarnation,
@@ -110,12 +112,18 @@ public record PeerIdentity(
     return readsCells || !type.isCellBased();
   }
 
-  /** Whether it is to be told what deletions left of functions that it only holds, which came with the same release. */
+  /**
+   * Returns true if the peer is sent the tombstones of functions that it only holds. This was added
+   * in the same release as {@link #givesRights}.
+   */
   public boolean takesLeftovers() {
     return givesRights;
   }
 
-  /** Whether it knows what it is told where not all of a batch is taken, which came with the same release. */
+  /**
+   * Returns true if the peer understands the partial rejection of a batch. This was added in the
+   * same release as {@link #givesRights}.
+   */
   public boolean knowsRefusals() {
     return givesRights;
   }

@@ -8,10 +8,10 @@ public interface PeerStream {
   /** Sends a frame after those sent before. A peer that does not read makes the bounded queue overflow, which closes the stream. */
   void send(PeerFrame frame);
 
-  /** Sends what is queued, then closes. Harmless where it is closed already. */
+  /** Sends the queued frames, then closes. Does nothing if the stream is already closed. */
   void close();
 
-  /** Whether the other side proved who it is, and nobody else can read what it is sent. */
+  /** Returns true if the peer is authenticated and the stream is encrypted. */
   default boolean isEncrypted() {
     return false;
   }
@@ -21,6 +21,6 @@ public interface PeerStream {
     return false;
   }
 
-  /** Whom the stream goes to, for logs. */
+  /** Describes the remote end, for logs. */
   String remote();
 }

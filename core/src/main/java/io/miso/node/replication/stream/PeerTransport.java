@@ -8,13 +8,17 @@ import java.util.function.Function;
 public interface PeerTransport {
 
   /**
-   * Opens a stream and sends a first frame on it; {@link StreamHandler#onClosed} tells where that fails.
+   * Opens a stream and sends its first frame. Failure is reported to
+   * {@link StreamHandler#onClosed}.
    *
-   * @param hello makes the first frame from the address at which the peer can dial this node
+   * @param hello builds the first frame from the address at which the peer can dial this node
    */
   PeerStream dial(Seed address, Function<Seed, PeerFrame> hello, StreamHandler handler);
 
-  /** Names who handles streams that peers open. Called before the first can come, and again where others take over. */
+  /**
+   * Sets the handler for incoming streams. Called before the first can arrive, and again if another
+   * handler takes over.
+   */
   void acceptWith(Function<PeerStream, StreamHandler> acceptor);
 
   /** The address at which a peer can dial this node. */

@@ -4,12 +4,17 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Takes what comes on one stream, in order, from the transport's threads. */
+/** Receives the events of one stream, in order, on the transport's threads. */
 public interface StreamHandler {
 
-  /** The next frame is read once the stage completes: that bounds what a peer can make this node keep. */
+  /**
+   * Handles a frame. The next frame is read once the stage completes, which bounds the data that a
+   * peer can make this node buffer.
+   */
   CompletionStage<?> onFrame(PeerFrame frame);
 
-  /** Nothing comes any more. Called once; the cause is null where the peer closed in order. */
+  /**
+   * Called once, after the last frame. The cause is null if the peer closed the stream normally.
+   */
   void onClosed(@Nullable Throwable cause);
 }

@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream and whoever takes its frames now: node discovery until the handshake is over, then the peer's actor. The Hello is handled
- * before the next frame is read, so no frame reaches the wrong one.
+ * A stream and the current receiver of its frames: node discovery until the handshake completes,
+ * then the peer's actor. The Hello is handled before the next frame is read, so no frame reaches
+ * the wrong receiver.
  */
 public final class StreamLink implements StreamHandler {
 
@@ -37,7 +38,9 @@ public final class StreamLink implements StreamHandler {
     this.opener = opener;
   }
 
-  /** Before the first event can come, or from the thread that dials. */
+  /**
+   * Sets the stream. Must be called before the first event can arrive, or from the dialling thread.
+   */
   public synchronized void bind(PeerStream opened) {
     stream = opened;
   }
@@ -47,7 +50,10 @@ public final class StreamLink implements StreamHandler {
     return dialledHere;
   }
 
-  /** Who takes the frames from now on; the opener still hears of the end. A stream that ended meanwhile tells so at once. */
+  /**
+   * Replaces the receiver; the opener is still notified when the stream closes. If it has already
+   * closed, the new receiver is notified at once.
+   */
   public synchronized void handTo(Receiver next) {
     receiver = next;
     if (closed) {
@@ -97,8 +103,8 @@ public final class StreamLink implements StreamHandler {
   }
 
   /**
-   * Sends a last frame and closes. The end is told before: a peer that hangs up on that frame would otherwise count as lost and not as
-   * the one to blame.
+   * Sends a last frame and closes. The fault is reported first. Otherwise a peer that disconnects
+   * on that frame would count as lost instead of faulty.
    */
   public void end(PeerFrame last, PeerFaultException fault) {
     onClosed(fault);
@@ -109,18 +115,21 @@ public final class StreamLink implements StreamHandler {
     stream().close();
   }
 
-  /** Why the other side ended the stream, where it said so. */
+  /** Returns the peer's reason for closing the stream, if it sent one. */
   public Optional<Goodbye> farewell() {
     return Optional.ofNullable(farewell);
   }
 
-  /** Tells of the end at once, without waiting for the other side or the network to notice, and closes. */
+  /**
+   * Reports the stream as closed at once, without waiting for the peer or the network, and closes
+   * it.
+   */
   public void abandon(Throwable cause) {
     onClosed(cause);
     stream().close();
   }
 
-  /** Whether the other side proved who it is, and nobody else can read what it is sent. */
+  /** Returns true if the peer is authenticated and the stream is encrypted. */
   public boolean isEncrypted() {
     return stream().isEncrypted();
   }
