@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.CopyDigest;
@@ -55,6 +56,7 @@ public final class AntiEntropy {
   private static final int MIN_FILL_FACTOR = 16;
 
   private final NodeSettings.Replication settings;
+  private final NodeId ownId;
   private final Outbox outbox;
   private final PeerTraffic traffic;
   private final Copies copies;
@@ -80,6 +82,7 @@ public final class AntiEntropy {
   private final SettledRanges settled = new SettledRanges();
 
   private Set<CrdtKey> onTheirWay = Set.of();
+  private @Nullable NodeId peerId;
   private boolean takesLeftovers;
   private boolean takesBulk;
   private boolean verifiesAfterIncomingBulk;
@@ -117,6 +120,7 @@ public final class AntiEntropy {
       Consumer<PeerFrame> peer,
       Acknowledgements acknowledged) {
     this.settings = settings;
+    this.ownId = NodeId.of(own.getNodeId());
     this.sharing = new Sharing(own);
     this.outbox = outbox;
     this.traffic = traffic;
@@ -156,10 +160,23 @@ public final class AntiEntropy {
       Published latest = outbox.known().coverage().covers(copy.key().object().function())
           ? copies.peek(copy.key())
           : null;
+      if (latest != null
+          && copy.live()
+          && churn.trustsDeltas(copy.key().object().function())
+          && hasNoThirdWriter(latest)) {
+        return true;
+      }
       return latest != null
           && latest.isLive()
           && latest.joinedVersion() == 0
           && (latest.version() != copy.version() || isOnItsWay(copy));
+    }
+
+    /** The peer has its own writes, and gets this node's as deltas. */
+    private boolean hasNoThirdWriter(Published replica) {
+      return replica.unretainedState().replicas().stream()
+          .map(writer -> new NodeId(writer.nodeHigh(), writer.nodeLow()))
+          .allMatch(node -> node.equals(ownId) || node.equals(peerId));
     }
 
     @Override
@@ -343,6 +360,7 @@ public final class AntiEntropy {
 
   /** A stream to the peer opened. */
   public void attached(PeerIdentity peer) {
+    peerId = peer.id();
     takesLeftovers = peer.takesLeftovers();
     takesBulk = peer.readsLog();
   }

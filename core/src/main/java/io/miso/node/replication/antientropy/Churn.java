@@ -15,14 +15,27 @@ final class Churn {
 
   static final int MAX_INTERVALS = 12;
 
+  /** Under heavy load, every round with this ordinal still repairs all differences. */
+  static final int FULL_ROUND = 8;
+
   private final Copies copies;
   private final Map<String, Long> atLastRound = new HashMap<>();
+
+  /** The functions that were under heavy load before this round, and for how many rounds in a row. */
+  private Map<String, Integer> busyRounds = Map.of();
 
   Churn(Copies copies) {
     this.copies = copies;
   }
 
   void roundBegan(Set<String> functions) {
+    Map<String, Integer> busy = new HashMap<>();
+    for (String function : functions) {
+      if (atLastRound.containsKey(function) && changed(function) > REPLICAS_PER_INTERVAL) {
+        busy.put(function, busyRounds.getOrDefault(function, 0) % FULL_ROUND + 1);
+      }
+    }
+    busyRounds = busy;
     atLastRound.clear();
     functions.forEach(function -> atLastRound.put(function, copies.changes(function)));
   }
@@ -36,6 +49,14 @@ final class Churn {
   /** Returns true if updating the function's digests for each frame of this round would cost more than the round. */
   boolean isHigh(String function) {
     return atLastRound.containsKey(function) && changed(function) > REPLICAS_PER_INTERVAL / 10;
+  }
+
+  /**
+   * Returns true if this round should ignore the differences that deltas can explain. Under heavy load, the
+   * two nodes' snapshots are seconds apart, and differ in most replicas although nothing is lost.
+   */
+  boolean trustsDeltas(String function) {
+    return busyRounds.getOrDefault(function, FULL_ROUND) < FULL_ROUND && isHigh(function);
   }
 
   private long changed(String function) {

@@ -210,6 +210,38 @@ final class AntiEntropyCoreTest {
     assertThat(mine.rounds()).isEqualTo(before + 1);
   }
 
+  @Test
+  void underHeavyLoad_onlyWritesOfThirdNodesAreRepaired_exceptInAFullRound() {
+    mine.antiEntropy.attached(TestNodes.peer(2));
+    fill(true, mine, theirs);
+    connect(true);
+    Coverage coverage = mine.outbox.known().coverage();
+    coverage.queuing("f").accept(true);
+    coverage.catchingUp("f").run();
+    for (int node = 1; node <= 3; node++) {
+      mine.put(node, 2, true);
+      PNCounter counter = PNCounter.ofOnlyAdder(new ReplicaId(0, node, 1), 1, 1);
+      mine.latest.put(key(node), new Published(counter, true, 2, 2, null, 0));
+    }
+
+    for (int round = 1; round < Churn.FULL_ROUND; round++) {
+      busyRound();
+    }
+    assertThat(mine.outbox.unacknowledgedKeys()).containsExactly(key(3));
+
+    busyRound();
+    assertThat(mine.outbox.unacknowledgedKeys()).containsExactlyInAnyOrder(key(1), key(2), key(3));
+  }
+
+  /** Many replicas change before and during the round. */
+  private void busyRound() {
+    mine.changes += 2L * Churn.REPLICAS_PER_INTERVAL;
+    nowMs += ROUND_MS;
+    mine.antiEntropy.tick(nowMs);
+    mine.changes += Churn.REPLICAS_PER_INTERVAL;
+    exchange();
+  }
+
   private static Published published(long version, long joinedVersion) {
     PNCounter counter = PNCounter.empty().add(new ReplicaId(1, 1, 1), 1).state();
     return new Published(counter, true, version, joinedVersion, null, 0);
