@@ -148,7 +148,18 @@ class _Counter(_Expiring):
     __slots__ = ()
 
     async def add(self, amount: int = 1) -> int:
-        return await self._way.ask(self._place.add(amount))
+        way, ask = self._way, self._place.add(amount)
+        if not isinstance(way, _Direct):
+            return await way.ask(ask)
+        # Repeats _Direct.ask and releases the counter, because with many calls in flight, each
+        # object that outlives the wait costs cache misses and collections.
+        del self
+        connection = way.session.connection()
+        future = connection.send(ask)
+        try:
+            return ask.answer(await future)
+        finally:
+            connection.pending.discard(future)
 
     async def value(self) -> int:
         return await self._way.ask(self._place.value(places.read_count))

@@ -10,6 +10,7 @@ from __future__ import annotations
 _Name = tuple[str, str, int]
 
 _MAX_CACHED = 16_384
+_MAX_CACHED_BYTES = 128
 
 
 class _Varints(dict[int, bytes]):
@@ -28,6 +29,30 @@ class _Varints(dict[int, bytes]):
 
 
 VARINTS = _Varints()
+
+
+class _Slots(dict[int, bytes]):
+    """Maps a slot to Group.crdt. The node limits the number of slots."""
+
+    def __missing__(self, slot: int) -> bytes:
+        encoded = self[slot] = b"\x08" + VARINTS[slot]
+        return encoded
+
+
+class _Objects(dict[str, bytes]):
+    """Maps an object id to Group.object_id and the tag of Group.name, and caches short ones."""
+
+    def __missing__(self, object_id: str) -> bytes:
+        encoded = delimited(b"\x32", object_id.encode()) + b"\x3a"
+        if len(encoded) <= _MAX_CACHED_BYTES:
+            if len(self) >= _MAX_CACHED:
+                self.clear()
+            self[object_id] = encoded
+        return encoded
+
+
+_SLOTS = _Slots()
+_OBJECTS = _Objects()
 
 # Group.first, up to the low seven bits of a number that has more.
 _FIRST_LOW = [bytes((0x10, low | 0x80)) for low in range(128)]
@@ -61,19 +86,16 @@ def group(slot: int, number: int, crdt: _Name, amount: int, operation: bytes | N
         first = _FIRST_LOW[number & 0x7F] + varints[number >> 7]
     else:
         first = b"\x10" + varints[number]
-    object_id, name = crdt[0].encode(), crdt[1].encode()
+    object_id, name, kind = crdt
+    raw = name.encode()
     body = b"".join(
         (
-            b"\x08",
-            varints[slot],
+            _SLOTS[slot],
             first,
-            b"\x32",
-            varints[len(object_id)],
-            object_id,
-            b"\x3a",
-            varints[len(name)],
-            name,
-            _TYPES[crdt[2]],
+            _OBJECTS[object_id],
+            varints[len(raw)],
+            raw,
+            _TYPES[kind],
             payload,
         )
     )
