@@ -178,9 +178,7 @@ public final class Frames {
     @Nullable ObjectKey object = null;
     for (CrdtUpdate update : batch.getUpdatesList()) {
       CrdtAddress told = update.getAddress();
-      if (object == null || !told.getFunction().isEmpty()) {
-        object = ObjectKey.of(told.getFunction(), told.getObjectId());
-      }
+      object = object(told, object);
       whole.addUpdates(update.toBuilder().setAddress(address(object, told.getName())));
     }
     return whole.build();
