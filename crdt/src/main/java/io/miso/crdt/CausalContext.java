@@ -108,7 +108,10 @@ public final class CausalContext {
   }
 
   /** The delta of an overwrite has two dots of one replica. */
-  private static CausalContext of(Dot one, Dot other) {
+  static CausalContext of(Dot one, Dot other) {
+    if (other.sequence() - one.sequence() == 1 && one.replica().equals(other.replica())) {
+      return new CausalContext(one.replica(), one.sequence(), other.sequence());
+    }
     if (!one.replica().equals(other.replica()) || other.sequence() - one.sequence() < 2) {
       return of(one).join(of(other));
     }
@@ -208,6 +211,9 @@ public final class CausalContext {
 
   /** Returns true if this context contains a dot of {@code replica} that {@code other} lacks. */
   public boolean exceeds(CausalContext other, ReplicaId replica) {
+    if (onlyReplica != null) {
+      return onlyReplica.equals(replica) && !other.contains(replica, onlyFirst, onlyLast);
+    }
     return !Runs.containsAll(other.runsOf(replica), runsOf(replica));
   }
 
@@ -227,6 +233,13 @@ public final class CausalContext {
    */
   public Dot next(ReplicaId replica) {
     return new Dot(replica, Math.addExact(max(replica), 1));
+  }
+
+  /** Returns the union with one dot. */
+  CausalContext plus(Dot dot) {
+    return dot.sequence() - 1 == onlyLast && dot.replica().equals(onlyReplica)
+        ? new CausalContext(dot.replica(), onlyFirst, dot.sequence())
+        : join(of(dot));
   }
 
   /**

@@ -31,6 +31,9 @@ public sealed interface CellBased permits CellCrdt {
    */
   Crdt<?> changesSince(Crdt<?> earlier);
 
+  /** Frees the replaced cells that a large state keeps while it buffers writes. The state's value does not change. */
+  void releaseWriteBuffer();
+
   /** Returns true if a live dot is a reset. */
   boolean hasResets();
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The base of the types that store {@link Cells}. A type adds its queries, and mutators that use a {@link CellEdit}. */
 abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cells>
@@ -22,6 +23,56 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   final CellEdit<S> edit(ReplicaId replica) {
     return new CellEdit<>(self(), replica);
+  }
+
+  /** Like {@link CellEdit#assign}, as the only change of a mutation. */
+  final Mutation<S> assignKey(ReplicaId replica, Value key, long clock, Value value) {
+    long hash = store().hashOf(key);
+    Slot slot = store().slot(hash, key);
+    if (!isOverwritable(slot, Cell.Kind.ASSIGNMENT, replica)) {
+      return edit(replica).assign(key, clock, value).finish();
+    }
+    Cell cell = CellEdit.assignment(slot, key, clock, value);
+    return overwrite(hash, slot, Live.of(context().next(replica), cell));
+  }
+
+  /** Like {@link CellEdit#increment}, as the only change of a mutation. */
+  final Mutation<S> incrementKey(ReplicaId replica, Value key, Value amount) {
+    long hash = store().hashOf(key);
+    Slot slot = store().slot(hash, key);
+    if (!isOverwritable(slot, Cell.Kind.CONTRIBUTION, replica)) {
+      return edit(replica).increment(key, amount).finish();
+    }
+    Dot dot = context().next(replica);
+    Cell cell = CellEdit.contribution(slot, key, dot, CellEdit.adding(amount));
+    return overwrite(hash, slot, Live.of(dot, cell));
+  }
+
+  /** Returns true if a new cell simply takes the place of the key's cell, with no resets to write or collect. Most writes do. */
+  private boolean isOverwritable(@Nullable Slot slot, Cell.Kind kind, ReplicaId replica) {
+    if (store().hasResets() || slot == null) {
+      return !store().hasResets();
+    }
+    return slot.several() == null
+        && (slot.first().write().kind() == Cell.Kind.ASSIGNMENT
+            ? kind == Cell.Kind.ASSIGNMENT
+            : slot.first().dot().replica().equals(replica));
+  }
+
+  private Mutation<S> overwrite(long hash, @Nullable Slot slot, Live<Cell> added) {
+    Live<Cell> removed = slot == null ? null : slot.first();
+    Cells store = store().overwrite(hash, removed, added);
+    CausalContext covered = removed == null
+        ? CausalContext.of(added.dot())
+        : CausalContext.of(removed.dot(), added.dot());
+    return new Mutation<>(
+        withContent(store, context().plus(added.dot())),
+        create(store.size() == 1 ? store : Cells.of(added), covered));
+  }
+
+  @Override
+  public final void releaseWriteBuffer() {
+    var unused = store().merged();
   }
 
   @Override
@@ -52,7 +103,7 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
         seen.add(run);
         state.addRemoved(run, removed);
       }
-      state.store().dots().forEach(cells::add);
+      state.store().forEach(cells::add);
       deadlines = deadlines.join(state.deadlines());
       times = times.join(state.writeTimes());
     }
@@ -65,12 +116,12 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   public final S changesSince(Crdt<?> earlier) {
     CellCrdt<S> before = cast(earlier);
     List<DotRange> covered = new ArrayList<>(context().minus(before.context()).ranges());
-    before.store().dots().forEachNew(store().dots(), cell -> {
+    Consumer<Live<Cell>> cover = cell -> {
       Dot dot = cell.dot();
       covered.add(new DotRange(dot.replica(), dot.sequence(), dot.sequence()));
-    });
+    };
     List<Live<Cell>> added = new ArrayList<>();
-    store().dots().forEachNew(before.store().dots(), added::add);
+    store().diff(before.store(), before.context(), cover, added::add);
     return withContent(Cells.of(added), CausalContext.ofRanges(covered));
   }
 
@@ -81,9 +132,7 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
 
   @Override
   public final void forEachLive(BiConsumer<Dot, Cell> action) {
-    for (Live<Cell> each : store().dots()) {
-      action.accept(each.dot(), each.write());
-    }
+    store().forEach(each -> action.accept(each.dot(), each.write()));
   }
 
   @Override

@@ -34,7 +34,7 @@ final class CellEdit<S extends CellCrdt<S>> {
     if (slot != null) {
       remove(slot);
     }
-    add(assignment(slot, stored(slot, key), clock, value));
+    add(assignment(slot, key, clock, value));
     return this;
   }
 
@@ -48,7 +48,7 @@ final class CellEdit<S extends CellCrdt<S>> {
     long stamp = latest == null || latest.stamp() < clock
         ? clock
         : Math.min(latest.stamp(), Long.MAX_VALUE - 1) + 1;
-    return new Cell(Cell.Kind.ASSIGNMENT, key, stamp, value, null);
+    return new Cell(Cell.Kind.ASSIGNMENT, stored(replaced, key), stamp, value, null);
   }
 
   /**
@@ -62,10 +62,17 @@ final class CellEdit<S extends CellCrdt<S>> {
     if (own != null) {
       removed.add(own);
     }
-    long run = own == null ? nextDot().sequence() : own.write().stamp();
-    Value next = total.apply(own == null ? null : own.write().value());
-    add(new Cell(Cell.Kind.CONTRIBUTION, stored(slot, key), run, next, null));
+    add(contribution(slot, key, nextDot(), total));
     return this;
+  }
+
+  /** Returns the cell that continues or starts the run of a dot's replica. */
+  static Cell contribution(
+      @Nullable Slot slot, Value key, Dot dot, Function<@Nullable Value, Value> total) {
+    Live<Cell> own = slot == null ? null : slot.contributionOf(dot.replica());
+    long run = own == null ? dot.sequence() : own.write().stamp();
+    Value next = total.apply(own == null ? null : own.write().value());
+    return new Cell(Cell.Kind.CONTRIBUTION, stored(slot, key), run, next, null);
   }
 
   /**
@@ -74,10 +81,15 @@ final class CellEdit<S extends CellCrdt<S>> {
    * @throws IllegalArgumentException if the amount is not a number
    */
   CellEdit<S> increment(Value key, Value amount) {
+    return contribute(key, adding(amount));
+  }
+
+  /** Returns the function that adds an amount to the total of a run. */
+  static Function<@Nullable Value, Value> adding(Value amount) {
     if (!Amounts.isNumber(amount)) {
       throw new IllegalArgumentException("the amount is not a number: " + amount);
     }
-    return contribute(key, total -> Amounts.add(total == null ? Amounts.ZERO : total, amount));
+    return total -> Amounts.add(total == null ? Amounts.ZERO : total, amount);
   }
 
   /** Returns true if the cell can result from {@link #assign}, {@link #increment} or a removal. */

@@ -99,8 +99,30 @@ record CellIndex(
   }
 
   @Nullable
-  Slot slot(Value key) {
-    return Collisions.find(slots.get(key.hash()), key);
+  Slot slot(long hash, Value key) {
+    return Collisions.find(slots.get(hash), key);
+  }
+
+  /**
+   * Adds or replaces many slots at once. There must be no resets and no {@link #sorted} index.
+   *
+   * @param added have distinct names, and are sorted by this method
+   * @param replaced receives the cells of the replaced slots
+   */
+  CellIndex withSlots(List<Slot> added, List<Live<Cell>> replaced) {
+    added.sort((one, other) -> Long.compareUnsigned(one.key(), other.key()));
+    List<Slot> heads = new ArrayList<>(added.size());
+    for (Slot slot : added) {
+      boolean collides = !heads.isEmpty() && heads.get(heads.size() - 1).key() == slot.key();
+      Slot first = collides ? heads.remove(heads.size() - 1) : slots.get(slot.key());
+      Slot before = Collisions.find(first, slot.name());
+      if (before != null) {
+        replaced.addAll(before.cells());
+      }
+      heads.add(Collisions.plus(first, slot));
+    }
+    Trie<Slot> next = slots.plusAll(heads);
+    return new CellIndex(next, resets, null, Ordering.after(keyOrder, next.count(), added.size()));
   }
 
   CellIndex with(List<Live<Cell>> removed, List<Live<Cell>> added) {
@@ -121,8 +143,16 @@ record CellIndex(
 
   /** Removes a cell, adds one, or does both for the same key. */
   private CellIndex replace(@Nullable Live<Cell> removed, @Nullable Live<Cell> added) {
-    Value name = Objects.requireNonNull(added == null ? removed : added).write().key();
-    long hash = name.hash();
+    return replace(keyOf(removed, added).hash(), removed, added);
+  }
+
+  private static Value keyOf(@Nullable Live<Cell> removed, @Nullable Live<Cell> added) {
+    return Objects.requireNonNull(added == null ? removed : added).write().key();
+  }
+
+  /** Like the method above, for a caller that has the hash of the key. */
+  CellIndex replace(long hash, @Nullable Live<Cell> removed, @Nullable Live<Cell> added) {
+    Value name = keyOf(removed, added);
     Slot first = slots.get(hash);
     Slot before = Collisions.find(first, name);
     List<Live<Cell>> cells = cellsAfter(before, removed, added);

@@ -13,24 +13,65 @@ import org.jspecify.annotations.Nullable;
  * An immutable store of live dots with their {@link Cell}s. The first query builds an index, and later states inherit it, so a delta that is only
  * joined and encoded never pays for one.
  */
-final class Cells extends Store<Cells> {
+sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
 
   static final Cells EMPTY = new Cells(Dots.empty(), 0, 0, 0, null);
 
   private static final long DOT_WEIGHT = 6;
   private static final int MAX_UNINDEXED = 8;
-  private static final Comparator<Live<Cell>> BY_DOT = Comparator.comparing(Live::dot);
+
+  /** In a smaller store, a write copies few nodes, and those are in the CPU's cache. */
+  private static final int MIN_BUFFERED_SIZE = 1_024;
+
+  /** A store starts to buffer after this many {@link #overwrite}s without another change or an ordered query. */
+  private static final int WRITES_BEFORE_BUFFERING = 64;
+
+  static final Comparator<Live<Cell>> BY_DOT = Comparator.comparing(Live::dot);
 
   private final Dots<Live<Cell>> dots;
   private final long weight;
   private final int assignments;
   private final int resets;
 
+  /** The number of {@link #overwrite}s in a row that led to this store. */
+  private final int overwrites;
+
   /** Threads that race build equal indexes, whose fields are final. */
   private @Nullable CellIndex index;
 
-  private Cells(
+  Cells(
       Dots<Live<Cell>> dots, long weight, int assignments, int resets, @Nullable CellIndex index) {
+    this(dots, weight, assignments, resets, index, 0);
+  }
+
+  /** Creates the totals of a buffered store, after one {@link #overwrite}. */
+  Cells(Cells before, @Nullable Live<Cell> removed, Live<Cell> added) {
+    this(before, removed, added, Dots.empty(), null);
+  }
+
+  private Cells(
+      Cells before,
+      @Nullable Live<Cell> removed,
+      Live<Cell> added,
+      Dots<Live<Cell>> dots,
+      @Nullable CellIndex index) {
+    this(
+        dots,
+        before.weight - weight(removed) + weight(added),
+        before.assignments - countAssignment(removed) + countAssignment(added),
+        0,
+        index,
+        Math.min(before.overwrites + 1, WRITES_BEFORE_BUFFERING));
+  }
+
+  private Cells(
+      Dots<Live<Cell>> dots,
+      long weight,
+      int assignments,
+      int resets,
+      @Nullable CellIndex index,
+      int overwrites) {
+    this.overwrites = overwrites;
     this.dots = dots;
     this.weight = weight;
     this.assignments = assignments;
@@ -42,16 +83,19 @@ final class Cells extends Store<Cells> {
     Cell.Kind kind = only.write().kind();
     return new Cells(
         Dots.of(only),
-        only.write().weight() + DOT_WEIGHT,
+        weight(only),
         kind == Cell.Kind.ASSIGNMENT ? 1 : 0,
         kind == Cell.Kind.RESET ? 1 : 0,
         null);
   }
 
-  /** Sorts the list. */
+  /** Sorts the list, which the caller must not use again. */
   static Cells of(List<Live<Cell>> cells) {
     if (cells.size() < 2) {
       return cells.isEmpty() ? EMPTY : of(cells.get(0));
+    }
+    if (cells.size() >= ListedCells.MIN_SIZE) {
+      return ListedCells.keep(cells);
     }
     cells.sort(BY_DOT);
     return new Cells(
@@ -60,6 +104,11 @@ final class Cells extends Store<Cells> {
         count(cells, Cell.Kind.ASSIGNMENT),
         count(cells, Cell.Kind.RESET),
         null);
+  }
+
+  /** Returns a store with the totals of this one, given a trie with the same cells. */
+  final Cells inTries(Dots<Live<Cell>> same) {
+    return new Cells(same, weight, assignments, resets, null);
   }
 
   /** Like {@link #of}, but a dot may occur several times. Its greatest cell wins, as in a join. */
@@ -77,9 +126,17 @@ final class Cells extends Store<Cells> {
   private static long weight(List<Live<Cell>> cells) {
     long sum = 0;
     for (int i = 0; i < cells.size(); i++) {
-      sum += cells.get(i).write().weight() + DOT_WEIGHT;
+      sum += weight(cells.get(i));
     }
     return sum;
+  }
+
+  static long weight(@Nullable Live<Cell> cell) {
+    return cell == null ? 0 : cell.write().weight() + DOT_WEIGHT;
+  }
+
+  private static int countAssignment(@Nullable Live<Cell> cell) {
+    return cell != null && cell.write().kind() == Cell.Kind.ASSIGNMENT ? 1 : 0;
   }
 
   private static int count(List<Live<Cell>> cells, Cell.Kind kind) {
@@ -91,18 +148,19 @@ final class Cells extends Store<Cells> {
   }
 
   /** Removes live cells, each at most once, and then adds cells. */
-  Cells with(List<Live<Cell>> removed, List<Live<Cell>> added) {
-    if (removed.size() == dots.size()) {
+  final Cells with(List<Live<Cell>> removed, List<Live<Cell>> added) {
+    if (removed.size() == size()) {
       return of(added);
     }
-    Dots<Live<Cell>> changed = dots;
+    Cells before = merged();
+    Dots<Live<Cell>> changed = before.dots;
     for (Live<Cell> cell : removed) {
       changed = changed.minus(cell.dot());
     }
     for (Live<Cell> cell : added) {
       changed = changed.plus(cell);
     }
-    CellIndex known = index;
+    CellIndex known = before.index;
     return new Cells(
         changed,
         weight - weight(removed) + weight(added),
@@ -111,11 +169,88 @@ final class Cells extends Store<Cells> {
         known == null ? null : known.with(removed, added));
   }
 
-  private CellIndex index() {
+  /**
+   * Makes a cell the only one of its key. The store must have no resets, and the cell must not be one.
+   *
+   * @param hash the hash of the key
+   * @param removed the key's only cell; null if it has none
+   */
+  Cells overwrite(long hash, @Nullable Live<Cell> removed, Live<Cell> added) {
+    if (size() == (removed == null ? 0 : 1)) {
+      return of(added);
+    }
     CellIndex known = index;
+    if (overwrites == WRITES_BEFORE_BUFFERING
+        && size() >= MIN_BUFFERED_SIZE
+        && known != null
+        && known.sorted() == null) {
+      // The buffer gets its own instance, because a query can add a sorted index to this one.
+      Cells base = new Cells(dots, weight, assignments, 0, known);
+      return BufferedCells.start(base, hash, removed, added);
+    }
+    return new Cells(
+        this,
+        removed,
+        added,
+        (removed == null ? dots : dots.minus(removed.dot())).plus(added),
+        known == null
+            ? null
+            : known.replace(isSmall() ? added.write().key().hash() : hash, removed, added));
+  }
+
+  /** Like {@link #overwrite} for many slots with one cell and distinct names, at less cost. */
+  final Cells withSlots(List<Slot> slots) {
+    List<Live<Cell>> added = new ArrayList<>(slots.size());
+    slots.forEach(slot -> added.add(slot.first()));
+    List<Live<Cell>> removed = new ArrayList<>(slots.size());
+    CellIndex changed = index().withSlots(slots, removed);
+    return new Cells(
+        dots.replaceAll(removed, added),
+        weight - weight(removed) + weight(added),
+        assignments - count(removed, Cell.Kind.ASSIGNMENT) + count(added, Cell.Kind.ASSIGNMENT),
+        0,
+        changed);
+  }
+
+  /** Returns an equal store that has all its cells in tries. */
+  Cells merged() {
+    return this;
+  }
+
+  /** Like {@link #merged}, but later writes may continue the buffer. */
+  Cells mergedCopy() {
+    return this;
+  }
+
+  /**
+   * Finds the differences from an earlier store.
+   *
+   * @param seen the context of the earlier store
+   */
+  void diff(
+      Cells earlier, CausalContext seen, Consumer<Live<Cell>> removed, Consumer<Live<Cell>> added) {
+    Dots<Live<Cell>> before = earlier.mergedCopy().dots;
+    Dots<Live<Cell>> after = mergedCopy().dots;
+    before.forEachNew(after, removed);
+    after.forEachNew(before, added);
+  }
+
+  /** Visits the cells in dot order. Unlike {@link #dots}, this builds no trie. */
+  void forEach(Consumer<Live<Cell>> action) {
+    dots.forEach(action);
+  }
+
+  /** Returns the number of cells. */
+  int size() {
+    return dots.size();
+  }
+
+  private CellIndex index() {
+    Cells merged = merged();
+    CellIndex known = merged.index;
     if (known == null) {
-      known = CellIndex.of(dots);
-      index = known;
+      known = CellIndex.of(merged.dots);
+      merged.index = known;
     }
     return known;
   }
@@ -129,16 +264,26 @@ final class Cells extends Store<Cells> {
 
   /** Returns the cells of a key, which may all be resets, or null if it has none. */
   @Nullable
-  Slot slot(Value key) {
+  final Slot slot(Value key) {
+    return slot(hashOf(key), key);
+  }
+
+  /** Returns the hash that {@link #slot(long, Value)} and {@link #overwrite} need. A small store needs none. */
+  final long hashOf(Value key) {
+    return isSmall() ? 0 : key.hash();
+  }
+
+  @Nullable
+  Slot slot(long hash, Value key) {
     if (!isSmall()) {
-      return index().slot(key);
+      return index().slot(hash, key);
     }
     Live<Cell> only = dots.only();
     if (only != null) {
-      return only.write().key().equals(key) ? new Slot(0, key, only, null, Trie.empty()) : null;
+      return only.write().key().equals(key) ? Slot.of(0, only) : null;
     }
-    List<Live<Cell>> cells = new ArrayList<>(dots.size());
-    for (Live<Cell> cell : dots) {
+    List<Live<Cell>> cells = new ArrayList<>(size());
+    for (Live<Cell> cell : dots()) {
       if (cell.write().key().equals(key)) {
         cells.add(cell);
       }
@@ -148,13 +293,13 @@ final class Cells extends Store<Cells> {
 
   /** Returns true if a scan is about as fast as an index, which would double the memory of a register or a small map. */
   private boolean isSmall() {
-    return dots.size() <= 1 || (index == null && dots.size() <= MAX_UNINDEXED);
+    return size() <= MAX_UNINDEXED;
   }
 
   /** Returns the value of a key, or null if the key is not visible. */
   @Nullable
   Value get(Value key) {
-    Live<Cell> only = dots.only();
+    Live<Cell> only = size() == 1 ? dots.only() : null;
     if (only != null) {
       return resets == 0 && only.write().key().equals(key) ? only.write().value() : null;
     }
@@ -164,14 +309,14 @@ final class Cells extends Store<Cells> {
 
   /** Returns the number of visible keys. */
   int keyCount() {
-    if (dots.size() <= 1) {
-      return dots.size() - resets;
+    if (size() <= 1) {
+      return size() - resets;
     }
-    if (!isSmall()) {
+    if (!isSmall() || index != null) {
       return index().slots().count();
     }
     Set<Value> keys = new HashSet<>();
-    for (Live<Cell> cell : dots) {
+    for (Live<Cell> cell : dots()) {
       if (cell.write().kind() != Cell.Kind.RESET) {
         keys.add(cell.write().key());
       }
@@ -182,7 +327,8 @@ final class Cells extends Store<Cells> {
   /** Returns the slots of all keys, including those that have only resets, in the order of their hashes. */
   List<Slot> slots() {
     List<Slot> slots = new ArrayList<>();
-    for (Slot first : (isSmall() ? CellIndex.of(dots) : index()).slots()) {
+    CellIndex known = isSmall() && index == null ? CellIndex.of(dots) : index();
+    for (Slot first : known.slots()) {
       Collisions.forEach(first, slots::add);
     }
     return slots;
@@ -209,8 +355,8 @@ final class Cells extends Store<Cells> {
   <T> RankedTree<T> sorted(CellIndex.Order<T> order) {
     CellIndex sorted = index().sortedBy(order);
     // All types share the empty store, so it must not pass an order on.
-    if (!dots.isEmpty()) {
-      index = sorted;
+    if (size() > 0) {
+      merged().index = sorted;
     }
     return sorted.elements(order);
   }
@@ -221,7 +367,7 @@ final class Cells extends Store<Cells> {
 
   /** Returns true if there is a contribution or a reset. */
   boolean hasRuns() {
-    return assignments < dots.size();
+    return assignments < size();
   }
 
   /** Returns some resets of a replica's runs. Different seeds select different ones. */
@@ -231,14 +377,13 @@ final class Cells extends Store<Cells> {
 
   @Override
   Cells join(CausalContext mine, Cells theirs, CausalContext theirContext, Changes changes) {
-    DotComparison<Cell> comparison = DotComparison.of(dots, mine, theirs.dots, theirContext);
+    DotComparison<Cell> comparison = DotComparison.of(dots(), mine, theirs.dots(), theirContext);
     if (comparison.removed().isEmpty() && comparison.added().isEmpty()) {
       return this;
     }
     comparison.removed().forEach(cell -> changes.remove(cell.dot()));
     comparison.added().forEach(changes::add);
-    return comparison.removed().size() == dots.size()
-            && comparison.added().size() == theirs.dots.size()
+    return comparison.removed().size() == size() && comparison.added().size() == theirs.size()
         ? theirs
         : with(comparison.removed(), comparison.added());
   }
@@ -252,20 +397,20 @@ final class Cells extends Store<Cells> {
   Cells within(CausalContext part) {
     List<Live<Cell>> found = new ArrayList<>();
     for (DotRange range : part.ranges()) {
-      dots.within(range).forEachRemaining(found::add);
+      dots().within(range).forEachRemaining(found::add);
     }
     return of(found);
   }
 
   @Override
   Cells without(Set<ReplicaId> replicas, CausalContext rest) {
-    return dots.replicas().stream().anyMatch(replicas::contains) ? within(rest) : this;
+    return dots().replicas().stream().anyMatch(replicas::contains) ? within(rest) : this;
   }
 
   /** A reset is not content, so its writer does not keep the CRDT from expiring. */
   @Override
   boolean hasContentOf(ReplicaId replica) {
-    Iterator<Live<Cell>> cells = dots.within(new DotRange(replica, 1, Long.MAX_VALUE));
+    Iterator<Live<Cell>> cells = dots().within(new DotRange(replica, 1, Long.MAX_VALUE));
     while (cells.hasNext()) {
       if (cells.next().write().kind() != Cell.Kind.RESET) {
         return true;
@@ -286,18 +431,17 @@ final class Cells extends Store<Cells> {
 
   @Override
   long weightOf(Dot dot) {
-    Live<Cell> cell = dots.get(dot);
-    return cell == null ? 0 : cell.write().weight() + DOT_WEIGHT;
+    return weight(dots().get(dot));
   }
 
   @Override
   boolean isLive() {
-    return dots.size() > resets;
+    return size() > resets;
   }
 
   @Override
-  Dots<Live<Cell>> dots() {
-    return dots;
+  final Dots<Live<Cell>> dots() {
+    return merged().dots;
   }
 
   @Override
@@ -307,21 +451,21 @@ final class Cells extends Store<Cells> {
 
   @Override
   int breadth() {
-    return dots.size();
+    return size();
   }
 
   @Override
   public boolean equals(Object other) {
-    return this == other || (other instanceof Cells that && dots.hasSameEntries(that.dots));
+    return this == other || (other instanceof Cells that && dots().hasSameEntries(that.dots()));
   }
 
   @Override
   public int hashCode() {
-    return Long.hashCode(dots.sum());
+    return Long.hashCode(dots().sum());
   }
 
   @Override
   public String toString() {
-    return dots.toString();
+    return dots().toString();
   }
 }

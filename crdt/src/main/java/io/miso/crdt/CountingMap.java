@@ -59,12 +59,12 @@ public final class CountingMap extends CellCrdt<CountingMap> {
 
   /** See {@link CountingRegister#assign}. */
   public Mutation<CountingMap> put(ReplicaId replica, long clock, Value key, Value value) {
-    return edit(replica).assign(key, clock, value).finish();
+    return assignKey(replica, key, clock, value);
   }
 
   /** See {@link CountingRegister#increment}. */
   public Mutation<CountingMap> increment(ReplicaId replica, Value key, Value amount) {
-    return edit(replica).increment(key, amount).finish();
+    return incrementKey(replica, key, amount);
   }
 
   /** Removes the writes to a key that this state has seen. */

@@ -60,7 +60,14 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
    * @param clock the node's hybrid logical clock; at least 0
    */
   public Mutation<CountingRegister> assign(ReplicaId replica, long clock, Value value) {
-    return edit(replica).replaceAll(CellEdit.assignment(store().slot(KEY), KEY, clock, value));
+    Cell cell = CellEdit.assignment(store().slot(KEY), KEY, clock, value);
+    if (store().hasRuns()) {
+      return edit(replica).replaceAll(cell);
+    }
+    Dot dot = context().next(replica);
+    Cells store = Cells.of(Live.of(dot, cell));
+    CausalContext context = context().plus(dot);
+    return new Mutation<>(withContent(store, context), create(store, context));
   }
 
   /**
@@ -69,7 +76,7 @@ public final class CountingRegister extends CellCrdt<CountingRegister> {
    * @throws IllegalArgumentException if the amount is not a {@linkplain Amounts number}
    */
   public Mutation<CountingRegister> increment(ReplicaId replica, Value amount) {
-    return edit(replica).increment(KEY, amount).finish();
+    return incrementKey(replica, KEY, amount);
   }
 
   @Override

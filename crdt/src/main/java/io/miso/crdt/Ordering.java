@@ -23,7 +23,7 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
   private static final int FEW = 1_000;
 
   /** Each change retains the nodes on one path through the trie, about 500 bytes. */
-  private static final int MOST_CHANGES = 10_000;
+  private static final int MAX_CHANGES = 10_000;
 
   private record Known<E extends Trie.Entry>(Trie<E> trie, SortedBlocks names) {}
 
@@ -37,14 +37,23 @@ final class Ordering<E extends Collisions.Entry<E>, N extends Comparable<? super
   /** Returns the index for a changed trie with this many names, or null if there are few. */
   static <E extends Collisions.Entry<E>, N extends Comparable<? super N>> @Nullable
       Ordering<E, N> after(@Nullable Ordering<E, N> before, int count) {
+    return after(before, count, 1);
+  }
+
+  /** Like the method above, after several changes. */
+  static <E extends Collisions.Entry<E>, N extends Comparable<? super N>> @Nullable
+      Ordering<E, N> after(@Nullable Ordering<E, N> before, int count, int changes) {
     if (count <= FEW) {
       return null;
     }
     if (before == null) {
       return new Ordering<>();
     }
-    if (before.known != null && ++before.changes > MOST_CHANGES) {
-      before.known = null;
+    if (before.known != null) {
+      before.changes += changes;
+      if (before.changes > MAX_CHANGES) {
+        before.known = null;
+      }
     }
     return before;
   }

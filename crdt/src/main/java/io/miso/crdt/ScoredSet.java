@@ -103,7 +103,7 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
     if (Double.isNaN(score)) {
       throw new IllegalArgumentException("a score must not be NaN");
     }
-    return edit(replica).assign(member, clock, Value.of(score)).finish();
+    return assignKey(replica, member, clock, Value.of(score));
   }
 
   /**
@@ -120,7 +120,7 @@ public final class ScoredSet extends CellCrdt<ScoredSet> {
       return put(replica, clock, member, sum);
     }
     Value exact = Amounts.of(new BigDecimal(sum).subtract(Amounts.exact(before)));
-    return edit(replica).increment(member, exact).finish();
+    return incrementKey(replica, member, exact);
   }
 
   /** Removes the writes to a member that this state has seen. */

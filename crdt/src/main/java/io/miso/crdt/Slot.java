@@ -20,6 +20,11 @@ record Slot(
     return new Slot(key, name, cells.get(0), cells.size() == 1 ? null : cells, Trie.empty());
   }
 
+  /** Returns the slot of a key with one cell. */
+  static Slot of(long key, Live<Cell> only) {
+    return new Slot(key, only.write().key(), only, null, Trie.empty());
+  }
+
   /** Returns the cells in dot order. */
   List<Live<Cell>> cells() {
     return several == null ? List.of(first) : several;
@@ -64,6 +69,9 @@ record Slot(
   /** Returns the assignment with the highest timestamp. The higher replica id breaks ties. */
   @Nullable
   Cell assignment() {
+    if (several == null) {
+      return first.write().kind() == Cell.Kind.ASSIGNMENT ? first.write() : null;
+    }
     List<Live<Cell>> cells = cells();
     Cell latest = null;
     for (int i = 0; i < cells.size(); i++) {
@@ -91,6 +99,9 @@ record Slot(
 
   /** Returns false if a later contribution or a reset includes this contribution. That happens only if deltas arrive out of order. */
   boolean counts(Live<Cell> contribution) {
+    if (several == null) {
+      return true;
+    }
     List<Live<Cell>> cells = cells();
     Dot dot = contribution.dot();
     for (int i = 0; i < cells.size(); i++) {

@@ -160,7 +160,7 @@ abstract sealed class Store<T extends Store<T>>
   }
 
   /** Returns the sum of the entries' hashes. Equal stores have the same digest on every node. */
-  final long digest() {
+  long digest() {
     return dots().sum() + countersDigest();
   }
 

@@ -36,6 +36,11 @@ final class TrieNode {
     this.sum = sum;
   }
 
+  /** Creates the node with a shift that covers a key. */
+  static TrieNode of(long key, int shift, int bitmap, Object[] slots, int count, long sum) {
+    return new TrieNode(place(key, shift), bitmap, slots, count, sum);
+  }
+
   private static long place(long key, int shift) {
     return (key & ~span(shift)) | (shift / BITS);
   }
@@ -44,7 +49,7 @@ final class TrieNode {
     return place & ~MASK;
   }
 
-  private int shift() {
+  int shift() {
     return ((int) place & MASK) * BITS;
   }
 
@@ -271,6 +276,10 @@ final class TrieNode {
     return Long.compareUnsigned(first, key) <= 0 && Long.compareUnsigned(key, last) <= 0;
   }
 
+  int bitmap() {
+    return bitmap;
+  }
+
   int size() {
     return slots.length;
   }
@@ -291,12 +300,12 @@ final class TrieNode {
   }
 
   /** Returns the shift of the highest five-bit group in which two distinct keys differ. */
-  private static int shiftBetween(long one, long other) {
+  static int shiftBetween(long one, long other) {
     int highest = Long.SIZE - 1 - Long.numberOfLeadingZeros(one ^ other);
     return highest - highest % BITS;
   }
 
-  private static int bit(long key, int shift) {
+  static int bit(long key, int shift) {
     return 1 << ((key >>> shift) & MASK);
   }
 

@@ -19,7 +19,7 @@ class CollisionsTest {
   private static final int MANY = 30_000;
 
   /** The first four characters are a constant of XXH3, and make it overlook the four that follow. */
-  private static Value colliding(int number) {
+  static Value colliding(int number) {
     return Value.of("\ufeb8\u396c\ua423\ube4b" + String.format("%04x", number) + "01234567");
   }
 

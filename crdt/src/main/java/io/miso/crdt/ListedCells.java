@@ -1,0 +1,95 @@
+package io.miso.crdt;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A store that has its cells in a list until a query needs the tries. A delta that is only encoded therefore computes no hashes. */
+final class ListedCells extends Cells {
+
+  static final int MIN_SIZE = 64;
+
+  private final int size;
+
+  /** The list in dot order, until the {@link Cells} with tries replace it. Threads that race store equal values. */
+  private volatile Object content;
+
+  /** Sums up a list in one pass, because each pass over many cells waits for memory. */
+  private static final class Totals implements Consumer<Live<Cell>> {
+    private long weight;
+    private int assignments;
+    private int resets;
+    private boolean isSorted = true;
+    private @Nullable Dot last;
+
+    @Override
+    public void accept(Live<Cell> cell) {
+      weight += weight(cell);
+      assignments += cell.write().kind() == Cell.Kind.ASSIGNMENT ? 1 : 0;
+      resets += cell.write().kind() == Cell.Kind.RESET ? 1 : 0;
+      isSorted &= last == null || last.compareTo(cell.dot()) <= 0;
+      last = cell.dot();
+    }
+  }
+
+  private ListedCells(List<Live<Cell>> cells, Totals totals) {
+    super(Dots.empty(), totals.weight, totals.assignments, totals.resets, null);
+    this.size = cells.size();
+    this.content = cells;
+  }
+
+  /** Sorts and keeps the list. */
+  static ListedCells keep(List<Live<Cell>> cells) {
+    Totals totals = new Totals();
+    CellPrefetcher.forEach(cells, totals);
+    if (!totals.isSorted) {
+      cells.sort(BY_DOT);
+    }
+    return new ListedCells(cells, totals);
+  }
+
+  @Override
+  Cells merged() {
+    Object now = content;
+    if (now instanceof List<?> list) {
+      now = inTries(Dots.ofAscending(cells(list)));
+      content = now;
+    }
+    return (Cells) now;
+  }
+
+  @Override
+  Cells mergedCopy() {
+    return merged();
+  }
+
+  @Override
+  void forEach(Consumer<Live<Cell>> action) {
+    if (content instanceof List<?> list) {
+      CellPrefetcher.forEach(cells(list), action);
+    } else {
+      merged().forEach(action);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // the only list is that of the constructor
+  private static List<Live<Cell>> cells(List<?> list) {
+    return (List<Live<Cell>>) list;
+  }
+
+  @Override
+  Cells overwrite(long hash, @Nullable Live<Cell> removed, Live<Cell> added) {
+    return merged().overwrite(hash, removed, added);
+  }
+
+  @Override
+  @Nullable
+  Object indexRoot() {
+    return content instanceof Cells cells ? cells.indexRoot() : null;
+  }
+
+  @Override
+  int size() {
+    return size;
+  }
+}
