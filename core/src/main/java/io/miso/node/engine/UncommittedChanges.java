@@ -3,6 +3,7 @@ package io.miso.node.engine;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.replica.Changes;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Refused;
@@ -25,9 +26,11 @@ final class UncommittedChanges {
     final Changes changes;
     private final boolean wasVisible;
 
+    @SuppressWarnings("ReferenceEquality") // the same version
     private Part(Replica replica) {
       this.replica = replica;
-      this.changes = replica.updater().begin(this);
+      this.changes =
+          replica.updater().begin(this, replica.published() == lastPeeked ? lastVisible : null);
       this.wasVisible = changes.visible().isLive();
     }
 
@@ -66,6 +69,10 @@ final class UncommittedChanges {
   private int created;
   private String lastName = "";
   private @Nullable CrdtHandle lastFound;
+
+  // A command reads its key before it writes, and a flat version builds its state for each reader.
+  private @Nullable Published lastPeeked;
+  private @Nullable Crdt<?> lastVisible;
 
   UncommittedChanges(ObjectCore object) {
     this.object = object;
@@ -118,7 +125,14 @@ final class UncommittedChanges {
 
   Crdt<?> visible(CrdtHandle replica) {
     Part part = find(replica);
-    return part == null ? replica.published().peek(nowMs()) : part.changes.visible();
+    if (part != null) {
+      return part.changes.visible();
+    }
+    Published latest = replica.published();
+    Crdt<?> visible = latest.peek(nowMs());
+    lastPeeked = latest;
+    lastVisible = visible;
+    return visible;
   }
 
   private long nowMs() {

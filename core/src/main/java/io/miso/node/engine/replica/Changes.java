@@ -66,13 +66,14 @@ public final class Changes {
       Admission admission,
       ReplicaUpdater.Scope scope,
       Published before,
+      @Nullable Crdt<?> peeked,
       TimedChange.Context context) {
     this.key = key;
     this.admission = admission;
     this.scope = scope;
     this.context = context;
     Published now = before.asOf(context.nowMs());
-    Crdt<?> visible = now.peek(context.nowMs());
+    Crdt<?> visible = peeked == null || now.expires() ? now.peek(context.nowMs()) : peeked;
     Crdt<?> state = now.expires() ? now.state() : visible;
     this.change = TimedChange.of(state, visible, context);
     this.replica = before.replica();

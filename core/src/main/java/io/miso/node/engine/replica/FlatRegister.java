@@ -1,5 +1,6 @@
 package io.miso.node.engine.replica;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.Cell;
@@ -14,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link CountingRegister} that only this replica has written, as the fields of one object. A reader that needs the state only briefly builds it
- * again. A write therefore leaves one object beside its value for the garbage collector to copy, instead of nine.
+ * again. A write therefore leaves one or two objects for the garbage collector to copy, instead of twelve.
  */
 final class FlatRegister extends Published {
+
+  private static final Object NUMBER = new Object();
 
   private final long sequence;
   private final long stamp;
@@ -24,8 +27,11 @@ final class FlatRegister extends Published {
   private final boolean isAssignment;
   private final short weight;
 
-  /** Null once the state was packed, because the encoding has its own copy. */
-  private @Nullable Value value;
+  /** The value if it is an integer. */
+  private final long number;
+
+  /** The value: {@link #NUMBER}, the UTF-8 bytes of a string, or a {@link Value}. Null once the state was packed, because the encoding has its own copy. */
+  private @Nullable Object value;
 
   private FlatRegister(Published before, Crdt<?> state, Cell cell, Succession next) {
     super(before, CountingRegister.empty(), next);
@@ -35,15 +41,28 @@ final class FlatRegister extends Published {
     this.writtenAtMs = state.writeTimes().get(writer);
     this.isAssignment = cell.kind() == Cell.Kind.ASSIGNMENT;
     this.weight = (short) state.weight();
-    this.value = cell.value();
+    this.number = cell.value() instanceof Value.Whole whole ? whole.value() : 0;
+    this.value = flatten(cell.value());
+  }
+
+  private static Object flatten(Value value) {
+    if (value instanceof Value.Text text) {
+      return text.value().getBytes(UTF_8);
+    }
+    return value instanceof Value.Whole ? NUMBER : value;
+  }
+
+  private Value expand(Object flat) {
+    if (flat instanceof byte[] bytes) {
+      return Value.of(new String(bytes, UTF_8));
+    }
+    return flat instanceof Value other ? other : Value.of(number);
   }
 
   /** Returns the version with a state, or null if the state does not have this form. */
-  static @Nullable FlatRegister of(Published before, Crdt<?> state, Succession next) {
+  static @Nullable FlatRegister of(Published before, CountingRegister state, Succession next) {
     ReplicaId writer = next.replica();
-    Cell cell = writer != null && state instanceof CountingRegister register
-        ? register.onlyCellOf(writer)
-        : null;
+    Cell cell = writer == null ? null : state.onlyCellOf(writer);
     return cell == null || state.weight() > Unsaved.MAX_SMALL_WEIGHT
         ? null
         : new FlatRegister(before, state, cell, next);
@@ -54,7 +73,7 @@ final class FlatRegister extends Published {
     if (base.isLive()) {
       return base;
     }
-    Value known = value;
+    Object known = value;
     if (known == null) {
       // The state was built and packed after the caller read the base.
       VarHandle.acquireFence();
@@ -64,7 +83,7 @@ final class FlatRegister extends Published {
         new DotRange(requireNonNull(replica()), 1, sequence),
         isAssignment ? Cell.Kind.ASSIGNMENT : Cell.Kind.CONTRIBUTION,
         stamp,
-        known,
+        expand(known),
         writtenAtMs);
   }
 
@@ -76,8 +95,7 @@ final class FlatRegister extends Published {
 
   @Override
   public long prefetchValue() {
-    Value known = value;
-    return known == null ? 0 : known.weight();
+    return value instanceof byte[] bytes ? bytes.length : 0;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.miso.node.engine.replica;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
@@ -137,8 +138,10 @@ public sealed class Published
   /** Returns the result of local changes, whose visible part is already known. */
   Published after(Changes changes, long nextVersion, long nextQuietAtMs) {
     Crdt<?> changed = changes.state();
-    Published flat =
-        flat(changed, new Succession(nextVersion, joinedVersion, changes.replica(), nextQuietAtMs));
+    Succession next = new Succession(nextVersion, joinedVersion, changes.replica(), nextQuietAtMs);
+    Published flat = changed instanceof CountingRegister register
+        ? FlatRegister.of(this, register, next)
+        : FlatCounter.of(this, changed, next);
     if (flat != null) {
       return flat;
     }
@@ -153,7 +156,7 @@ public sealed class Published
 
   /** Returns the result of joining a peer's state. */
   Published afterJoin(Crdt<?> joined, Succession next) {
-    Published flat = flat(joined, next);
+    Published flat = FlatCounter.of(this, joined, next);
     return flat != null
         ? flat
         : new Published(
@@ -163,11 +166,6 @@ public sealed class Published
             next.joinedVersion(),
             next.replica(),
             next.quietAtMs());
-  }
-
-  private @Nullable Published flat(Crdt<?> nextState, Succession next) {
-    Published counter = FlatCounter.of(this, nextState, next);
-    return counter != null ? counter : FlatRegister.of(this, nextState, next);
   }
 
   /** Returns the state of an absent replica. */

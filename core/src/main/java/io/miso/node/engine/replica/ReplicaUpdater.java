@@ -289,9 +289,18 @@ public final class ReplicaUpdater {
 
   /** Begins changes that stay invisible until {@link #commit}. To discard them, do not commit. */
   public Changes begin(Changes.Admission admission) {
+    return begin(admission, null);
+  }
+
+  /**
+   * Like the method above.
+   *
+   * @param peeked the result of {@link Published#peek} on the latest version if the caller has it, which saves building it again
+   */
+  public Changes begin(Changes.Admission admission, @Nullable Crdt<?> peeked) {
     TimedChange.Context context = new TimedChange.Context(
         scope.clock().millis(), target.isShared(), scope.environment().hasLegacyExpiryPeers());
-    return new Changes(target.key(), admission, scope, target.published(), context);
+    return new Changes(target.key(), admission, scope, target.published(), peeked, context);
   }
 
   /** Records a request's results with changes that are about to be committed. */

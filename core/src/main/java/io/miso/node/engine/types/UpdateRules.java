@@ -1,5 +1,6 @@
 package io.miso.node.engine.types;
 
+import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Mutation;
@@ -105,6 +106,9 @@ public final class UpdateRules {
   @SuppressWarnings("unchecked") // the caller selects the state by the edit's type
   public <S extends Crdt<?>> Mutation<? extends Crdt<?>> edit(
       Crdt<?> state, Edit<S> edit, ReplicaId replica) throws RefusedException {
+    if (room.isTight() && state instanceof CellBased cells) {
+      cells.releaseWriteBuffer();
+    }
     Mutation<? extends Crdt<?>> mutation = edit.apply((S) state, replica);
     scope.limits().checkEdit(state, mutation);
     // Removing the contribution of another replica writes a reset, which must pass.
