@@ -41,26 +41,20 @@ final class ReadAhead {
     if (failure != null) {
       throw failure;
     }
-    byte[][] first = parser.next(input);
     // A request can authenticate the client, which raises the limits for the next one.
-    if (first == null || !input.hasRemaining() || !handler.isAuthenticated()) {
-      return first;
+    if (!handler.isAuthenticated()) {
+      return parser.next(input);
     }
-    batch.add(first);
     fill(input);
-    handler.prefetch(batch);
-    return next(input);
+    return hasNext() ? next(input) : null;
   }
 
   /** Parses ahead, as {@link #next} would. Returns true if the input was exactly one request. */
   boolean parseLone(ByteBuffer input) {
-    if (hasNext() || !input.hasRemaining() || !handler.isAuthenticated()) {
+    if (hasNext() || !handler.isAuthenticated()) {
       return false;
     }
     fill(input);
-    if (batch.size() > 1) {
-      handler.prefetch(batch);
-    }
     return batch.size() == 1 && failure == null && !input.hasRemaining();
   }
 
@@ -74,7 +68,7 @@ final class ReadAhead {
       while (batch.size() < MAX_REQUESTS && batchBytes < MAX_BYTES) {
         byte[][] request = parser.next(input);
         if (request == null) {
-          return;
+          break;
         }
         batch.add(request);
         for (byte[] argument : request) {
@@ -83,6 +77,9 @@ final class ReadAhead {
       }
     } catch (ProtocolException e) {
       failure = e;
+    }
+    if (batch.size() > 1) {
+      handler.prefetch(batch);
     }
   }
 
