@@ -11,6 +11,7 @@
 
 from __future__ import annotations
 
+from ._places import Outcome
 from ._settings import Options, WhileAway
 from ._version import VERSION as __version__
 from .blocking import (
@@ -29,6 +30,7 @@ from .blocking import (
     MVRegister,
     ORMap,
     ORSet,
+    Pipeline,
     PNCounter,
     RWSet,
     StatefulObject,
@@ -90,7 +92,9 @@ __all__ = [
     "ORSet",
     "Options",
     "OutOfRange",
+    "Outcome",
     "PNCounter",
+    "Pipeline",
     "RWSet",
     "SetChange",
     "StatefulObject",

@@ -55,7 +55,7 @@ _ASLEEP = _QUIET + _PATIENCE + 5.0
 _PATIENCE_AFTER_SLEEP = 2.0
 
 #: What callers hand over; a number ends the watch that has it.
-Input = Call | Question | Watching | int
+Input = Call | list[Call] | Question | Watching | int
 
 
 class _Route(Enum):
@@ -139,6 +139,8 @@ class Engine:
     def take(self, given: Input, now: float) -> None:
         if isinstance(given, Call):
             self._session.submit([given], now)
+        elif isinstance(given, list):
+            self._session.submit(given, now)
         elif isinstance(given, Question):
             self._session.ask(given, now)
         elif isinstance(given, Watching):

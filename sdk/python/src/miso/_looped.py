@@ -18,15 +18,11 @@ from typing import Any
 
 from . import _process
 from ._channel import Channel
-from ._core.calls import Call, Question
+from ._core.calls import MAX_CALLS_PER_WRITE, Call, Question
 from ._engine import CLOSED, Engine, Input
 from ._settings import Settings
 from ._sockets import Dialler, reason_of
 from .errors import Unconfirmed
-
-#: Calls are written once per iteration of the event loop, or when this many are queued. The node
-#: then works on the first calls while the event loop produces more.
-_MAX_BATCH = 128
 
 #: The engine closes within a second; this bounds the wait if its event loop is blocked.
 _CLOSE_TIMEOUT = 3.0
@@ -180,7 +176,7 @@ class Connection:
         self.pending.add(future)
         calls = self._calls
         calls.append(call)
-        if len(calls) >= _MAX_BATCH:
+        if len(calls) >= MAX_CALLS_PER_WRITE:
             self._guarded(self._turn)
         return future
 
@@ -192,6 +188,24 @@ class Connection:
         if self._calls:
             calls, self._calls = self._calls, []
             self._engine.submit(calls, now)
+
+    async def send_all(self, start: Callable[[Callable[[None], object]], list[list[Call]]]) -> None:
+        """Sends calls, and waits until all of them have a result or an error.
+
+        :param start: takes the callback that ends the wait, and returns the calls for each write
+        :raises Unconfirmed: if the connection was discarded first
+        """
+        future = asyncio.get_running_loop().create_future()
+        self.pending.add(future)
+        try:
+            for calls in start(MethodType(_complete, future)):
+                self.hand(calls)
+                self._guarded(self._turn)
+            error = await future
+            if error is not None:
+                raise error
+        finally:
+            self.pending.discard(future)
 
     async def ask(self, given: Question) -> Any:
         """Sends a request, and returns its response or its error."""

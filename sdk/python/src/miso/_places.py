@@ -39,8 +39,21 @@ _READ_WHOLE = wire.Operation(read=wire.Read()).SerializeToString()
 _READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
 
 
-class Ask(Call, Generic[T]):
-    """An operation, and how to read what it is answered with."""
+class Outcome(Generic[T]):
+    """The result of one operation in a batch or a pipeline, available after its ``with`` block."""
+
+    __slots__ = ()
+
+    def result(self) -> T:
+        """Returns the result of the operation, or raises its error."""
+        raise NotImplementedError
+
+
+class Ask(Call, Outcome[T]):
+    """An operation, and how to decode its result.
+
+    It is its own :class:`Outcome`, so that a queued operation allocates no second object.
+    """
 
     __slots__ = ("expected", "read")
 
@@ -58,20 +71,37 @@ class Ask(Call, Generic[T]):
         self.amount = amount
         self.operation = operation
         self.changes = changes
-        self.reply = self.report = self.parts = None
+        self.reply = self.told = self.report = self.parts = None
         self.read = read
         self.expected = expected
+
+    def result(self) -> T:
+        if self.told is None:
+            raise RuntimeError(
+                "the operation has not been applied yet; call result() after the 'with' block of"
+                " its batch or pipeline"
+            )
+        return self.answer(self.told)
 
     def answer(self, told: Told) -> T:
         """The answer, or the error raised."""
         if told.__class__ is int and self.read is read_count:
             return told  # type: ignore[return-value]
-        if isinstance(told, MisoError):
-            raise told
-        kind = "count" if isinstance(told, int) else told.WhichOneof("kind")
-        if kind not in self.expected:
-            raise unexpected(kind, self.changes)
+        error = self.error(told)
+        if error is not None:
+            raise error
         return self.read(told)
+
+    def error(self, told: Told) -> MisoError | None:
+        """Returns the error if the operation failed, without decoding its result."""
+        kind: str | None
+        if isinstance(told, int):
+            kind = "count"
+        elif isinstance(told, MisoError):
+            return told
+        else:
+            kind = told.WhichOneof("kind")
+        return None if kind in self.expected else unexpected(kind, self.changes)
 
     def encoded(self) -> bytes:
         return self.operation or addition(self.amount)

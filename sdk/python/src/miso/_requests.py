@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 from ._core.calls import Question
 from ._core.rules import refused, unexpected
 from ._durations import Duration, seconds_of
-from ._places import TYPES, Ask, kind_of
+from ._places import TYPES, Ask, Outcome, kind_of
 from ._wire import node_pb2
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, MisoError, Unavailable, Unconfirmed
@@ -149,20 +149,10 @@ def combined(reports: Sequence[DeliveryReport]) -> DeliveryReport:
     return functools.reduce(DeliveryReport.both, reports)
 
 
-class Outcome(Generic[T]):
-    """The result of one operation in a batch, available after the batch is applied."""
+class Collector(Protocol):
+    """Collects the operations of a batch or a pipeline."""
 
-    def __init__(self, ask: Ask[T]) -> None:
-        self._ask = ask
-        self._told: wire.Result | MisoError | None = None
-
-    def result(self) -> T:
-        """Returns the result of the operation, or raises its error."""
-        if self._told is None:
-            raise RuntimeError(
-                "the batch has not been applied yet; call result() after the 'with' block"
-            )
-        return self._ask.answer(self._told)
+    def add(self, ask: Ask[T]) -> Outcome[T]: ...
 
 
 class Gathering:
@@ -170,27 +160,25 @@ class Gathering:
 
     def __init__(self, object_id: str) -> None:
         self._object_id = object_id
-        self._outcomes: list[Outcome[Any]] = []
+        self._asks: list[Ask[Any]] = []
         self._is_applied = False
 
     def add(self, ask: Ask[T]) -> Outcome[T]:
         self._require_open()
-        outcome = Outcome(ask)
-        self._outcomes.append(outcome)
-        return outcome
+        self._asks.append(ask)
+        return ask
 
     def inquiry(self, timeout: float) -> Inquiry[None] | None:
         """What applies them; None where there are none."""
         self._require_open()
         self._is_applied = True
-        if not self._outcomes:
+        if not self._asks:
             return None
         request = wire.Request()
         request.batch.object_id = self._object_id
         add = request.batch.operations.add
         changes = False
-        for outcome in self._outcomes:
-            ask = outcome._ask
+        for ask in self._asks:
             _, name, kind = ask.crdt
             if ask.operation is None:
                 add(name=name, type=kind).operation.add = ask.amount
@@ -206,46 +194,46 @@ class Gathering:
                 f"applying the batch was interrupted by {type(error).__name__};"
                 " the batch may or may not have been applied"
             )
-        for outcome in self._outcomes:
-            outcome._told = error
+        for ask in self._asks:
+            ask.told = error
 
     def _settle(self, response: wire.Response) -> None:
         results = response.batch.results
-        if len(results) != len(self._outcomes):
+        if len(results) != len(self._asks):
             raise Unconfirmed(
-                f"the node returned {len(results)} results for {len(self._outcomes)} operations;"
+                f"the node returned {len(results)} results for {len(self._asks)} operations;"
                 " the batch may or may not have been applied"
             )
         if self._is_refused(results):
             error = self._refusal(results)
             self.fail(error)
             raise error
-        for outcome, result in zip(self._outcomes, results, strict=True):
+        for ask, result in zip(self._asks, results, strict=True):
             kind = result.WhichOneof("kind")
-            if kind != "refusal" and kind not in outcome._ask.expected:
-                raise unexpected(kind, any(each._ask.changes for each in self._outcomes))
-            outcome._told = refused(result.refusal) if kind == "refusal" else result
+            if kind != "refusal" and kind not in ask.expected:
+                raise unexpected(kind, any(each.changes for each in self._asks))
+            ask.told = refused(result.refusal) if kind == "refusal" else result
 
     def _is_refused(self, results: Sequence[wire.Result]) -> bool:
         """Returns whether the node rejected the batch, and not just the results of some reads."""
         if not all(result.HasField("refusal") for result in results):
             return any(result.refusal.reason == wire.Refusal.BATCH for result in results)
         is_refused = False
-        for outcome, result in zip(self._outcomes, results, strict=True):
+        for ask, result in zip(self._asks, results, strict=True):
             refusal = result.refusal
             is_about_value = refusal.reason in (wire.Refusal.OUT_OF_RANGE, wire.Refusal.TOO_LARGE)
             if refusal.reason == wire.Refusal.BATCH:
                 return True
             if refusal.applied:
                 return False
-            if outcome._ask.changes or not is_about_value:
+            if ask.changes or not is_about_value:
                 is_refused = True
         return is_refused
 
     def _refusal(self, results: Sequence[wire.Result]) -> MisoError:
-        for outcome, result in zip(self._outcomes, results, strict=True):
+        for ask, result in zip(self._asks, results, strict=True):
             if result.HasField("refusal") and result.refusal.reason != wire.Refusal.BATCH:
-                _, name, kind = outcome._ask.crdt
+                _, name, kind = ask.crdt
                 refusal = wire.Refusal()
                 refusal.CopyFrom(result.refusal)
                 refusal.message = f"{TYPES[kind].name} '{name}': {refusal.message}"

@@ -17,7 +17,7 @@ import socket
 import threading
 import weakref
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from queue import Empty, SimpleQueue
 from time import monotonic
@@ -209,8 +209,12 @@ class Worker:
 
     def hand(self, given: _Given) -> None:
         """Passes input to the thread. Safe in any thread or finalizer."""
+        self.hand_all((given,))
+
+    def hand_all(self, inputs: Iterable[_Given]) -> None:
+        """Passes several inputs to the thread in one step that cannot be interrupted."""
         try:
-            self._given.append(given)
+            self._given.extend(inputs)
             self._wake()
         except BaseException:
             self._wake()  # or the input would wait for the next call
@@ -376,6 +380,8 @@ class Worker:
             elif not isinstance(given, _Recall):
                 self._solo_calls = 0
                 engine.take(given, now)
+                if isinstance(given, list):
+                    self._write(now)  # the node can start before the next calls are encoded
         self._submit(calls, now)
 
     def _submit(self, calls: list[Call], now: float) -> None:

@@ -19,6 +19,7 @@ from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Callable, Generator, Sequence
 from contextlib import AbstractAsyncContextManager
 from datetime import datetime
+from functools import partial
 from hashlib import sha256
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
@@ -31,11 +32,12 @@ from ._core.watches import Watching
 from ._durations import Duration
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
 from ._looped import Connection, LoopedSession, Wakeup
+from ._pipelines import Execution
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
 from ._wire import session_pb2 as wire
-from .batches import BatchCrdts
+from .batches import BatchCrdts, PipelineObjects
 from .elements import ANY, Elements, ElementType, element_type
 from .errors import MisoError
 from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
@@ -481,6 +483,37 @@ class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
             await self.apply()
 
 
+class Pipeline(PipelineObjects, AbstractAsyncContextManager["Pipeline"]):
+    """Queues operations on any objects, and sends them together after ``async with``."""
+
+    def __init__(self, session: LoopedSession, raise_on_error: bool) -> None:
+        super().__init__()
+        self._session = session
+        self._raise_on_error = raise_on_error
+
+    async def execute(self) -> None:
+        execution = Execution(self._queue.take(), self._session.settings)
+        try:
+            for window in execution.windows():
+                await self._session.connection().send_all(partial(execution.start, window))
+        except BaseException as error:
+            execution.abort(f"it was interrupted by {error!r}")
+            raise
+        if self._raise_on_error and execution.error is not None:
+            raise execution.error
+
+    async def __aexit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        if kind is None:
+            await self.execute()
+        else:
+            self._queue.take()
+
+
 class StatefulObject(_Named):
     """A named group of CRDTs that belongs to one function."""
 
@@ -565,6 +598,9 @@ class Miso:
 
     def stateful_object(self, id: str = "") -> StatefulObject:
         return StatefulObject(self._way, "" if id in ("", None) else named("object_id", id))
+
+    def pipeline(self, *, raise_on_error: bool = True) -> Pipeline:
+        return Pipeline(self._session, raise_on_error)
 
     async def connect(self) -> None:
         await self._session.connect()

@@ -1,4 +1,4 @@
-"""The CRDTs of a batch. Each operation returns an outcome whose result is available later."""
+"""The CRDTs of a batch or a pipeline. Each operation returns an outcome with a later result."""
 
 from __future__ import annotations
 
@@ -8,23 +8,28 @@ from typing import Any, Generic, TypeVar
 from . import _ends as ends
 from . import _places as places
 from ._durations import Duration
-from ._places import Kind, Place
-from ._requests import Gathering, Outcome
+from ._lasting import Renewal
+from ._pipelines import Queue, TtlCollector
+from ._places import Kind, Outcome, Place
+from ._requests import Collector, Gathering
+from ._settings import named
 from .elements import ANY, ElementType, element_type
 
 K = TypeVar("K")
+
+_MAX_CACHED_OBJECTS = 128
 
 
 class _Gathered:
     __slots__ = ("_gathering", "_of", "_place")
 
-    def __init__(self, gathering: Gathering, place: Place, of: ElementType[Any]) -> None:
+    def __init__(self, gathering: Collector, place: Place, of: ElementType[Any]) -> None:
         self._gathering = gathering
         self._place = place
         self._of = of
 
     def value(self) -> Outcome[Any]:
-        """Reads the value as part of the batch."""
+        """Reads the value as part of the batch or the pipeline."""
         kind, of = self._place.kind, self._of
         return self._gathering.add(self._place.value(lambda told: kind.read(told, of)))
 
@@ -87,7 +92,9 @@ class BatchFlag(_Gathered):
 class _Crdts(Generic[K]):
     """See :class:`miso.blocking.Crdts`."""
 
-    _gathering: Gathering
+    __slots__ = ()
+
+    _gathering: Collector
 
     def _at(self, key: K, kind: Kind) -> Place:
         raise NotImplementedError
@@ -133,6 +140,10 @@ class BatchMap(_Gathered, _Crdts[Any]):
     def _at(self, key: Any, kind: Kind) -> Place:
         return self._place.field(self._of._for_write(key), kind)
 
+    def with_ttl(self, ttl: Duration) -> _Crdts[Any]:
+        """Returns a view in which every write also sets the TTL of the field that it changes."""
+        return BatchMap(self._gathering, self._place.lasting(ends.after(ttl)), self._of)
+
     def remove(self, key: Any) -> Outcome[None]:
         return self._gathering.add(self._place.remove_key(self._of.encode(key)))
 
@@ -143,15 +154,52 @@ class BatchMap(_Gathered, _Crdts[Any]):
         return self._gathering.add(self._place.size())
 
 
-class BatchCrdts(_Crdts[str]):
-    """The CRDTs of an object, for operations that are applied atomically."""
+class _ObjectCrdts(_Crdts[str]):
+    __slots__ = ("_gathering", "_object_id")
 
-    def __init__(self, object_id: str) -> None:
+    def __init__(self, gathering: Collector, object_id: str) -> None:
+        self._gathering = gathering
         self._object_id = object_id
-        self._gathering = Gathering(object_id)
 
     def _at(self, key: str, kind: Kind) -> Place:
-        return Place.of(self._object_id, key, kind)
+        return Place((self._object_id, named("name", key), kind.type), kind)
 
     def bounded_counter(self, key: str) -> BatchCounter:
         return BatchCounter(self._gathering, self._at(key, places.BOUNDED_COUNTER), ANY)
+
+
+class BatchCrdts(_ObjectCrdts):
+    """The CRDTs of an object, for operations that are applied atomically."""
+
+    _gathering: Gathering
+
+    def __init__(self, object_id: str) -> None:
+        super().__init__(Gathering(object_id), object_id)
+
+
+class PipelineObject(_ObjectCrdts):
+    """The CRDTs of an object, for operations that are queued in a pipeline."""
+
+    __slots__ = ()
+
+    def with_ttl(self, ttl: Duration) -> _ObjectCrdts:
+        """Returns a view in which every write also sets the TTL of the CRDT that it changes."""
+        return _ObjectCrdts(TtlCollector(self._gathering, Renewal(ttl)), self._object_id)
+
+
+class PipelineObjects:
+    """The objects of a function, for operations that are queued in a pipeline."""
+
+    def __init__(self) -> None:
+        self._queue = Queue()
+        self._objects: dict[str, PipelineObject] = {}
+
+    def stateful_object(self, id: str = "") -> PipelineObject:
+        """Returns the function's object with the given id, or its default object."""
+        found = self._objects.get(id) if id.__class__ is str else None
+        if found is None:
+            id = "" if id in ("", None) else named("object_id", id)
+            found = PipelineObject(self._queue, id)
+            if len(self._objects) < _MAX_CACHED_OBJECTS:
+                self._objects[id] = found
+        return found

@@ -20,11 +20,12 @@ from . import _requests as requests
 from ._core.watches import Watching
 from ._durations import Duration, seconds_of
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
+from ._pipelines import Execution
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
 from ._worker import Answer, ThreadedSession, Wakeup, Worker
-from .batches import BatchCrdts
+from .batches import BatchCrdts, PipelineObjects
 from .elements import ANY, Elements, ElementType, element_type
 from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
 
@@ -591,6 +592,48 @@ class Batch(BatchCrdts, AbstractContextManager["Batch"]):
             self.apply()
 
 
+class Pipeline(PipelineObjects, AbstractContextManager["Pipeline"]):
+    """Queues operations on any objects, and sends them together at the end of ``with``.
+
+    A pipeline is not atomic: each operation succeeds or fails on its own. Operations on the same
+    CRDT are applied in order. A pipeline must be used by one thread at a time.
+    """
+
+    def __init__(self, session: ThreadedSession, raise_on_error: bool) -> None:
+        super().__init__()
+        self._session = session
+        self._raise_on_error = raise_on_error
+
+    def execute(self) -> None:
+        """Sends the queued operations, and waits for all results. The pipeline is then empty.
+
+        :raises MisoError: the error of the first failed operation, if ``raise_on_error`` is set
+        """
+        execution = Execution(self._queue.take(), self._session.settings)
+        try:
+            for window in execution.windows():
+                worker = self._session.worker()
+                done: Answer[None] = Answer()
+                worker.hand_all(execution.start(window, done))
+                done.wait()
+        except BaseException as error:
+            execution.abort(f"it was interrupted by {error!r}")
+            raise
+        if self._raise_on_error and execution.error is not None:
+            raise execution.error
+
+    def __exit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        if kind is None:
+            self.execute()
+        else:
+            self._queue.take()
+
+
 class StatefulObject(_Named):
     """A named group of CRDTs that belongs to one function."""
 
@@ -728,6 +771,13 @@ class Miso:
     def stateful_object(self, id: str = "") -> StatefulObject:
         """Returns the function's object with the given id, or its default object."""
         return StatefulObject(self._way, "" if id in ("", None) else named("object_id", id))
+
+    def pipeline(self, *, raise_on_error: bool = True) -> Pipeline:
+        """Starts a pipeline, which sends many operations together and is not atomic.
+
+        :param raise_on_error: if False, a failed operation raises its error only from ``result()``
+        """
+        return Pipeline(self._session, raise_on_error)
 
     def connect(self) -> None:
         """Waits for the daemon; raises :class:`Unavailable` after ``connect_timeout``."""

@@ -17,6 +17,10 @@ Told = int | wire.Result | MisoError
 #: Receives the delivery report of a write.
 Report = Callable[["wire.Delivered | MisoError"], object]
 
+#: A long run of calls is written in parts of this size, so that the node works on the first calls
+#: while the client produces and encodes more.
+MAX_CALLS_PER_WRITE = 128
+
 
 class Call:
     """An operation on one CRDT."""
@@ -33,6 +37,7 @@ class Call:
         "report",
         "report_timeout",
         "slot",
+        "told",
     )
 
     #: Set when the call is submitted.
@@ -56,6 +61,8 @@ class Call:
         self.changes = changes
         #: Receives the result; None once it has been called.
         self.reply: Callable[[Told], object] | None = None
+        #: The result or the error; set before ``reply`` is called.
+        self.told: Told | None = None
         self.report: Report | None = None
         #: The parts of a large result that have arrived so far.
         self.parts: list[wire.Result] | None = None
@@ -67,6 +74,7 @@ class Call:
     def end(self, told: Told) -> None:
         reply, self.reply = self.reply, None
         if reply is not None:
+            self.told = told
             reply(told)
 
     def fail(self, error: MisoError) -> None:

@@ -216,6 +216,7 @@ class Sequence:
             reply = call.reply
             if reply is not None:
                 call.reply = None
+                call.told = result
                 reply(result)
 
     def delivered(self, report: wire.Delivered) -> None:
