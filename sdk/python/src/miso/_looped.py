@@ -12,6 +12,7 @@ import weakref
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from time import monotonic
 from types import MethodType
 from typing import Any
@@ -52,6 +53,13 @@ def _complete(future: asyncio.Future[Any], result: object) -> None:
     except RuntimeError:
         if not future.get_loop().is_closed():
             raise
+
+
+def _complete_and_remove(
+    pending: set[asyncio.Future[Any]], future: asyncio.Future[Any], result: object
+) -> None:
+    _complete(future, result)
+    pending.discard(future)
 
 
 class LoopedSession:
@@ -114,6 +122,7 @@ class Connection:
         self._unwatched: deque[int] = deque()
         #: Everything that tasks wait for, so that none hangs if the engine has to be discarded.
         self.pending: set[asyncio.Future[Any]] = set()
+        self._complete_pending = partial(_complete_and_remove, self.pending)
         self._handshake = Wakeup()
         self._has_answered = False
         self._ended = Wakeup()
@@ -165,14 +174,11 @@ class Connection:
         self._plan_turn()
 
     def send(self, call: Call) -> asyncio.Future[Any]:
-        """Queues a call; returns the future of its result or its error.
-
-        The caller must remove the future from :attr:`pending` when it stops waiting.
-        """
+        """Queues a call; returns the future of its result or its error."""
         if self.batching_loop is None:
             self._guarded(self._start_batch)
         future: asyncio.Future[Any] = asyncio.Future(loop=self._loop)
-        call.reply = MethodType(_complete, future)
+        call.reply = MethodType(self._complete_pending, future)
         self.pending.add(future)
         calls = self._calls
         calls.append(call)

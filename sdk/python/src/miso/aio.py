@@ -22,7 +22,7 @@ from datetime import datetime
 from functools import partial
 from hashlib import sha256
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from . import _ends as ends
 from . import _lasting as lasting
@@ -51,11 +51,17 @@ K = TypeVar("K")
 _Complete = Callable[[], object]
 
 
-class _Way(Protocol):
+class _Way(ABC):
     """How operations get to the node."""
 
-    async def ask(self, ask: Ask[T]) -> T: ...
+    async def ask(self, ask: Ask[T]) -> T:
+        return ask.answer(await self.send(ask))
 
+    @abstractmethod
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
+        """Queues an operation; returns the future of its undecoded result or its error."""
+
+    @abstractmethod
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]: ...
@@ -151,17 +157,10 @@ class _Counter(_Expiring):
 
     async def add(self, amount: int = 1) -> int:
         way, ask = self._way, self._place.add(amount)
-        if not isinstance(way, _Direct):
-            return await way.ask(ask)
-        # Repeats _Direct.ask and releases the counter, because with many calls in flight, each
-        # object that outlives the wait costs cache misses and collections.
+        # With many calls in flight, each object that outlives the wait costs cache misses and
+        # collections. So this releases the counter, and does not create the coroutine of way.ask.
         del self
-        connection = way.session.connection()
-        future = connection.send(ask)
-        try:
-            return ask.answer(await future)
-        finally:
-            connection.pending.discard(future)
+        return ask.answer(await way.send(ask))
 
     async def value(self) -> int:
         return await self._way.ask(self._place.value(places.read_count))
@@ -652,7 +651,7 @@ class connect(AbstractAsyncContextManager[Miso]):  # noqa: N801 - used as a func
         await self._miso.close()
 
 
-class _Direct:
+class _Direct(_Way):
     """To the node, one operation at a time."""
 
     _numbers = itertools.count(1)
@@ -660,13 +659,8 @@ class _Direct:
     def __init__(self, session: LoopedSession) -> None:
         self.session = session
 
-    async def ask(self, ask: Ask[T]) -> T:
-        connection = self.session.connection()
-        future = connection.send(ask)
-        try:
-            return ask.answer(await future)
-        finally:
-            connection.pending.discard(future)
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
+        return self.session.connection().send(ask)
 
     async def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         return await asyncio.gather(*map(self.ask, asks))
@@ -690,16 +684,16 @@ class _Direct:
         return Watch(self.session, ready, feed, watching)
 
 
-class _Renewing:
+class _Renewing(_Way):
     """As directly; changes also let the CRDT last."""
 
     def __init__(self, direct: _Direct, renewal: lasting.Renewal) -> None:
         self._direct = direct
         self._renewal = renewal
 
-    async def ask(self, ask: Ask[T]) -> T:
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         self._renewal.ask(ask)
-        return await self._direct.ask(ask)
+        return self._direct.send(ask)
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
@@ -727,7 +721,7 @@ class _Report:
         return self._told
 
 
-class _Delivering:
+class _Delivering(_Way):
     """As directly; changes also tell who has them."""
 
     def __init__(self, direct: _Direct, reporting: requests.Reporting) -> None:
@@ -735,12 +729,12 @@ class _Delivering:
         self._reporting = reporting
         self._reports: list[_Report] = []
 
-    async def ask(self, ask: Ask[T]) -> T:
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         if ask.changes:
             self._reporting.ask(ask)
             report = ask.report = _Report(self._direct.session.connection())
             self._reports.append(report)
-        return await self._direct.ask(ask)
+        return self._direct.send(ask)
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
