@@ -32,6 +32,20 @@ CHANGES = (
     ("map<string, Value> members", "map<string, bytes> members"),
 )
 
+# A second way to parse Results. Protobuf merges all occurrences of a singular message field, so
+# each field of GroupResults becomes one list, and no Python object is created per group.
+COLUMNS = """
+message ResultColumns {
+  message Merged {
+    repeated uint32 crdt = 1;
+    repeated uint64 first = 2;
+    repeated sint64 counts = 3;
+    repeated bytes results = 4;
+  }
+  Merged groups = 1;
+}
+"""
+
 
 def generate(root: Path) -> None:
     texts = {name: (CONTRACT / path).read_text("utf-8") for name, path in FILES.items()}
@@ -39,6 +53,7 @@ def generate(root: Path) -> None:
         if not any(old in text for text in texts.values()):
             raise RuntimeError(f"no .proto file contains {old!r}; update hatch_build.py")
         texts = {name: text.replace(old, new) for name, text in texts.items()}
+    texts["session.proto"] += COLUMNS
     with tempfile.TemporaryDirectory() as folder:
         wire = Path(folder, "miso", "_wire")
         wire.mkdir(parents=True)

@@ -142,3 +142,65 @@ def test_a_delivery_report_does_not_hold_its_slot() -> None:
     core.received(wire.ServerFrame(delivered=wire.Delivered(number=2)), 0.0)
     core.tick(11.0)
     assert [type(each) for each in reports] == [wire.Delivered, miso.Unavailable]
+
+
+def many_in_flight() -> tuple[Session, list[Call], wire.ServerFrame]:
+    """Returns 40 sent additions, and a frame with their results in reverse order."""
+    core, calls = session(), [Call(COUNTER, 1) for _ in range(40)]
+    welcome(core, sequence=True, unanswered=40, frame_bytes=10_000)
+    for call in calls:
+        call.reply = Told().append
+    core.submit(calls, 0.0)
+    frame = wire.ServerFrame()
+    for slot, number in reversed(groups_of(core)):
+        frame.results.groups.add(crdt=slot, first=number, counts=[slot - 5])
+    return core, calls, frame
+
+
+def test_a_frame_of_many_counts_completes_the_calls_and_frees_their_slots() -> None:
+    core, calls, frame = many_in_flight()
+    calls[3].fail(miso.Unconfirmed("timed out"))
+    core.received(frame, 0.0)
+    assert isinstance(calls.pop(3).told, miso.Unconfirmed)
+    assert [call.told for call in calls] == [call.slot - 5 for call in calls]
+    assert not core.is_waiting
+    core.submit([Call(COUNTER, 1) for _ in range(41)], 0.0)
+    assert sorted(slot for slot, _ in groups_of(core)) == list(range(40))
+
+
+def test_a_rejection_among_many_counts_fails_only_its_call() -> None:
+    core, calls, frame = many_in_flight()
+    rejected = frame.results.groups[-1]
+    rejected.ClearField("counts")
+    rejected.results.add(refusal=wire.Refusal(reason=wire.Refusal.RIGHTS))
+    core.received(frame, 0.0)
+    assert isinstance(calls[0].told, miso.InsufficientRights)
+    assert [call.told for call in calls[1:]] == list(range(-4, 35))
+
+
+def test_a_delivery_report_is_awaited_after_a_frame_of_many_counts() -> None:
+    (core, calls, frame), reports = many_in_flight(), Told()
+    calls[7].report, calls[7].report_timeout = reports.append, 1.0
+    core.received(frame, 0.0)
+    core.received(wire.ServerFrame(delivered=wire.Delivered(number=8)), 0.0)
+    assert [type(each) for each in reports] == [wire.Delivered]
+
+
+@pytest.mark.parametrize(
+    "invalid",
+    [
+        wire.GroupResults(crdt=1, first=1, counts=[1]),
+        wire.GroupResults(crdt=0, first=41, counts=[1]),
+        wire.GroupResults(crdt=1, first=2, counts=[1]),
+        wire.GroupResults(crdt=0, first=1, counts=[1, 2]),
+        wire.GroupResults(crdt=0, first=1),
+    ],
+    ids=["slot", "unknown", "repeated", "two counts", "no count"],
+)
+def test_an_invalid_result_among_many_counts_is_a_protocol_error(
+    invalid: wire.GroupResults,
+) -> None:
+    core, _, frame = many_in_flight()
+    frame.results.groups[-1].CopyFrom(invalid)
+    with pytest.raises(ProtocolFault):
+        core.received(frame, 0.0)

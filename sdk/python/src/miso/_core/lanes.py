@@ -348,8 +348,8 @@ class Lanes:
                 room -= _CONFIRMATION_BYTES
         self._is_time_to_confirm = bool(self._to_confirm)
 
-    def results(self, groups: Iterable[wire.GroupResults], now: float) -> None:
-        for group in groups:
+    def results(self, results: wire.Results, now: float) -> None:
+        for group in results.groups:
             self._group_results(group, now)
 
     def _group_results(self, told: wire.GroupResults, now: float) -> None:

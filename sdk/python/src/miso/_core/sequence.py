@@ -11,6 +11,9 @@ from .calls import Call, Report
 from .encoding import group, operations_frame
 from .rules import FATES, FRAME_BYTES, Endings, Event, Fate, ProtocolFault, Window, refused
 
+#: For fewer results, parsing the frame a second time costs more than it saves.
+_MIN_GROUPS_FOR_COLUMNS = 16
+
 
 class Sequence:
     """The operations of a session whose node set ``Welcome.sequence``.
@@ -180,7 +183,14 @@ class Sequence:
         self.last_number = number
         return groups
 
-    def results(self, groups: Iterable[wire.GroupResults], now: float) -> None:
+    def results(self, results: wire.Results, now: float) -> None:
+        groups = results.groups
+        if (
+            len(groups) >= _MIN_GROUPS_FOR_COLUMNS
+            and groups[0].counts
+            and self._take_counts(results)
+        ):
+            return
         in_flight, free_slots, window = self._in_flight, self._free_slots, self._window
         for received in groups:
             number = received.first
@@ -218,6 +228,32 @@ class Sequence:
                 call.reply = None
                 call.told = result
                 reply(result)
+
+    def _take_counts(self, results: wire.Results) -> bool:
+        """Completes the calls of a frame of counts, without creating an object for each group.
+
+        Returns False and changes nothing if the frame has another result, is invalid, or belongs to
+        a write with a delivery report. ``hatch_build.py`` defines ``ResultColumns``.
+        """
+        columns = wire.ResultColumns.FromString(results.SerializeToString()).groups
+        numbers, in_flight = columns.first[:], self._in_flight
+        if columns.results or not len(results.groups) == len({*numbers}) == len(columns.counts):
+            return False
+        calls = list(filter(None, map(in_flight.get, numbers)))
+        slots = [call.slot for call in calls if call.report is None]
+        # Slot 0 is the default value, so it is not encoded.
+        if len(slots) != len(numbers) or list(filter(None, slots)) != columns.crdt[:]:
+            return False
+        self._free_slots += slots
+        self._window.free += len(slots)
+        for number, call, count in zip(numbers, calls, columns.counts[:], strict=True):
+            del in_flight[number]
+            reply = call.reply
+            if reply is not None:
+                call.reply = None
+                call.told = count
+                reply(count)
+        return True
 
     def delivered(self, report: wire.Delivered) -> None:
         awaited = self._reports.pop(report.number, None)

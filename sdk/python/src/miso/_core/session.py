@@ -296,7 +296,7 @@ class Session:
         self._new_deadlines(now)
 
     def _results(self, frame: wire.ServerFrame, now: float) -> None:
-        self._operations.results(frame.results.groups, now)
+        self._operations.results(frame.results, now)
 
     def _moving(self, _frame: wire.ServerFrame, _now: float) -> None:
         self._is_moving = True
