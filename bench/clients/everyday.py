@@ -66,7 +66,7 @@ def run_threads(turn: Turn, call: Callable[[int, int, bool], None]) -> list[int]
 
 
 class MisoClient:
-    """Uses the blocking API for blocking callers, and asyncio for pipelined workloads."""
+    """Uses the blocking API, except for the workload with one asyncio task per call in flight."""
 
     def __init__(self, port: int, function: str) -> None:
         self.port = port
@@ -75,7 +75,9 @@ class MisoClient:
 
     def run(self, turn: Turn) -> list[int]:
         if turn["callers"] == "PIPELINED":
-            return [asyncio.run(self.pipelined(turn))]
+            return [self.pipelined(turn)]
+        if turn["callers"] == "TASKS":
+            return [asyncio.run(self.tasks(turn))]
         if turn["keys"] == 1 and turn["action"] == "ADD" and not turn["ttlSeconds"]:
             counter = self.node.stateful_object(object_id(turn, 0)).pn_counter("k0")
 
@@ -96,7 +98,19 @@ class MisoClient:
         else:
             crdts.lww_register(f"k{key}", str).assign(turn["payload"])
 
-    async def pipelined(self, turn: Turn) -> int:
+    def pipelined(self, turn: Turn) -> int:
+        sequence, completed = operations(turn, turn["seeds"][0]), 0
+        end = time.monotonic() + turn["millis"] / 1000
+        while not completed or time.monotonic() < end:
+            with self.node.pipeline() as pipeline:
+                outcomes = [
+                    pipeline.stateful_object(object_id(turn, key)).pn_counter(f"k{key}").add(1)
+                    for key, _ in islice(sequence, turn["inFlight"])
+                ]
+            completed += len([outcome.result() for outcome in outcomes])
+        return completed
+
+    async def tasks(self, turn: Turn) -> int:
         sequence = operations(turn, turn["seeds"][0])
         end = time.monotonic() + turn["millis"] / 1000
 
@@ -119,7 +133,7 @@ class RedisClient:
         self.connections = [redis.Redis("127.0.0.1", port) for _ in range(16)]
 
     def run(self, turn: Turn) -> list[int]:
-        if turn["callers"] == "PIPELINED":
+        if turn["callers"] in ("PIPELINED", "TASKS"):
             return [self.pipelined(turn)]
         return run_threads(turn, lambda caller, key, is_read: self.call(turn, caller, key, is_read))
 

@@ -2,6 +2,7 @@ package io.miso.bench.everyday;
 
 import static io.miso.bench.everyday.Workload.COUNTERS;
 import static io.miso.bench.everyday.Workload.COUNTERS_PIPELINED;
+import static io.miso.bench.everyday.Workload.COUNTERS_TASKS;
 import static io.miso.bench.everyday.Workload.OBJECTS_PIPELINED;
 import static io.miso.bench.everyday.Workload.ONE_CALLER;
 import static io.miso.bench.everyday.Workload.ONE_COUNTER;
@@ -61,7 +62,8 @@ enum Setup {
         switch (this) {
           case ALONE -> daemonTargets(0.9, 1.0, 0.5);
           case PEER -> daemonTargets(0.7, 0.8, 0.4);
-          case PYTHON, NODE -> daemonTargets(0.9, 0.9, 0.9);
+          case PYTHON -> pythonTargets();
+          case NODE -> daemonTargets(0.9, 0.9, 0.9);
           case EMBEDDED ->
             Map.ofEntries(
                 Map.entry(COUNTERS_PIPELINED, 1.0),
@@ -72,6 +74,12 @@ enum Setup {
           case EMBEDDED_PEER -> Map.of(COUNTERS_PIPELINED, 0.5);
           case NEW_NAMES -> Map.of(Workload.NEW_NAMES, 0.6);
         });
+  }
+
+  private static Map<Workload, Double> pythonTargets() {
+    Map<Workload, Double> targets = new EnumMap<>(daemonTargets(0.9, 0.9, 0.9));
+    targets.put(COUNTERS_TASKS, 0.9);
+    return targets;
   }
 
   private static Map<Workload, Double> daemonTargets(

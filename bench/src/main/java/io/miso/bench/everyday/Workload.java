@@ -11,6 +11,7 @@ enum Workload {
   SESSIONS("session store, 16 callers", Callers.SIXTEEN, Keys.MANY, Action.READ_OR_ASSIGN, 1_800),
   RATE_LIMITER("rate limiter, 16 callers", Callers.SIXTEEN, Keys.WINDOWED, Action.ADD, 60),
   COUNTERS_PIPELINED("many counters, pipelined", Callers.PIPELINED, Keys.MANY, Action.ADD, 0),
+  COUNTERS_TASKS("many counters, 800 asyncio tasks", Callers.TASKS, Keys.MANY, Action.ADD, 0),
   TTL_PIPELINED("counters with a TTL, pipelined", Callers.PIPELINED, Keys.MANY, Action.ADD, 1_800),
   REGISTERS_PIPELINED("registers, pipelined", Callers.PIPELINED, Keys.MANY, Action.ASSIGN, 0),
   OBJECTS_PIPELINED(
@@ -29,7 +30,9 @@ enum Workload {
     /** Sixteen blocking callers. */
     SIXTEEN,
     /** One caller with {@link Workload#IN_FLIGHT} operations in flight. */
-    PIPELINED;
+    PIPELINED,
+    /** Like {@link #PIPELINED}, but the Python SDK runs one asyncio task per operation in flight. redis-py still uses a pipeline. */
+    TASKS;
 
     int count() {
       return this == SIXTEEN ? 16 : 1;
