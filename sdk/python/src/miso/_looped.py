@@ -12,21 +12,18 @@ import weakref
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from time import monotonic
 from types import MethodType
 from typing import Any
 
 from . import _process
 from ._channel import Channel
-from ._core.calls import Call, Question
+from ._core.calls import MAX_CALLS_PER_WRITE, Call, Question
 from ._engine import CLOSED, Engine, Input
 from ._settings import Settings
 from ._sockets import Dialler, reason_of
 from .errors import Unconfirmed
-
-#: Calls are written once per iteration of the event loop, or when this many are queued. The node
-#: then works on the first calls while the event loop produces more.
-_MAX_BATCH = 128
 
 #: The engine closes within a second; this bounds the wait if its event loop is blocked.
 _CLOSE_TIMEOUT = 3.0
@@ -56,6 +53,13 @@ def _complete(future: asyncio.Future[Any], result: object) -> None:
     except RuntimeError:
         if not future.get_loop().is_closed():
             raise
+
+
+def _complete_and_remove(
+    pending: set[asyncio.Future[Any]], future: asyncio.Future[Any], result: object
+) -> None:
+    _complete(future, result)
+    pending.discard(future)
 
 
 class LoopedSession:
@@ -118,6 +122,7 @@ class Connection:
         self._unwatched: deque[int] = deque()
         #: Everything that tasks wait for, so that none hangs if the engine has to be discarded.
         self.pending: set[asyncio.Future[Any]] = set()
+        self._complete_pending = partial(_complete_and_remove, self.pending)
         self._handshake = Wakeup()
         self._has_answered = False
         self._ended = Wakeup()
@@ -169,18 +174,15 @@ class Connection:
         self._plan_turn()
 
     def send(self, call: Call) -> asyncio.Future[Any]:
-        """Queues a call; returns the future of its result or its error.
-
-        The caller must remove the future from :attr:`pending` when it stops waiting.
-        """
+        """Queues a call; returns the future of its result or its error."""
         if self.batching_loop is None:
             self._guarded(self._start_batch)
         future: asyncio.Future[Any] = asyncio.Future(loop=self._loop)
-        call.reply = MethodType(_complete, future)
+        call.reply = MethodType(self._complete_pending, future)
         self.pending.add(future)
         calls = self._calls
         calls.append(call)
-        if len(calls) >= _MAX_BATCH:
+        if len(calls) >= MAX_CALLS_PER_WRITE:
             self._guarded(self._turn)
         return future
 
@@ -192,6 +194,24 @@ class Connection:
         if self._calls:
             calls, self._calls = self._calls, []
             self._engine.submit(calls, now)
+
+    async def send_all(self, start: Callable[[Callable[[None], object]], list[list[Call]]]) -> None:
+        """Sends calls, and waits until all of them have a result or an error.
+
+        :param start: takes the callback that ends the wait, and returns the calls for each write
+        :raises Unconfirmed: if the connection was discarded first
+        """
+        future = asyncio.get_running_loop().create_future()
+        self.pending.add(future)
+        try:
+            for calls in start(MethodType(_complete, future)):
+                self.hand(calls)
+                self._guarded(self._turn)
+            error = await future
+            if error is not None:
+                raise error
+        finally:
+            self.pending.discard(future)
 
     async def ask(self, given: Question) -> Any:
         """Sends a request, and returns its response or its error."""

@@ -19,9 +19,10 @@ from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Callable, Generator, Sequence
 from contextlib import AbstractAsyncContextManager
 from datetime import datetime
+from functools import partial
 from hashlib import sha256
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from . import _ends as ends
 from . import _lasting as lasting
@@ -31,11 +32,12 @@ from ._core.watches import Watching
 from ._durations import Duration
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
 from ._looped import Connection, LoopedSession, Wakeup
+from ._pipelines import Execution
 from ._places import Ask, Kind, Place
 from ._scans import Scan
 from ._settings import Options, named, settings
 from ._wire import session_pb2 as wire
-from .batches import BatchCrdts
+from .batches import BatchCrdts, PipelineObjects
 from .elements import ANY, Elements, ElementType, element_type
 from .errors import MisoError
 from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
@@ -49,11 +51,17 @@ K = TypeVar("K")
 _Complete = Callable[[], object]
 
 
-class _Way(Protocol):
+class _Way(ABC):
     """How operations get to the node."""
 
-    async def ask(self, ask: Ask[T]) -> T: ...
+    async def ask(self, ask: Ask[T]) -> T:
+        return ask.answer(await self.send(ask))
 
+    @abstractmethod
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
+        """Queues an operation; returns the future of its undecoded result or its error."""
+
+    @abstractmethod
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]: ...
@@ -149,17 +157,10 @@ class _Counter(_Expiring):
 
     async def add(self, amount: int = 1) -> int:
         way, ask = self._way, self._place.add(amount)
-        if not isinstance(way, _Direct):
-            return await way.ask(ask)
-        # Repeats _Direct.ask and releases the counter, because with many calls in flight, each
-        # object that outlives the wait costs cache misses and collections.
+        # With many calls in flight, each object that outlives the wait costs cache misses and
+        # collections. So this releases the counter, and does not create the coroutine of way.ask.
         del self
-        connection = way.session.connection()
-        future = connection.send(ask)
-        try:
-            return ask.answer(await future)
-        finally:
-            connection.pending.discard(future)
+        return ask.answer(await way.send(ask))
 
     async def value(self) -> int:
         return await self._way.ask(self._place.value(places.read_count))
@@ -481,6 +482,37 @@ class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
             await self.apply()
 
 
+class Pipeline(PipelineObjects, AbstractAsyncContextManager["Pipeline"]):
+    """Queues operations on any objects, and sends them together after ``async with``."""
+
+    def __init__(self, session: LoopedSession, raise_on_error: bool) -> None:
+        super().__init__()
+        self._session = session
+        self._raise_on_error = raise_on_error
+
+    async def execute(self) -> None:
+        execution = Execution(self._queue.take(), self._session.settings)
+        try:
+            for window in execution.windows():
+                await self._session.connection().send_all(partial(execution.start, window))
+        except BaseException as error:
+            execution.abort(f"it was interrupted by {error!r}")
+            raise
+        if self._raise_on_error and execution.error is not None:
+            raise execution.error
+
+    async def __aexit__(
+        self,
+        kind: type[BaseException] | None,
+        error: BaseException | None,
+        trace: TracebackType | None,
+    ) -> None:
+        if kind is None:
+            await self.execute()
+        else:
+            self._queue.take()
+
+
 class StatefulObject(_Named):
     """A named group of CRDTs that belongs to one function."""
 
@@ -566,6 +598,9 @@ class Miso:
     def stateful_object(self, id: str = "") -> StatefulObject:
         return StatefulObject(self._way, "" if id in ("", None) else named("object_id", id))
 
+    def pipeline(self, *, raise_on_error: bool = True) -> Pipeline:
+        return Pipeline(self._session, raise_on_error)
+
     async def connect(self) -> None:
         await self._session.connect()
 
@@ -616,7 +651,7 @@ class connect(AbstractAsyncContextManager[Miso]):  # noqa: N801 - used as a func
         await self._miso.close()
 
 
-class _Direct:
+class _Direct(_Way):
     """To the node, one operation at a time."""
 
     _numbers = itertools.count(1)
@@ -624,13 +659,8 @@ class _Direct:
     def __init__(self, session: LoopedSession) -> None:
         self.session = session
 
-    async def ask(self, ask: Ask[T]) -> T:
-        connection = self.session.connection()
-        future = connection.send(ask)
-        try:
-            return ask.answer(await future)
-        finally:
-            connection.pending.discard(future)
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
+        return self.session.connection().send(ask)
 
     async def ask_all(self, asks: Sequence[Ask[T]]) -> Sequence[T]:
         return await asyncio.gather(*map(self.ask, asks))
@@ -654,16 +684,16 @@ class _Direct:
         return Watch(self.session, ready, feed, watching)
 
 
-class _Renewing:
+class _Renewing(_Way):
     """As directly; changes also let the CRDT last."""
 
     def __init__(self, direct: _Direct, renewal: lasting.Renewal) -> None:
         self._direct = direct
         self._renewal = renewal
 
-    async def ask(self, ask: Ask[T]) -> T:
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         self._renewal.ask(ask)
-        return await self._direct.ask(ask)
+        return self._direct.send(ask)
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
@@ -691,7 +721,7 @@ class _Report:
         return self._told
 
 
-class _Delivering:
+class _Delivering(_Way):
     """As directly; changes also tell who has them."""
 
     def __init__(self, direct: _Direct, reporting: requests.Reporting) -> None:
@@ -699,12 +729,12 @@ class _Delivering:
         self._reporting = reporting
         self._reports: list[_Report] = []
 
-    async def ask(self, ask: Ask[T]) -> T:
+    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         if ask.changes:
             self._reporting.ask(ask)
             report = ask.report = _Report(self._direct.session.connection())
             self._reports.append(report)
-        return await self._direct.ask(ask)
+        return self._direct.send(ask)
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
