@@ -21,7 +21,12 @@ public final class DiscardedException extends RuntimeException {
 
   /** Returns the exception for a command, or for the {@code EXEC} around it. */
   public static DiscardedException of(Call call, String reason) {
-    String prefix = call.isNested() ? "EXECABORT Transaction discarded because of: " : "ERR ";
+    return of(call.isNested(), reason);
+  }
+
+  /** Returns the exception for an {@code EXEC}, or for a command outside a transaction. */
+  public static DiscardedException of(boolean isExec, String reason) {
+    String prefix = isExec ? "EXECABORT Transaction discarded because of: " : "ERR ";
     return new DiscardedException(new Reply.Failure(prefix + reason));
   }
 

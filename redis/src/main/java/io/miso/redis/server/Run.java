@@ -3,6 +3,7 @@ package io.miso.redis.server;
 import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.operation.ObjectKey;
 import io.miso.redis.command.Command;
+import io.miso.redis.command.DiscardedException;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.command.Flag;
 import io.miso.redis.context.KeyspaceListener;
@@ -12,13 +13,20 @@ import io.miso.redis.keyspace.Key;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to execute a command in a transaction. It collects the effects, which happen only if the transaction commits. */
 final class Run implements Database.Observer {
+
+  /** The estimated heap usage of an event in addition to its key. */
+  private static final int EVENT_BYTES = 96;
+
+  private static final int ACTION_BYTES = 48;
 
   private record Event(ObjectKey database, EventClass type, String name, Key key) {}
 
@@ -45,11 +53,12 @@ final class Run implements Database.Observer {
   private @Nullable Database lastDatabase;
   private @Nullable List<Runnable> actions;
   private @Nullable List<Event> events;
-  private @Nullable List<DatabaseKey> changedKeys;
+  private @Nullable Set<DatabaseKey> changedKeys;
   private @Nullable IdentityHashMap<Statistics.OfCommand, Tally> nestedCalls;
   private @Nullable IdentityHashMap<Class<?>, Object> attachments;
   private @Nullable Key lastRead;
   private boolean countsReads;
+  private long effectBytes;
   private int hits;
   private int misses;
   private int changes;
@@ -99,13 +108,15 @@ final class Run implements Database.Observer {
       raise(database, EventClass.NEW_KEY, "new", key);
     }
     if (server.observesKeys()) {
-      changedKeys = added(changedKeys, new DatabaseKey(database, key));
+      changedKeys = changedKeys == null ? new LinkedHashSet<>() : changedKeys;
+      changedKeys.add(new DatabaseKey(database, key));
     }
   }
 
   void raise(ObjectKey database, EventClass type, String name, Key key) {
     KeyspaceListener listener = server.context.keyspaceListener();
     if (listener != null && listener.wants(database, type)) {
+      reserve(EVENT_BYTES + key.name().length());
       events = added(events, new Event(database, type, name, key));
     }
   }
@@ -116,7 +127,18 @@ final class Run implements Database.Observer {
   }
 
   void afterCommit(Runnable action) {
+    reserve(ACTION_BYTES);
     actions = added(actions, action);
+  }
+
+  /** Counts the memory of an effect. Beyond the limit it discards the transaction, because the command may have written already. */
+  private void reserve(int bytes) {
+    effectBytes += bytes;
+    if (effectBytes > server.context.settings().clientBufferBytes()) {
+      throw DiscardedException.of(
+          session.queue != null,
+          "too many keyspace events or other effects are waiting for the commit (setting miso.redis.client-buffer)");
+    }
   }
 
   /** Counts a nested command. A script can call millions, so the counts are summed up by command. */
