@@ -3,6 +3,7 @@ package io.miso.redis.scripting;
 import static io.miso.redis.lua.Nil.NIL;
 
 import io.miso.redis.command.Call;
+import io.miso.redis.command.TimeLimit;
 import io.miso.redis.lua.Args;
 import io.miso.redis.lua.Builtin;
 import io.miso.redis.lua.Closure;
@@ -25,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class Sandbox {
 
   private static final Object[] NO_ARGUMENTS = {};
-
-  /** The start of a transaction's first script. Its scripts share one time limit, because no other command runs between them. */
-  private record Start(long nanos) {}
 
   final Vm vm;
   private final LongSupplier nanoTime;
@@ -112,8 +110,7 @@ final class Sandbox {
 
   private Reply execute(ScriptRun started, Supplier<Reply> body) {
     run = started;
-    Start first = started.call.attachment(Start.class, () -> new Start(nanoTime.getAsLong()));
-    vm.meter().start(ScriptLimits.RUN_TIME, first.nanos());
+    vm.meter().start(ScriptLimits.RUN_TIME, TimeLimit.of(started.call, nanoTime).startNanos());
     try {
       return vm.meter().observed(started.watchdog::check, body);
     } finally {

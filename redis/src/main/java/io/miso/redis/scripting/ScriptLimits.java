@@ -1,6 +1,7 @@
 package io.miso.redis.scripting;
 
 import io.miso.node.identity.NodeClock;
+import io.miso.redis.command.TimeLimit;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -11,7 +12,7 @@ import java.util.function.LongSupplier;
  */
 record ScriptLimits(LongSupplier nanoTime, long memoryBytes) {
 
-  static final Duration RUN_TIME = Duration.ofSeconds(5);
+  static final Duration RUN_TIME = TimeLimit.MAX;
   static final Duration LOAD_TIME = Duration.ofMillis(500);
 
   private static final long MAX_MEMORY_BYTES = 256L << 20;

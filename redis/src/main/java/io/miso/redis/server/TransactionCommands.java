@@ -6,12 +6,14 @@ import io.miso.redis.command.CommandTable;
 import io.miso.redis.command.DiscardedException;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
+import io.miso.redis.command.TimeLimit;
 import io.miso.redis.keyspace.Key;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplySizes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** {@code MULTI} and the commands around it. The {@link Dispatcher} queues the commands of a transaction. */
 final class TransactionCommands {
@@ -108,7 +110,15 @@ final class TransactionCommands {
   private static Reply executeAll(Invocation exec, CommandQueue queue) {
     long spareBytes = exec.server().context.settings().clientBufferBytes();
     List<Reply> replies = new ArrayList<>(queue.commands().size());
+    LongSupplier nanoTime = () -> exec.server().clock.steadyMicros() * 1000;
+    TimeLimit limit = TimeLimit.of(exec, nanoTime);
     for (CommandQueue.Queued queued : queue.commands()) {
+      if (!replies.isEmpty() && limit.isExceeded(nanoTime.getAsLong())) {
+        throw DiscardedException.of(
+            true,
+            "it ran for more than " + TimeLimit.MAX.toMillis()
+                + " ms. Split it into smaller transactions");
+      }
       Reply reply = exec.executeNested(queued.entry(), queued.args(), exec.protocol());
       spareBytes -= ReplySizes.of(reply);
       if (spareBytes < 0) {

@@ -2,11 +2,14 @@ package io.miso.redis.stream;
 
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Timeouts;
+import io.miso.redis.keyspace.Key;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,9 @@ record ReadOptions(
     int firstKey,
     int streams) {
   static final long NO_BLOCKING = -1;
+
+  /** Each repetition of a key can add its whole stream to the reply. */
+  private static final int MAX_REPETITIONS = 16;
 
   static ReadOptions parse(Call call, boolean inGroup) {
     long count = 0;
@@ -54,6 +60,7 @@ record ReadOptions(
         if (inGroup && group == null) {
           throw new RedisException("ERR Missing GROUP option for XREADGROUP");
         }
+        requireFewRepetitions(call, index, rest / 2);
         return new ReadOptions(count, timeoutMs, group, consumer, needsAck, index, rest / 2);
       } else {
         break;
@@ -74,6 +81,19 @@ record ReadOptions(
       throw new RedisException("ERR Unbalanced '" + call.command().name()
           + "' list of streams: for each stream key an ID or '" + (inGroup ? '>' : '$')
           + "' must be specified.");
+    }
+  }
+
+  private static void requireFewRepetitions(Call call, int firstKey, int streams) {
+    if (streams <= MAX_REPETITIONS) {
+      return;
+    }
+    Map<Key, Integer> repetitions = new HashMap<>();
+    for (Key key : call.keys(firstKey, firstKey + streams)) {
+      if (repetitions.merge(key, 1, Integer::sum) > MAX_REPETITIONS) {
+        throw new RedisException(
+            "ERR one command may name a stream at most " + MAX_REPETITIONS + " times");
+      }
     }
   }
 
