@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Wait {
   /** A peer that connects during a round is asked in the next one. */
-  private static final long MAX_ROUND_MS = 2_000;
+  private static final long FIRST_ROUND_MS = 2_000;
+
+  /** Each round starts over, so rounds grow until a peer that is far behind can finish one. */
+  private static final long MAX_ROUND_MS = 60_000;
 
   /** A call that needs no peer still gives them this long to respond. */
   private static final long SURVEY_MS = 100;
@@ -36,6 +39,7 @@ final class Wait {
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
   private @Nullable CompletableFuture<SyncResult> round;
   private int peers;
+  private long roundMs = FIRST_ROUND_MS;
   private long pauseMs = MIN_PAUSE_MS;
 
   /** @param timeoutMs 0 for no timeout */
@@ -68,7 +72,7 @@ final class Wait {
   @SuppressWarnings("FutureReturnValueIgnored") // the callback only queues a task
   private void startRound() {
     if (!result.isDone()) {
-      Duration timeout = Duration.ofMillis(Math.max(1, Math.min(MAX_ROUND_MS, remainingMs())));
+      Duration timeout = Duration.ofMillis(Math.max(1, Math.min(roundMs, remainingMs())));
       round = context.node().deliverWrites(databases, wanted, timeout).toCompletableFuture();
       round.whenComplete((outcome, failure) -> context.execute(() -> roundEnded(outcome, failure)));
     }
@@ -87,6 +91,9 @@ final class Wait {
     } else {
       var unused = context.schedule(Math.min(pauseMs, remainingMs), this::startRound);
       pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
+      if (outcome != null && !outcome.missing().isEmpty()) {
+        roundMs = Math.min(MAX_ROUND_MS, 2 * roundMs);
+      }
     }
   }
 }

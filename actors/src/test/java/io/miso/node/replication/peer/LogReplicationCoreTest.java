@@ -262,6 +262,84 @@ final class LogReplicationCoreTest {
   }
 
   @Test
+  void overflowOfAPeerThatHadCaughtUp_resendsOnlyTheDroppedChanges_andAWaitAddsNothing()
+      throws Exception {
+    connectCaughtUp();
+    writeAcknowledged(0, 500);
+    writeBurst(500, 1_500);
+
+    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
+    List<String> received = new ArrayList<>();
+    while (synced.isEmpty()) {
+      List<CrdtUpdate> next = acknowledge(1);
+      received.addAll(names(next));
+      assertThat(nowMs).as("the wait ends").isLessThan(60_000);
+    }
+    assertThat(received).containsAll(nameRange(500, 1_500));
+    received.addAll(names(acknowledgeAll()));
+
+    assertThat(synced).containsExactly(true);
+    assertThat(received).hasSizeLessThan(1_050);
+  }
+
+  @Test
+  void overflowDuringAPartialTransfer_isRepairedByTheNext_whichAnEarlierWaitDoesNotNeed()
+      throws Exception {
+    connectCaughtUp();
+    writeBurst(0, 1_000);
+    List<String> received = new ArrayList<>();
+    while (peer.status(nowMs).getBulkTransfers(0).getDone() < 900) {
+      received.addAll(names(acknowledge(1)));
+    }
+    List<Boolean> earlier = new ArrayList<>();
+    peer.sync(Covered.localWrites(OBJECT), earlier::add, nowMs);
+    writeBurst(1_000, 2_000);
+    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
+
+    while (synced.isEmpty()) {
+      received.addAll(names(acknowledge(1)));
+      if (!earlier.isEmpty()) {
+        assertThat(received).containsAll(nameRange(0, 1_000));
+      }
+      assertThat(nowMs).as("the wait ends").isLessThan(60_000);
+    }
+
+    assertThat(received).containsAll(nameRange(0, 2_000));
+    assertThat(List.of(earlier, synced)).containsOnly(List.of(true));
+  }
+
+  @Test
+  void brokenStreamDuringAPartialTransfer_failsTheWait_andLeadsToAWholeTransfer() throws Exception {
+    connectCaughtUp();
+    writeAcknowledged(0, 500);
+    writeBurst(500, 1_500);
+    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
+    acknowledge(6);
+
+    peer.close();
+    assertThat(synced).containsExactly(false);
+    connect(TestNodes.peer(2));
+
+    assertThat(names(acknowledgeAll())).containsAll(nameRange(0, 1_500));
+  }
+
+  @Test
+  void refusalDuringAPartialTransfer_failsTheWait() throws Exception {
+    connectCaughtUp();
+    writeBurst(0, 1_000);
+    peer.sync(Covered.localWrites(OBJECT), synced::add, nowMs);
+    acknowledge(6);
+
+    Batch batch = batches().get(acknowledged++);
+    BatchRefusal.Builder refusal = BatchRefusal.newBuilder();
+    IntStream.range(0, 1_000).forEach(i -> refusal.addLacking(KeyHash.of(key(i))));
+    peer.take(Frames.refusal(batch.getSequence(), true, refusal.build()), nowMs);
+    acknowledgeAll();
+
+    assertThat(synced).containsExactly(false);
+  }
+
+  @Test
   void overflow_leavesTheDroppedChangesInTheStatus() {
     for (int i = 0; i < 1_000; i += 20) {
       write(i, i + 20);
@@ -312,6 +390,32 @@ final class LogReplicationCoreTest {
 
     assertThat(batches()).hasSize(1);
     assertThat(wakes).containsExactly(7L);
+  }
+
+  private void connectCaughtUp() throws MalformedStateException {
+    connect(TestNodes.peer(2));
+    CatchUp request = CatchUp.newBuilder().putFunctions("f", 1).build();
+    peer.take(PeerFrame.newBuilder().setCatchUpRequest(request).build(), nowMs);
+    assertThat(wire.frames(FrameCase.CAUGHT_UP)).hasSize(1);
+  }
+
+  private void writeAcknowledged(int from, int to) throws MalformedStateException {
+    for (int i = from; i < to; i += 20) {
+      write(i, i + 20);
+      acknowledgeAll();
+    }
+  }
+
+  /** Writes more than the queue holds. */
+  private void writeBurst(int from, int to) {
+    for (int i = from; i < to; i += 20) {
+      write(i, i + 20);
+    }
+    assertThat(peer.status(nowMs).getBulkTransfersList()).hasSize(1);
+  }
+
+  private static List<String> nameRange(int from, int to) {
+    return IntStream.range(from, to).mapToObj(i -> key(i).name()).toList();
   }
 
   /** Creates counters, or announces the latest change of existing ones. */

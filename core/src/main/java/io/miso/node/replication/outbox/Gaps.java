@@ -4,10 +4,12 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.log.LogEntry;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The functions that one peer needs a bulk transfer of: its queue overflowed, or anti-entropy found that
@@ -15,8 +17,27 @@ import java.util.stream.Stream;
  */
 public final class Gaps {
 
-  /** A gap's generation changes with each overflow, because a running transfer may have passed the dropped keys. */
-  private final Map<String, Long> gaps = new LinkedHashMap<>();
+  /** Anti-entropy leaves its repairs to an open gap, so a gap that stays open needs a whole transfer now and then. */
+  private static final int MAX_PARTIAL_TRANSFERS = 7;
+
+  private static final class Gap {
+    /** Changes with each overflow, because a running transfer may have passed the dropped keys. */
+    private long generation;
+
+    /** A complete transfer has replaced the changes that were dropped up to this generation. */
+    private long repairedGeneration;
+
+    /** The keys whose changes were dropped since the latest transfer began; null if there are none. */
+    private @Nullable KeyFilter dropped;
+
+    /** True if the peer may lack more than {@link #dropped}. */
+    private boolean needsAll;
+
+    private boolean isTransferring;
+    private int partialTransfers;
+  }
+
+  private final Map<String, Gap> gaps = new LinkedHashMap<>();
 
   /** The first dropped change of each function, which stands for all. */
   private final Map<String, Map.Entry<CrdtKey, Long>> oldest = new LinkedHashMap<>();
@@ -25,13 +46,29 @@ public final class Gaps {
 
   private long generations;
 
-  /** Requests a bulk transfer. One that is running is repeated. */
+  /** Requests a bulk transfer of the whole function. One that is running is repeated. */
   public void open(String function) {
-    gaps.put(function, ++generations);
+    renew(function).needsAll = true;
   }
 
-  void dropped(LogEntry entry) {
-    open(entry.function());
+  private Gap renew(String function) {
+    Gap gap = gaps.get(function);
+    if (gap == null) {
+      gap = new Gap();
+      gap.repairedGeneration = generations;
+      gaps.put(function, gap);
+    }
+    gap.generation = ++generations;
+    return gap;
+  }
+
+  /** @param replicas the number of the function's replicas */
+  void dropped(LogEntry entry, long replicas) {
+    Gap gap = renew(entry.function());
+    if (gap.dropped == null) {
+      gap.dropped = new KeyFilter(replicas);
+    }
+    entry.keys().forEach(gap.dropped::add);
     droppedRecords.merge(entry.function(), (long) entry.size(), Long::sum);
     oldest.putIfAbsent(entry.function(), Map.entry(entry.key(0), entry.oldestMs()));
   }
@@ -46,7 +83,37 @@ public final class Gaps {
 
   /** Returns the number to pass to {@link #close} after a transfer that starts now. */
   public long generation(String function) {
-    return gaps.getOrDefault(function, 0L);
+    Gap gap = gaps.get(function);
+    return gap == null ? 0 : gap.generation;
+  }
+
+  /**
+   * Notes that a transfer starts. Returns a test for the keys that it has to send, or nothing if it has to send all.
+   *
+   * @param isCovered true if the peer lacks no local change but those that are queued or were dropped
+   */
+  public Optional<Predicate<CrdtKey>> beginTransfer(String function, boolean isCovered) {
+    Gap gap = gaps.get(function);
+    if (gap == null) {
+      return Optional.empty();
+    }
+    // A cancelled transfer has taken its keys with it.
+    boolean isPartial = isCovered
+        && !gap.needsAll
+        && !gap.isTransferring
+        && gap.partialTransfers < MAX_PARTIAL_TRANSFERS;
+    KeyFilter keys = isPartial ? gap.dropped : null;
+    gap.partialTransfers = isPartial ? gap.partialTransfers + 1 : 0;
+    gap.dropped = null;
+    gap.needsAll = false;
+    gap.isTransferring = true;
+    return keys == null ? Optional.empty() : Optional.of(keys::mayContain);
+  }
+
+  /** Returns true if the changes that were dropped up to a generation still wait for a transfer. */
+  public boolean lacks(String function, long generation) {
+    Gap gap = gaps.get(function);
+    return gap != null && gap.repairedGeneration < generation;
   }
 
   /**
@@ -62,12 +129,13 @@ public final class Gaps {
 
   /** Closes the gap. If entries were dropped after the transfer had started, it stays open, and the other functions go first. */
   public void close(String function, long generation) {
-    if (generation(function) == generation) {
+    Gap gap = gaps.remove(function);
+    if (gap == null || gap.generation == generation) {
       discard(function::equals);
-    } else if (has(function)) {
-      long latest = generation(function);
-      gaps.remove(function);
-      gaps.put(function, latest);
+    } else {
+      gap.repairedGeneration = Math.max(gap.repairedGeneration, generation);
+      gap.isTransferring = false;
+      gaps.put(function, gap);
     }
   }
 

@@ -9,10 +9,8 @@ import io.miso.node.replication.outbox.LogQueue.Queued;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -88,19 +86,20 @@ public final class LogShipper {
         queue.unsent().stream().filter(each -> !each.entry().isBulk()).toList();
     unsent.forEach(
         each -> changes.merge(each.entry().function(), (long) each.entry().size(), Long::sum));
-    Set<String> bulk = new HashSet<>();
+    Map<String, Long> bulkSizes = new HashMap<>();
     changes.forEach((function, records) -> {
       long size = sizes.applyAsLong(function);
       if (gaps.has(function)
           || (size >= outbox.bounds().minBulk()
               && size <= BULK_ADVANTAGE * (records + outbox.waiting()))) {
-        bulk.add(function);
+        bulkSizes.put(function, size);
       }
     });
     for (Queued each : unsent) {
-      if (bulk.contains(each.entry().function()) && !waits.awaitsEntry(each.position())) {
+      Long size = bulkSizes.get(each.entry().function());
+      if (size != null && !waits.awaitsEntry(each.position())) {
         queue.remove(each.position());
-        gaps.dropped(each.entry());
+        gaps.dropped(each.entry(), size);
       } else {
         spill(each);
       }

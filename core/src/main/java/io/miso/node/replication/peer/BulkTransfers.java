@@ -4,6 +4,7 @@ import io.miso.grpc.node.v1.BulkTransfer;
 import io.miso.grpc.replication.v1.BulkProgress;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.log.LogRecord;
@@ -19,13 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a peer's {@link Gaps}: streams all replicas of one function after the other, in key order, as
- * compressed log entries. Only a few ranges are in memory at a time. The cursor outlives a broken stream, so a
+ * Closes a peer's {@link Gaps}: streams the replicas of one function after the other, in key order, as
+ * compressed log entries. A partial transfer skips the replicas of which no change was dropped. Only a few ranges are in memory at a time. The cursor outlives a broken stream, so a
  * transfer resumes at the first unacknowledged range. It pauses while the peer is full, and leaves refused
  * states to anti-entropy.
  */
@@ -46,6 +48,9 @@ final class BulkTransfers {
     private final long total;
     private final Iterator<Copies.Copy> cursor;
 
+    /** Selects the keys of a partial transfer; null if the transfer is whole. */
+    private final @Nullable Predicate<CrdtKey> selection;
+
     /** The last position of each unacknowledged slice. */
     private final Deque<Long> slices = new ArrayDeque<>();
 
@@ -58,6 +63,7 @@ final class BulkTransfers {
     private Transfer(String function) {
       this.function = function;
       this.generation = gaps.generation(function);
+      this.selection = gaps.beginTransfer(function, isCovered(function)).orElse(null);
       this.total = copies.count(function);
       this.cursor = copies.scan(function);
     }
@@ -117,6 +123,9 @@ final class BulkTransfers {
 
     /** Returns null if the peer does not need the replica, or gets it by key. */
     private @Nullable LogRecord toRecord(Copies.Copy replica, long maxWeight, long nowMs) {
+      if (selection != null && !selection.test(replica.key())) {
+        return null;
+      }
       Outbox.Snapshot snapshot = replica.snapshot();
       if (snapshot.state().isEmpty()
           || (!snapshot.isLive()
@@ -151,7 +160,9 @@ final class BulkTransfers {
             "bulk transfer of function '{}' to {} is complete: {} CRDTs", function, peer, read);
         running = null;
         gaps.close(function, generation);
-        lastCompleted.replace(function, number);
+        if (selection == null) {
+          lastCompleted.replace(function, number);
+        }
         completed.run();
       }
     }
@@ -165,7 +176,7 @@ final class BulkTransfers {
   private @Nullable Transfer running;
   private long started;
 
-  /** The number of the latest complete transfer of each function that a catch-up waits for. */
+  /** The number of the latest complete whole transfer of each function that a catch-up waits for. */
   private final Map<String, Long> lastCompleted = new HashMap<>();
 
   /** @param completed runs after each transfer */
@@ -179,13 +190,17 @@ final class BulkTransfers {
 
   /** Queues the next slice if there is room for it. Returns true if it should be called again soon. */
   boolean advance(long nowMs) {
-    if (running != null && !gaps.has(running.function)) {
+    if (running != null
+        && (!gaps.has(running.function)
+            || (running.selection != null && !isCovered(running.function)))) {
       cancel();
     }
     if (running == null && !gaps.functions().isEmpty()) {
       running = new Transfer(gaps.functions().iterator().next());
       LOG.info(
-          "{} lacks much of function '{}'; starting a bulk transfer of about {} CRDTs",
+          running.selection == null
+              ? "{} lacks much of function '{}'; starting a bulk transfer of about {} CRDTs"
+              : "{} fell behind on function '{}'; starting a bulk transfer of the changed ones among about {} CRDTs",
           peer,
           running.function,
           running.total);
@@ -205,7 +220,7 @@ final class BulkTransfers {
     return transfer.hasRoom();
   }
 
-  /** Returns a test that turns true once a transfer of the function has started and completed, unless the stream is lost before. */
+  /** Returns a test that turns true once a whole transfer of the function has started and completed, unless the stream is lost before. */
   BooleanSupplier nextCompleted(String function) {
     long before = started;
     lastCompleted.putIfAbsent(function, 0L);
@@ -223,6 +238,10 @@ final class BulkTransfers {
   /** Forgets the catch-ups of a stream. The transfer continues on the next one. */
   void streamLost() {
     lastCompleted.clear();
+  }
+
+  private boolean isCovered(String function) {
+    return outbox.known().coverage().covers(function);
   }
 
   private void cancel() {

@@ -123,6 +123,7 @@ public final class Peer {
   private final Shipping shipping;
   private final EvictedTransfers evicted;
   private final BulkTransfers bulk;
+  private final GapWaits gapWaits;
   private final List<PeerCore.Drain> drainsAfterBulk = new ArrayList<>();
   private final IncomingBulk incomingBulk = new IncomingBulk();
   private final BatchRateLimiter pace;
@@ -155,6 +156,7 @@ public final class Peer {
         Outbox.Bounds.of(replication, identity.maxFrameBytes()),
         new LogReview(copies, replication.collectAfter()));
     this.bulk = new BulkTransfers(outbox, copies, identity.toString(), () -> bulkCompleted = true);
+    this.gapWaits = new GapWaits(outbox);
     this.evicted = new EvictedTransfers(outbox, copies);
     this.shipping = new Shipping(identity, outbox, copies, evicted, traffic, this::isUnwanted);
     this.pace = new BatchRateLimiter(replication.batchesPerSecond());
@@ -376,13 +378,17 @@ public final class Peer {
     boolean inVain = false;
     // Local changes are queued, so only joined states may be missing, unless entries were dropped.
     boolean hasGap = outbox.log().gaps().has(covered.object().function());
-    boolean isCovered =
-        !hasGap && outbox.known().coverage().covers(covered.object().function());
-    if (isCovered && covered.onlyLocalWrites()) {
-      outbox.whenAcknowledged(covered, over);
+    boolean hasCoverage = outbox.known().coverage().covers(covered.object().function());
+    if (hasCoverage && covered.onlyLocalWrites()) {
+      if (hasGap) {
+        gapWaits.start(covered, over);
+      } else {
+        outbox.whenAcknowledged(covered, over);
+      }
       ship(nowMs);
       return;
     }
+    boolean isCovered = hasCoverage && !hasGap;
     Map<CrdtKey, Long> joined = new LinkedHashMap<>();
     List<Copies.Copy> replicas = copies.covered(covered);
     boolean hasAllLive = !hasGap && antiEntropy.hasAllLive(covered.object().function());
@@ -448,6 +454,7 @@ public final class Peer {
   public void stopWaiting(Consumer<Boolean> over) {
     outbox.stopWaiting(over);
     evicted.stop(over);
+    gapWaits.stop(over);
   }
 
   /**
@@ -710,6 +717,7 @@ public final class Peer {
       send(frame.get());
     }
     outbox.log().trim(copies::count);
+    gapWaits.settle((covered, over) -> sync(covered, over, nowMs));
     if (continues) {
       effects.wakeAfter(1);
     }
@@ -738,6 +746,7 @@ public final class Peer {
     outbox.streamLost();
     pauseTransfers();
     evicted.fail();
+    gapWaits.fail();
     antiEntropy.streamLost();
     fetches.streamLost();
     rights.streamLost();

@@ -17,4 +17,21 @@ final class GapsTest {
 
     assertThat(gaps.functions()).containsExactly("quiet", "busy");
   }
+
+  @Test
+  void transfer_repairsOnlyTheGenerationsBeforeItsStart() {
+    Gaps gaps = new Gaps();
+    gaps.open("f");
+    long first = gaps.generation("f");
+    gaps.open("f");
+    long second = gaps.generation("f");
+
+    gaps.close("f", first);
+    assertThat(gaps.lacks("f", first)).isFalse();
+    assertThat(gaps.lacks("f", second)).isTrue();
+
+    gaps.close("f", second);
+    gaps.open("f");
+    assertThat(gaps.lacks("f", second)).isFalse();
+  }
 }
