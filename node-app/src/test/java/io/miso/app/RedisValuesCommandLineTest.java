@@ -9,8 +9,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +22,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of {@code miso} on a function that has Redis values. They write to this process's standard streams. */
 @Isolated
@@ -27,6 +32,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class RedisValuesCommandLineTest {
 
   private record Result(int status, String output) {}
+
+  private static final byte[] BINARY = {0, -1, '\n'};
 
   private RedisNode node;
 
@@ -41,6 +48,10 @@ final class RedisValuesCommandLineTest {
   }
 
   private Result miso(String... words) {
+    return miso(node, words);
+  }
+
+  private static Result miso(RedisNode node, String... words) {
     String[] arguments = Stream.concat(
             Stream.of(words), Stream.of("--node", LocalNodes.address(node.node())))
         .toArray(String[]::new);
@@ -87,15 +98,78 @@ final class RedisValuesCommandLineTest {
     assertThat(redis.call("KEYS", "*")).isEqualTo(List.of("hash"));
   }
 
+  /** Returns what a client can read of the values that the next test writes. */
+  private static List<Object> contents(RedisNode.Client redis) {
+    List<Object> contents = new ArrayList<>(List.of(
+        redis.call("DBSIZE"),
+        redis.call("MGET", "text", BINARY, "", "count"),
+        redis.call("HGET", "hash", BINARY),
+        redis.call("HGET", "hash", "n"),
+        redis.call("SORT", "set", "ALPHA"),
+        redis.call("ZRANGE", "scores", 0, -1, "WITHSCORES"),
+        redis.call("LRANGE", "list", 0, -1),
+        redis.call("XINFO", "STREAM", "stream"),
+        redis.call("XINFO", "GROUPS", "stream"),
+        redis.call("XPENDING", "stream", "group"),
+        redis.call("XINFO", "STREAM", "emptied"),
+        redis.call("GET", "sketch")));
+    Stream.of("text", "count", "hash", "set", "scores", "list", "stream", "sketch")
+        .forEach(key -> contents.add(redis.call("PEXPIRETIME", key)));
+    return contents;
+  }
+
   @Test
-  void export_failsAndPointsToBackup_whichKeepsTheValues(@TempDir Path directory)
+  void exportAndImport_keepEveryTypeWithItsTtl(@TempDir Path directory) throws IOException {
+    RedisNode.Client redis = node.client("moved");
+    redis.call("SELECT", 3);
+    redis.call("MSET", "text", "NaN \u00e9\n\ud83d\ude00", BINARY, BINARY, "", "");
+    redis.call("INCRBY", "count", 42);
+    redis.call("HSET", "hash", BINARY, BINARY, "n", "007");
+    redis.call("SADD", "set", "a", "1", BINARY);
+    redis.call("ZADD", "scores", "0.1", "ada", "-inf", BINARY);
+    redis.call("EVAL", "for i = 1, 12000 do redis.call('rpush', 'list', i) end", 0);
+    IntStream.rangeClosed(1, 3).forEach(i -> redis.call("XADD", "stream", i + "-1", "f", BINARY));
+    redis.call("XGROUP", "CREATE", "stream", "group", 0);
+    redis.call("XREADGROUP", "GROUP", "group", "ada", "COUNT", 2, "STREAMS", "stream", ">");
+    redis.call("XDEL", "stream", "3-1");
+    redis.call("XADD", "emptied", "MAXLEN", 0, "7-7", "f", "v");
+    redis.call("PFADD", "sketch", "a", "b", "c");
+    Stream.of("text", "hash", "set", "scores", "list", "stream", "sketch")
+        .forEach(key -> redis.call("EXPIRE", key, 3600));
+    String file = directory.resolve("export").toString();
+
+    assertThat(miso("export", "moved", "-o", file).output()).contains("exported 11 CRDTs");
+
+    try (RedisNode other = new RedisNode(Map.of())) {
+      RedisNode.Client imported = other.client("moved");
+      imported.call("SELECT", 3);
+      assertThat(miso(other, "import", "--dry-run", file).output()).contains("11 to change");
+      assertThat(imported.call("DBSIZE")).isEqualTo(0L);
+      for (int run = 0; run < 2; run++) {
+        Result result = miso(other, "import", file);
+        assertThat(result.status()).as(result.output()).isZero();
+        assertThat(contents(imported)).isEqualTo(contents(redis));
+      }
+      assertThat(miso(other, "get", "moved", "sketch", "-o", "db3", "--json").output())
+          .contains("\"storedType\":\"HyperLogLog\"");
+    }
+  }
+
+  @Test
+  void exportThatCannotReadRedisValues_isIncomplete_andBackupKeepsThem(@TempDir Path directory)
       throws IOException {
     node.client("saved").call("RPUSH", "list", "a", "b");
+    node.client("saved")
+        .call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() end)");
 
     Path file = directory.resolve("export");
-    Result export = miso("export", "saved", "-o", file.toString());
-    assertThat(export.status()).isEqualTo(1);
-    assertThat(export.output()).contains("1 Redis value", "backup");
+    try (RedisNode other = new RedisNode(Map.of())) {
+      Result export = miso("export", "saved", "-o", file.toString(), "--redis", portOf(other));
+      assertThat(export.status()).isEqualTo(1);
+      assertThat(export.output())
+          .contains("1 Redis value in object 'db0'", "is not the Redis port of the node")
+          .contains("Lua libraries", "backup");
+    }
     assertThat(file).doesNotExist();
 
     Path backup = directory.resolve("backup");
@@ -106,21 +180,74 @@ final class RedisValuesCommandLineTest {
     }
   }
 
+  private static String portOf(RedisNode node) {
+    return node.url("any").replaceFirst(".*@", "");
+  }
+
+  /** Writes an export of a function's first database. Each line has the members after {@code object}, with apostrophes for quotes. */
+  private static String file(Path directory, String function, String... lines) throws IOException {
+    String marker = "{'format':'miso-export','version':1,'marker':'%s'}\n";
+    String text = Stream.of(lines)
+        .map(line -> "{'function':'" + function + "','object':'db0'," + line + "}\n")
+        .collect(Collectors.joining("", marker.formatted("start"), marker.formatted("end")));
+    return Files.writeString(directory.resolve("file"), text.replace('\'', '"')).toString();
+  }
+
   @Test
-  void importOfAFile_neitherChangesNorDeletesARedisValue(@TempDir Path directory)
+  void import_changesTypesAndDeletesOtherValues_onlyWithExact(@TempDir Path directory)
       throws IOException {
     RedisNode.Client redis = node.client("kept");
-    redis.call("SET", "n", "40");
-    String marker = "{\"format\":\"miso-export\",\"version\":1,\"marker\":\"%s\"}\n";
-    String line =
-        "{\"function\":\"kept\",\"object\":\"db0\",\"name\":\"n\",\"type\":\"PNCounter\",\"value\":2}\n";
-    String file = Files.writeString(
-            directory.resolve("file"), marker.formatted("start") + line + marker.formatted("end"))
-        .toString();
+    redis.call("MSET", "n", "40", "surplus", "x", "expired", "x");
+    redis.call("SADD", "set", "a");
+    String file = file(
+        directory,
+        "kept",
+        "'name':'n','type':'PNCounter','value':2",
+        "'name':'set','type':'Redis','value':[['SET','text']]",
+        "'name':'expired','type':'Redis','value':[['SET','old']],'expiresAt':'2001-01-01T00:00:00Z'");
 
-    assertThat(List.of(miso("import", file), miso("import", "--exact", file)))
-        .allMatch(result -> result.status() == 1 && result.output().contains("is a Redis value"));
-    assertThat(redis.call("GET", "n")).isEqualTo("40");
+    Result usual = miso("import", file);
+    assertThat(usual.status()).isEqualTo(1);
+    assertThat(usual.output()).contains("is a Redis value", "is a ORSet", "1 expired, 2 refused");
+    assertThat(redis.call("MGET", "n", "set", "surplus", "expired"))
+        .isEqualTo(List.of("40", "nil", "x", "x"));
+
+    assertThat(miso("import", "--exact", file, "--redis", portOf(node)).status())
+        .isZero();
+    assertThat(redis.call("MGET", "n", "set", "surplus", "expired"))
+        .isEqualTo(List.of("2", "text", "nil", "nil"));
+  }
+
+  @Test
+  void import_reportsAValueThatTheNodeRefuses_andWritesTheRest(@TempDir Path directory)
+      throws IOException {
+    Result result = miso(
+        "import",
+        file(
+            directory,
+            "partly",
+            "'name':'bad','type':'Redis','value':[['ZADD','1','a'],['ZADD','high','b']]",
+            "'name':'good','type':'Redis','value':[['RPUSH','a']]"));
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.output()).contains("line 2: 'bad' was refused", "1 changed");
+    assertThat(node.client("partly").call("KEYS", "*")).isEqualTo(List.of("good"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[['FLUSHALL']]", "[['XGROUP']]", "[[]]", "[]", "[['SET',1]]", "'a'"})
+  void fileWithAnInvalidRedisValue_changesNothing(String value, @TempDir Path directory)
+      throws IOException {
+    Result result = miso(
+        "import",
+        file(
+            directory,
+            "invalid",
+            "'name':'good','type':'Redis','value':[['SET','a']]",
+            "'name':'bad','type':'Redis','value':" + value));
+
+    assertThat(result.output()).contains("line 3: value");
+    assertThat(node.client("invalid").call("DBSIZE")).isEqualTo(0L);
   }
 
   @Test

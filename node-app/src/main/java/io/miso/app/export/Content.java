@@ -42,7 +42,8 @@ public sealed interface Content {
       String name,
       CrdtKind kind,
       Content content,
-      Expiry expiry) {
+      Expiry expiry)
+      implements ExportedValue {
     /** Returns this CRDT without the fields that have expired at a time; empty if all of it has expired. */
     public Optional<ExportedCrdt> unexpiredAt(Instant now) {
       if (expiry.crdt().filter(time -> !time.isAfter(now)).isPresent()) {
@@ -59,10 +60,6 @@ public sealed interface Content {
           ? Optional.empty()
           : Optional.of(
               new ExportedCrdt(line, function, object, name, kind, new Entries(fields), expiry));
-    }
-
-    public boolean isOfObject(ExportedCrdt other) {
-      return function.equals(other.function) && object.equals(other.object);
     }
   }
 }

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.LineReading.Malformed;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,7 +70,7 @@ public final class ExportReader implements AutoCloseable {
    * @throws Malformed with the line number
    */
   @Nullable
-  public ExportedCrdt next() throws IOException {
+  public ExportedValue next() throws IOException {
     long line = Math.max(1, json.currentLocation().getLineNr());
     try {
       while (true) {
@@ -94,7 +93,7 @@ public final class ExportReader implements AutoCloseable {
         input.nextLine();
         isEmpty = false;
         if (!members.containsKey("format")) {
-          return new LineReading(line, hasFirstLine, awaitsEndLine).crdt(members);
+          return new LineReading(line, hasFirstLine, awaitsEndLine).value(members);
         }
         requireFormat(line, members);
         readMarker(line, members.get(ExportWriter.MARKER));

@@ -12,7 +12,9 @@ import io.miso.app.terminal.Printable;
 import io.miso.sdk.Element;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,14 +73,45 @@ public final class ExportWriter implements AutoCloseable {
 
   /** Writes a line. */
   public void write(ExportedCrdt crdt) throws IOException {
-    json.writeStartObject();
-    json.writeStringField("function", crdt.function());
-    json.writeStringField("object", crdt.object());
-    json.writeStringField("name", crdt.name());
-    json.writeStringField("type", crdt.kind().label());
-    json.writeFieldName("value");
+    startLine(crdt, crdt.kind().label());
     content(crdt.content(), crdt.expiry());
     expiresAt(crdt.expiry().crdt());
+    json.writeEndObject();
+  }
+
+  /** Writes a line. */
+  public void write(RedisValue value) throws IOException {
+    startLine(value, RedisValue.TYPE);
+    json.writeStartArray();
+    for (List<byte[]> command : value.commands()) {
+      json.writeStartArray();
+      for (byte[] word : command) {
+        String text = new String(word, StandardCharsets.UTF_8);
+        if (Arrays.equals(text.getBytes(StandardCharsets.UTF_8), word)) {
+          json.writeString(text);
+        } else {
+          bytes(word);
+        }
+      }
+      json.writeEndArray();
+    }
+    json.writeEndArray();
+    expiresAt(value.expiresAt());
+    json.writeEndObject();
+  }
+
+  private void startLine(ExportedValue value, String type) throws IOException {
+    json.writeStartObject();
+    json.writeStringField("function", value.function());
+    json.writeStringField("object", value.object());
+    json.writeStringField("name", value.name());
+    json.writeStringField("type", type);
+    json.writeFieldName("value");
+  }
+
+  private void bytes(byte[] bytes) throws IOException {
+    json.writeStartObject();
+    json.writeBinaryField(BYTES, bytes);
     json.writeEndObject();
   }
 
@@ -130,11 +163,7 @@ public final class ExportWriter implements AutoCloseable {
       case BOOLEAN -> value(element.asBoolean());
       case ARRAY -> value(element.asArray());
       case OBJECT -> value(element.asObject());
-      case BYTES -> {
-        json.writeStartObject();
-        json.writeBinaryField(BYTES, element.asBytes().toArray());
-        json.writeEndObject();
-      }
+      case BYTES -> bytes(element.asBytes().toArray());
       default -> throw new IllegalArgumentException("unknown kind of element: " + element.kind());
     }
   }

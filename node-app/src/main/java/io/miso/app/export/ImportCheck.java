@@ -1,6 +1,5 @@
 package io.miso.app.export;
 
-import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.LineReading.Malformed;
 import java.io.IOException;
 import java.util.HashMap;
@@ -14,7 +13,7 @@ public final class ImportCheck {
   private final boolean isExact;
   private final Map<String, Long> names = new HashMap<>();
   private final Set<String> objects = new HashSet<>();
-  private @Nullable ExportedCrdt last;
+  private @Nullable ExportedValue last;
   private long count;
 
   private ImportCheck(boolean isExact) {
@@ -30,7 +29,7 @@ public final class ImportCheck {
    */
   public static long count(ExportReader reader, boolean isExact) throws IOException {
     ImportCheck check = new ImportCheck(isExact);
-    ExportedCrdt crdt = reader.next();
+    ExportedValue crdt = reader.next();
     while (crdt != null) {
       check.look(crdt);
       crdt = reader.next();
@@ -44,7 +43,7 @@ public final class ImportCheck {
     return check.count;
   }
 
-  private void look(ExportedCrdt crdt) throws Malformed {
+  private void look(ExportedValue crdt) throws Malformed {
     if (last == null || !crdt.isOfObject(last)) {
       names.clear();
       if (isExact && !objects.add(crdt.function().length() + crdt.function() + crdt.object())) {

@@ -13,6 +13,7 @@ import io.miso.sdk.Names;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Trait;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -70,8 +71,52 @@ final class LineReading {
     this.isExact = isExact;
   }
 
-  ExportedCrdt crdt(Map<String, @Nullable Object> members) throws Malformed {
+  ExportedValue value(Map<String, @Nullable Object> members) throws Malformed {
     requireKnown(members.keySet(), MEMBERS);
+    return RedisValue.TYPE.equals(members.get("type")) ? redisValue(members) : crdt(members);
+  }
+
+  private RedisValue redisValue(Map<String, @Nullable Object> members) throws Malformed {
+    ObjectKey object = new ObjectKey(name(members, "function"), name(members, "object"));
+    if (!object.isDatabase()) {
+      throw new Malformed(line, "the object of a Redis value must be one of db0 to db15");
+    }
+    List<List<byte[]>> commands = new ArrayList<>();
+    for (Object command : list(present(members, "value"), TOP)) {
+      commands.add(command(command, TOP + "[" + commands.size() + "]"));
+    }
+    if (commands.isEmpty()) {
+      throw new Malformed(line, "value of a Redis value must have at least one command");
+    }
+    return new RedisValue(
+        line,
+        object.function(),
+        object.objectId(),
+        name(members, "name"),
+        commands,
+        expiresAt(members));
+  }
+
+  private List<byte[]> command(@Nullable Object value, String where) throws Malformed {
+    List<byte[]> words = new ArrayList<>();
+    for (Object word : list(value, where)) {
+      if (word instanceof String text) {
+        words.add(text.getBytes(StandardCharsets.UTF_8));
+      } else if (word instanceof Map<?, ?> form
+          && form.keySet().equals(Set.of(ExportWriter.BYTES))) {
+        words.add(bytes(form.get(ExportWriter.BYTES), where).toArray());
+      } else {
+        throw new Malformed(line, where + " must hold only strings and {\"base64\":...}");
+      }
+    }
+    if (!RedisValue.isAllowed(words)) {
+      throw new Malformed(
+          line, where + " must be one of the commands " + String.join(", ", RedisValue.COMMANDS));
+    }
+    return words;
+  }
+
+  private ExportedCrdt crdt(Map<String, @Nullable Object> members) throws Malformed {
     String function = name(members, "function");
     CrdtKind kind = kind(members);
     Content content = content(kind, present(members, "value"), TOP);
@@ -129,7 +174,7 @@ final class LineReading {
     if (TypeViews.named(name).isPresent()) {
       throw new Malformed(
           line,
-          "a " + name + " is a Redis value, which cannot be imported from a file."
+          "a " + name + " is a Redis value, which cannot be imported in this form."
               + " Remove the line, and write the value through the Redis port");
     }
     return ValueLines.kind(name)

@@ -26,6 +26,11 @@ public final class Request {
     return this;
   }
 
+  /** Returns the command's name and arguments. */
+  public List<byte[]> words() {
+    return List.copyOf(words);
+  }
+
   /** Returns the length of the longest argument. */
   public int maxWordBytes() {
     return words.stream().mapToInt(word -> word.length).max().orElse(0);

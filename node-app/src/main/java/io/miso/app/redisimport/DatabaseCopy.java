@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Copies the selected database of the source. It holds one page of keys and one page of elements at a time. */
 final class DatabaseCopy {
-  private static final int KEYS_PER_PAGE = 200;
-  private static final int ELEMENTS_PER_PAGE = 500;
+  static final int KEYS_PER_PAGE = 200;
 
   /** A larger key is read on its own, because the source buffers the replies to a whole pipeline. */
   private static final long MAX_PIPELINED_BYTES = 256 << 10;
@@ -26,12 +25,15 @@ final class DatabaseCopy {
   private record Planned(SourceKey key, Paging paging) {}
 
   private final RedisConnection source;
-  private final KeyWriter writer;
+  private final KeySink writer;
+  private final int elementsPerPage;
   private final boolean hasExpiringFields;
   private final boolean knowsExpiryTimes;
 
   /** @param hasExpiringFields whether a hash may have fields with their own TTL */
-  DatabaseCopy(RedisConnection source, KeyWriter writer, boolean hasExpiringFields) {
+  DatabaseCopy(
+      RedisConnection source, KeySink writer, boolean hasExpiringFields, int elementsPerPage) {
+    this.elementsPerPage = elementsPerPage;
     this.source = source;
     this.writer = writer;
     this.hasExpiringFields = hasExpiringFields;
@@ -60,7 +62,8 @@ final class DatabaseCopy {
     } while (!cursor.equals(Paging.START));
   }
 
-  private void copy(List<byte[]> names) {
+  /** Copies the keys that have these names. */
+  void copy(List<byte[]> names) {
     for (byte[] name : names) {
       source.send(Request.of("TYPE", name));
       source.send(Request.of(knowsExpiryTimes ? "PEXPIRETIME" : "PTTL", name));
@@ -106,14 +109,16 @@ final class DatabaseCopy {
 
   private void copyPipelined(List<Planned> keys) {
     keys.forEach(
-        each -> source.send(each.paging().read(each.key().name, Paging.START, ELEMENTS_PER_PAGE)));
+        each -> source.send(each.paging().read(each.key().name, Paging.START, elementsPerPage)));
     List<Runnable> unfinished = new ArrayList<>();
     for (Planned each : keys) {
       Reply reply = source.receive(writer.maxPageBytes());
       String next = reply.equals(ReplyReader.TOO_LARGE)
           ? Paging.START
-          : write(each, Paging.START, ELEMENTS_PER_PAGE, reply);
-      if (next != null) {
+          : write(each, Paging.START, elementsPerPage, reply);
+      if (next == null) {
+        writer.end(each.key());
+      } else {
         unfinished.add(() -> copyRest(each, next));
       }
     }
@@ -123,7 +128,7 @@ final class DatabaseCopy {
   /** Copies a key from a cursor on. A page that is too large is read again with fewer elements. */
   private void copyRest(Planned planned, String from) {
     SourceKey key = planned.key();
-    int count = ELEMENTS_PER_PAGE;
+    int count = elementsPerPage;
     String cursor = from;
     while (cursor != null && !key.hasFailed) {
       source.send(planned.paging().read(key.name, cursor, count));
@@ -141,6 +146,7 @@ final class DatabaseCopy {
         writer.fail(key, e.reason());
       }
     }
+    writer.end(key);
   }
 
   /** Writes one page. Returns the cursor of the next, or null if the key is complete or has failed. */

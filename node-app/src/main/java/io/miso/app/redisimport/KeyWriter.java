@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
  * Writes keys to the node, pipelined, in one transaction per page. The first transaction of a key deletes the old value, so a repeated import
  * duplicates nothing. Every transaction sets the expiry time, so an interrupted import leaves no data without its TTL.
  */
-final class KeyWriter {
+final class KeyWriter implements KeySink {
   /** The replies to this many commands fit into the socket buffers, so the node never waits for this client to read. */
   private static final int MAX_UNANSWERED = 2_000;
 
@@ -39,8 +39,13 @@ final class KeyWriter {
   }
 
   /** Returns the size limit for a page of the source, which any value that the node accepts fits. */
-  long maxPageBytes() {
+  static long maxPageBytes(long maxValueBytes) {
     return maxValueBytes + PAGE_OVERHEAD_BYTES;
+  }
+
+  @Override
+  public long maxPageBytes() {
+    return maxPageBytes(maxValueBytes);
   }
 
   /** Returns the number of keys that were written, as of the last {@link #flush}. */
@@ -53,7 +58,8 @@ final class KeyWriter {
    *
    * @throws UnexpectedReplyException if a value is too large; the node would close the connection
    */
-  void write(SourceKey key, List<Request> page) {
+  @Override
+  public void write(SourceKey key, List<Request> page) {
     if (page.isEmpty() || key.hasFailed) {
       return;
     }
@@ -82,7 +88,8 @@ final class KeyWriter {
   }
 
   /** Reports a key as not imported. The next {@link #flush} deletes the part that was written. */
-  void fail(SourceKey key, String reason) {
+  @Override
+  public void fail(SourceKey key, String reason) {
     if (key.hasFailed) {
       return;
     }
@@ -99,7 +106,8 @@ final class KeyWriter {
    *
    * @throws UnexpectedReplyException if the node refuses even a deletion
    */
-  void flush() {
+  @Override
+  public void flush() {
     receiveAll();
     for (SourceKey key : incomplete) {
       if (node.call(Request.of("DEL", key.name)) instanceof Reply.Failure failure) {

@@ -32,7 +32,7 @@ public final class RedisImport {
   }
 
   /** Only MISO has this field in {@code INFO}. */
-  private static final String MAX_VALUE_BYTES = "miso_max_value_bytes";
+  static final String MAX_VALUE_BYTES = "miso_max_value_bytes";
 
   private static final Pattern DATABASE = Pattern.compile("db[0-9]{1,9}");
 
@@ -40,6 +40,7 @@ public final class RedisImport {
   private static final Pattern EXPIRING_FIELDS =
       Pattern.compile("(subexpiry|keys_with_volatile_items)=[1-9]");
 
+  private static final int ELEMENTS_PER_PAGE = 500;
   private static final int PROBE_WAIT_MS = 2_000;
   private static final int PROBE_TTL_MS = 60_000;
 
@@ -143,7 +144,7 @@ public final class RedisImport {
     boolean hasExpiringFields =
         EXPIRING_FIELDS.matcher(sourceInfo.getOrDefault("db" + database, "")).find();
     String label = "importing the keys of database " + database + ":";
-    new DatabaseCopy(source, writer, hasExpiringFields)
+    new DatabaseCopy(source, writer, hasExpiringFields, ELEMENTS_PER_PAGE)
         .run(scanned -> progress.count(label, scanned, Math.max(keys, scanned)));
     progress.end();
     imported += writer.written();

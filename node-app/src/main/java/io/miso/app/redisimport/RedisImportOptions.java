@@ -48,7 +48,7 @@ public final class RedisImportOptions {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      description = "With --from: a PEM file with further certificate authorities for rediss://.")
+      description = "A PEM file with further certificate authorities for rediss://.")
   private List<Path> authorities = List.of();
 
   /**
@@ -57,10 +57,15 @@ public final class RedisImportOptions {
    * @throws Misuse if it was not, but an option that requires it was
    */
   public boolean isChosen() {
-    if (from == null && !(to == null && function.isEmpty() && authorities.isEmpty())) {
-      throw new Misuse("--to, --function and --cacert require --from");
+    if (from == null && !(to == null && function.isEmpty())) {
+      throw new Misuse("--to and --function require --from");
     }
     return from != null;
+  }
+
+  /** Returns the files of {@code --cacert}. */
+  public List<Path> authorities() {
+    return authorities;
   }
 
   /** Runs the import, and returns its result. */
@@ -71,9 +76,10 @@ public final class RedisImportOptions {
     if (nodeUrl.database().isPresent() && sourceUrl.database().isEmpty()) {
       throw new Misuse("--to can name a database only if --from names one");
     }
-    try (RedisConnection source = open(sourceUrl, "Check --from");
+    try (RedisConnection source = open(sourceUrl, authorities, "Check --from");
         RedisConnection node = open(
             nodeUrl.withDefaults(function, Proof.token(nodeUrl.address(), variables)),
+            authorities,
             "The node's Redis port is off unless the node was started with " + PORT
                 + ". Turn it on, or name it with --to")) {
       RedisImport copy = new RedisImport(source, node, progress);
@@ -108,7 +114,7 @@ public final class RedisImportOptions {
     }
   }
 
-  private RedisConnection open(RedisUrl url, String advice) {
+  static RedisConnection open(RedisUrl url, List<Path> authorities, String advice) {
     try {
       return RedisConnection.open(url, () -> Authorities.trusting(authorities));
     } catch (SSLException e) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Copies what a stream has beside its entries: its counters, consumer groups, consumers and pending entries. */
-record StreamState(RedisConnection source, KeyWriter writer, SourceKey key) {
+record StreamState(RedisConnection source, KeySink writer, SourceKey key) {
   private static final int PAGE = 500;
 
   /** Returns the smallest id after an id, or null if there is none. Servers before Redis 6.2 have no exclusive ranges. */

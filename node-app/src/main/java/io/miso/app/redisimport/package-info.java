@@ -1,4 +1,4 @@
-/** {@code miso import --from}: copies the databases of a Redis or Valkey server into a node, through the node's Redis port. */
+/** Copies Redis values through a node's Redis port: from a Redis or Valkey server for {@code miso import --from}, and to and from export files. */
 @NullMarked
 package io.miso.app.redisimport;
 

@@ -4,6 +4,7 @@ import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.NodeOption;
 import io.miso.app.export.ExportTarget;
 import io.miso.app.export.ExportWriter;
+import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.FileError;
 import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
@@ -13,6 +14,7 @@ import io.miso.sdk.Names;
 import io.miso.surroundings.Address;
 import io.miso.surroundings.Variables;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,6 +42,15 @@ public final class ExportCommand implements Callable<Integer> {
           "File to write. An existing file is replaced only if the export succeeds. Default: standard output (-).")
   private @Nullable Path output;
 
+  @Option(names = "--redis", paramLabel = "URL", description = NodePort.DESCRIPTION)
+  private @Nullable String redisPort;
+
+  @Option(
+      names = "--cacert",
+      paramLabel = "FILE",
+      description = "A PEM file with further certificate authorities for a Redis port with TLS.")
+  private List<Path> authorities = List.of();
+
   @Parameters(
       paramLabel = "FUNCTION",
       description = "Functions to export. Default: all functions with data on the node.")
@@ -49,6 +60,7 @@ public final class ExportCommand implements Callable<Integer> {
   public Integer call() {
     functions.forEach(ExportCommand::requireName);
     Address address = node.address();
+    NodePort port = NodePort.of(redisPort, authorities);
     @Nullable Path file = output == null || output.toString().equals("-") ? null : output;
     String name = file == null ? "standard output" : file.toString();
     ProgressLine progress = ProgressLine.ofProcess();
@@ -58,7 +70,7 @@ public final class ExportCommand implements Callable<Integer> {
       try (ExportTarget target =
               file == null ? ExportTarget.standardOutput() : ExportTarget.of(file);
           ExportWriter writer = new ExportWriter(target.stream())) {
-        Exporter exporter = new Exporter(address, connection, inventory, writer, progress);
+        Exporter exporter = new Exporter(address, connection, inventory, port, writer, progress);
         boolean isComplete = exporter.exportAll(functions);
         if (!isComplete) {
           writer.finishAsIncomplete();
@@ -81,6 +93,8 @@ public final class ExportCommand implements Callable<Integer> {
       throw UserFailure.from(e);
     } catch (IOException e) {
       throw new UserFailure("cannot write " + name + ": " + FileError.reason(e), e);
+    } catch (UncheckedIOException e) {
+      throw new UserFailure("the export failed: " + e.getMessage(), e);
     } finally {
       progress.end();
     }

@@ -4,7 +4,10 @@ import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportWriter;
+import io.miso.app.export.RedisValue;
 import io.miso.app.process.Stopwatch;
+import io.miso.app.redisimport.NodePort;
+import io.miso.app.terminal.FileError;
 import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
@@ -17,6 +20,7 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.surroundings.Address;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -34,6 +38,7 @@ final class Exporter {
   private final Address address;
   private final NodeConnection node;
   private final NodeInventory inventory;
+  private final NodePort port;
   private final ExportWriter writer;
   private final ProgressLine progress;
   long written;
@@ -47,11 +52,13 @@ final class Exporter {
       Address address,
       NodeConnection node,
       NodeInventory inventory,
+      NodePort port,
       ExportWriter writer,
       ProgressLine progress) {
     this.address = address;
     this.node = node;
     this.inventory = inventory;
+    this.port = port;
     this.writer = writer;
     this.progress = progress;
   }
@@ -111,28 +118,51 @@ final class Exporter {
           + crdts + " CRDTs, too many for one snapshot: each group of "
           + ObjectSnapshot.MAX_CRDTS + " is read at a different time");
     }
+    try (RedisExport redis = new RedisExport(
+        port, names, this::write, (name, reason) -> leaveOut(object, name, reason))) {
+      export(names, redis);
+      if (redis.omitted > 0) {
+        untold += redis.omitted;
+        progress.note(Plural.of(redis.omitted, "Redis value") + " in object '" + object.id()
+            + "' of '" + object.function() + "' could not be exported: " + redis.obstacle + ". '"
+            + Launcher.command() + " backup' saves all data");
+      }
+    }
+  }
+
+  private void export(ObjectNames names, RedisExport redis) throws IOException {
     List<CrdtEntry> group = new ArrayList<>();
-    long redisValues = 0;
-    for (Iterator<CrdtEntry> all = names.all().iterator(); all.hasNext(); ) {
-      CrdtEntry entry = all.next();
-      if (TypeViews.named(entry.type()).isPresent()) {
-        redisValues++;
+    Iterator<CrdtEntry> all = names.all().iterator();
+    CrdtEntry next = all.hasNext() ? all.next() : null;
+    while (next != null) {
+      String name = next.name();
+      List<CrdtEntry> types = new ArrayList<>();
+      for (; next != null && next.name().equals(name); next = all.hasNext() ? all.next() : null) {
+        types.add(next);
+      }
+      // A name has one line, even if it was created with several types.
+      List<CrdtEntry> ofSdk =
+          types.stream().filter(each -> TypeViews.named(each.type()).isEmpty()).toList();
+      if (ofSdk.isEmpty()) {
+        redis.add(types.get(0));
         continue;
       }
-      if (group.size() >= ObjectSnapshot.MAX_CRDTS
-          && !entry.name().equals(group.get(group.size() - 1).name())) {
+      if (group.size() >= ObjectSnapshot.MAX_CRDTS) {
         write(names, group);
         group.clear();
       }
-      group.add(entry);
+      group.addAll(ofSdk);
     }
     write(names, group);
-    if (redisValues > 0) {
-      untold += redisValues;
-      progress.note("object '" + object.id() + "' of '" + object.function() + "' has "
-          + Plural.of(redisValues, "Redis value") + ", which an export file cannot hold. Use '"
-          + Launcher.command() + " backup' to save them, or '" + Launcher.command()
-          + " import --from' to copy them to another node");
+    redis.flush();
+  }
+
+  private void write(RedisValue value) {
+    try {
+      writer.write(value);
+      written++;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the output: " + FileError.reason(e), e);
     }
   }
 

@@ -4,6 +4,7 @@ import io.miso.app.connection.NodeOption;
 import io.miso.app.export.ExportReader;
 import io.miso.app.export.ImportCheck;
 import io.miso.app.export.ImportSource;
+import io.miso.app.redisimport.NodePort;
 import io.miso.app.redisimport.RedisImport;
 import io.miso.app.redisimport.RedisImportOptions;
 import io.miso.app.terminal.Printable;
@@ -13,6 +14,7 @@ import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.sdk.MisoException;
 import io.miso.surroundings.Address;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Spec;
 public final class ImportCommand implements Callable<Integer> {
   private static final long BYTES_OF_A_MEGABYTE = 1 << 20;
   private static final List<String> FILE_OPTIONS =
-      List.of("--dry-run", "--exact", "--max-line-size", "--longest-line", "--node");
+      List.of("--dry-run", "--exact", "--max-line-size", "--longest-line", "--node", "--redis");
 
   @Spec
   private CommandSpec spec = CommandSpec.create();
@@ -61,6 +63,9 @@ public final class ImportCommand implements Callable<Integer> {
       paramLabel = "MB",
       description = "Reject a file that has a longer line. Default: ${DEFAULT-VALUE}.")
   private long longestLine = 256;
+
+  @Option(names = "--redis", paramLabel = "URL", description = NodePort.DESCRIPTION)
+  private @Nullable String redisPort;
 
   @Parameters(
       arity = "0..1",
@@ -87,7 +92,7 @@ public final class ImportCommand implements Callable<Integer> {
     if (file != null
         || FILE_OPTIONS.stream().anyMatch(spec.commandLine().getParseResult()::hasMatchedOption)) {
       throw new Misuse(
-          "--from cannot be used with a FILE, --dry-run, --exact, --max-line-size or --node; name the node with --to");
+          "--from cannot be used with a FILE, --dry-run, --exact, --max-line-size, --node or --redis; name the node with --to");
     }
     RedisImport.Result result = redis.run(System.getenv(), ProgressLine.ofProcess());
     System.out.println(result.line());
@@ -100,13 +105,14 @@ public final class ImportCommand implements Callable<Integer> {
           spec.commandLine(), "--max-line-size must be from 1 to " + Integer.MAX_VALUE);
     }
     Address address = node.address();
+    NodePort port = NodePort.of(redisPort, redis.authorities());
     Path chosen = file == null || file.toString().equals("-") ? null : file;
     try (ImportSource source = ImportSource.of(chosen, System.in)) {
-      return read(source, address);
+      return read(source, address, port);
     }
   }
 
-  private int read(ImportSource source, Address address) {
+  private int read(ImportSource source, Address address, NodePort port) {
     ProgressLine progress = ProgressLine.ofProcess();
     try {
       long all;
@@ -116,6 +122,7 @@ public final class ImportCommand implements Callable<Integer> {
       try (ExportReader reader = reader(source)) {
         Importer importer = new Importer(
             address,
+            port,
             new ObjectImport.Choice(isExact, isDryRun),
             progress,
             line -> System.out.println(Printable.of(line)));
@@ -126,6 +133,9 @@ public final class ImportCommand implements Callable<Integer> {
     } catch (IOException e) {
       progress.end();
       throw source.failure(e);
+    } catch (UncheckedIOException e) {
+      progress.end();
+      throw interrupted(address, e);
     } catch (MisoException e) {
       progress.end();
       throw failure(address, e);
@@ -138,10 +148,14 @@ public final class ImportCommand implements Callable<Integer> {
 
   private static UserFailure failure(Address address, MisoException e) {
     return e instanceof MisoException.Unavailable || e instanceof MisoException.Unconfirmed
-        ? new UserFailure(
-            "the import into " + address + " was interrupted: " + e.getMessage()
-                + ". Run it again on the same node; nothing will be counted twice",
-            e)
+        ? interrupted(address, e)
         : UserFailure.from(e);
+  }
+
+  private static UserFailure interrupted(Address address, RuntimeException e) {
+    return new UserFailure(
+        "the import into " + address + " was interrupted: " + e.getMessage()
+            + ". Run it again on the same node; nothing will be counted twice",
+        e);
   }
 }

@@ -2,8 +2,9 @@ package io.miso.app.transfer;
 
 import io.miso.app.connection.NodeConnection;
 import io.miso.app.connection.ObjectNames;
-import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.ExportReader;
+import io.miso.app.export.ExportedValue;
+import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.sdk.Miso;
 import io.miso.surroundings.Address;
@@ -17,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param planned receives the changes that a dry run would make
  */
 record Importer(
-    Address address, ObjectImport.Choice choice, ProgressLine progress, Consumer<String> planned) {
+    Address address,
+    NodePort port,
+    ObjectImport.Choice choice,
+    ProgressLine progress,
+    Consumer<String> planned) {
 
   /**
    * Applies a validated file.
@@ -26,7 +31,7 @@ record Importer(
    */
   ImportTally apply(ExportReader reader, long all) throws IOException {
     ImportTally tally = new ImportTally();
-    ExportedCrdt next = reader.next();
+    ExportedValue next = reader.next();
     while (next != null) {
       try (Miso miso = Exporter.open(address, next.function());
           NodeConnection node = new NodeConnection(address)) {
@@ -42,17 +47,19 @@ record Importer(
   }
 
   /** Imports one object, and returns the first CRDT of the next. */
-  private @Nullable ExportedCrdt object(
-      ObjectNames stored, ExportedCrdt first, ExportReader reader, ImportTally tally, long all)
+  private @Nullable ExportedValue object(
+      ObjectNames stored, ExportedValue first, ExportReader reader, ImportTally tally, long all)
       throws IOException {
-    ObjectImport object = new ObjectImport(stored, choice, tally, progress::note, planned);
-    ExportedCrdt next = first;
-    while (next != null && next.isOfObject(first)) {
-      object.add(next);
-      progress.count("importing:", tally.done(), all);
-      next = reader.next();
+    ExportedValue next = first;
+    try (ObjectImport object =
+        new ObjectImport(stored, port, choice, tally, progress::note, planned)) {
+      while (next != null && next.isOfObject(first)) {
+        object.add(next);
+        progress.count("importing:", tally.done(), all);
+        next = reader.next();
+      }
+      object.end();
     }
-    object.end();
     progress.count("importing:", tally.done(), all);
     return next;
   }

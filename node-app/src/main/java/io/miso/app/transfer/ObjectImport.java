@@ -4,13 +4,18 @@ import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.export.Expiry;
+import io.miso.app.export.ExportedValue;
+import io.miso.app.export.RedisValue;
 import io.miso.app.process.Stopwatch;
+import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.transfer.ObjectSnapshot.Reading.Shown;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one object match a file, several CRDTs at a time. */
-final class ObjectImport {
+final class ObjectImport implements Closeable {
   /**
    * The options of an import.
    *
@@ -36,8 +41,8 @@ final class ObjectImport {
    */
   record Choice(boolean isExact, boolean isDryRun) {}
 
-  private static final int MOST_AT_ONCE = 1000;
-  private static final long MOST_BYTES_AT_ONCE = 16 << 20;
+  static final int MOST_AT_ONCE = 1000;
+  static final long MOST_BYTES_AT_ONCE = 16 << 20;
 
   private final StatefulObject object;
   private final Choice choice;
@@ -45,6 +50,7 @@ final class ObjectImport {
   private final Consumer<String> notes;
   private final Consumer<String> planned;
   private final ObjectNames stored;
+  private final RedisValueImport redis;
 
   /** The names that an exact import has yet to find in the file. */
   private final Set<String> surplus = new LinkedHashSet<>();
@@ -61,6 +67,7 @@ final class ObjectImport {
    */
   ObjectImport(
       ObjectNames stored,
+      NodePort port,
       Choice choice,
       ImportTally tally,
       Consumer<String> notes,
@@ -71,22 +78,40 @@ final class ObjectImport {
     this.tally = tally;
     this.notes = notes;
     this.planned = planned;
+    this.redis = new RedisValueImport(
+        stored, port, choice, tally, notes, name -> planned.accept("change " + place(name)));
     if (choice.isExact()) {
+      boolean isDatabase = new ObjectKey(object.function(), object.id()).isDatabase();
       surplus.addAll(ObjectSnapshot.kinds(stored.all().toList(), unknown -> {
-            if (TypeViews.named(unknown.type()).isPresent()) {
-              throw new UserFailure(place(unknown.name()) + " is a Redis value, which an export"
+            if (TypeViews.named(unknown.type()).isEmpty()) {
+              throw new UserFailure("cannot compare " + place(unknown.name())
+                  + " with the file: this release does not know the type " + unknown.type()
+                  + ". Use the command line of the node's release");
+            }
+            if (!isDatabase) {
+              throw new UserFailure(place(unknown.name()) + " is a Redis value that an export"
                   + " file cannot hold, so --exact would delete it. Import without --exact");
             }
-            throw new UserFailure("cannot compare " + place(unknown.name())
-                + " with the file: this release does not know the type " + unknown.type()
-                + ". Use the command line of the node's release");
+            surplus.add(unknown.name());
           })
           .keySet());
     }
   }
 
   /** Imports one line. Expired data is treated as if the file did not contain it. */
-  void add(ExportedCrdt line) throws IOException {
+  void add(ExportedValue line) throws IOException {
+    if (line instanceof ExportedCrdt crdt) {
+      addCrdt(crdt);
+    } else if (line instanceof RedisValue value
+        && value.expiresAt().map(Stopwatch.now()::isBefore).orElse(true)) {
+      surplus.remove(value.name());
+      redis.add(value);
+    } else {
+      tally.expired++;
+    }
+  }
+
+  private void addCrdt(ExportedCrdt line) throws IOException {
     Optional<ExportedCrdt> unexpired = line.unexpiredAt(Stopwatch.now());
     if (unexpired.isEmpty()) {
       tally.expired++;
@@ -104,6 +129,7 @@ final class ObjectImport {
   /** Completes the import after the object's last line. */
   void end() throws IOException {
     apply();
+    redis.flush();
     for (String name : surplus) {
       delete(name);
       tally.deleted++;
@@ -111,6 +137,11 @@ final class ObjectImport {
         planned.accept("delete " + place(name));
       }
     }
+  }
+
+  @Override
+  public void close() throws IOException {
+    redis.close();
   }
 
   private void apply() throws IOException {
@@ -175,11 +206,14 @@ final class ObjectImport {
     for (ExportedCrdt crdt : waiting) {
       crdts.put(crdt.name(), crdt);
       @Nullable CrdtKind kind = kinds.get(crdt.name());
-      if (kind == null && redisValues.contains(crdt.name())) {
+      boolean isRedisValue = kind == null && redisValues.contains(crdt.name());
+      if (isRedisValue && choice.isExact()) {
+        delete(crdt.name());
+      } else if (isRedisValue) {
         refuse(
             crdt,
             "is a Redis value on the node and a " + crdt.kind().label()
-                + " in the file. Delete it first to replace it");
+                + " in the file. Use --exact to replace it");
       } else if (kind == crdt.kind()) {
         reading.put(crdt.name(), kind);
       } else if (kind != null && choice.isExact()) {

@@ -21,6 +21,8 @@ final class Weight {
       return of(text.value());
     } else if (value instanceof Element.Bytes bytes) {
       return LEAST + bytes.length();
+    } else if (value instanceof byte[] bytes) {
+      return LEAST + bytes.length;
     } else if (value instanceof Element.Array array) {
       return of(array.items());
     } else if (value instanceof Element.Json object) {

@@ -46,10 +46,10 @@ final class ExportReaderPropertyTest {
   private static List<ExportedCrdt> read(byte[] file) throws IOException {
     List<ExportedCrdt> crdts = new ArrayList<>();
     try (ExportReader reader = new ExportReader(new ByteArrayInputStream(file), LONGEST)) {
-      ExportedCrdt crdt = reader.next();
+      ExportedCrdt crdt = (ExportedCrdt) reader.next();
       while (crdt != null) {
         crdts.add(crdt);
-        crdt = reader.next();
+        crdt = (ExportedCrdt) reader.next();
       }
     }
     return crdts;

@@ -30,7 +30,7 @@ final class ExportReaderTest {
 
   private static ExportedCrdt read(InputStream in) throws IOException {
     try (ExportReader reader = new ExportReader(in, LONGEST)) {
-      return Objects.requireNonNull(reader.next());
+      return (ExportedCrdt) Objects.requireNonNull(reader.next());
     }
   }
 

@@ -52,7 +52,7 @@ final class FileOfANodeTest {
     ExportFile.write(file, Map.of(key(CrdtType.OR_MAP), map));
 
     try (ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
-      assertThat(Objects.requireNonNull(reader.next()).expiry())
+      assertThat(((ExportedCrdt) Objects.requireNonNull(reader.next())).expiry())
           .isEqualTo(new Expiry(
               Optional.empty(),
               Map.of(new Content.Field(Element.of("k"), CrdtKind.PNCOUNTER), time),

@@ -353,7 +353,7 @@ final class BackupTest {
     try (Miso miso = open("repeated");
         ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
       StatefulObject object = miso.statefulObject("o");
-      ExportedCrdt map = Objects.requireNonNull(reader.next());
+      ExportedCrdt map = (ExportedCrdt) Objects.requireNonNull(reader.next());
       List<Object> problems = new ArrayList<>();
       Changes changes = new Changes(object, (refused, reason) -> problems.add(reason));
       // The last batch is never applied.

@@ -10,6 +10,7 @@ import io.miso.app.export.Expiry;
 import io.miso.app.export.ExportReader;
 import io.miso.app.export.ExportWriter;
 import io.miso.app.export.ImportCheck;
+import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
@@ -107,7 +108,7 @@ final class TransferTest {
     }
     try (ExportReader reader = reader(file)) {
       ImportTally tally = new Importer(
-              address(node), choice, new ProgressLine(out, false), planned::add)
+              address(node), NodePort.REPORTED, choice, new ProgressLine(out, false), planned::add)
           .apply(reader, all);
       told.toString(StandardCharsets.UTF_8).lines().forEach(notes::add);
       return tally.line(choice.isDryRun());
@@ -140,6 +141,7 @@ final class TransferTest {
               address(node),
               connection,
               NodeInventory.of(connection),
+              NodePort.REPORTED,
               writer,
               new ProgressLine(System.err, false))
           .export(function);
@@ -281,7 +283,12 @@ final class TransferTest {
             "{\"name\":\"small\",\"type\":\"GSet\",\"value\":[1]}"));
     ByteArrayInputStream in = new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8));
     try (ExportReader reader = new ExportReader(in, 10 << 20)) {
-      new Importer(address(target), USUAL, new ProgressLine(System.err, false), planned::add)
+      new Importer(
+              address(target),
+              NodePort.REPORTED,
+              USUAL,
+              new ProgressLine(System.err, false),
+              planned::add)
           .apply(reader, 2);
     }
     assertThat(taken(target, "large")).isEqualTo(file);
