@@ -113,7 +113,7 @@ choose_flags() {
     node)
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
       flags+=(-XX:NewRatio=4 -XX:MaxTenuringThreshold=1 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=128m)
-      flags+=(-XX:MaxInlineLevel=5 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
+      flags+=(-XX:MaxInlineLevel=9 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1200 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
       if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then flags+=(-XX:+UseTransparentHugePages); fi
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;
