@@ -9,7 +9,8 @@ public final class ReplySizes {
 
   private ReplySizes() {}
 
-  public static long of(Reply reply) {
+  /** Returns the size of a reply, or any number above the limit if it is larger. The parts of a reply can be computed on demand, and be very many. */
+  public static long of(Reply reply, long limit) {
     if (reply instanceof Reply.Bulk bulk) {
       return OVERHEAD + (long) bulk.bytes().length;
     } else if (reply instanceof Reply.LazyBulk lazy) {
@@ -25,7 +26,10 @@ public final class ReplySizes {
     }
     long sum = OVERHEAD;
     for (Reply part : parts(reply)) {
-      sum += of(part);
+      if (sum > limit) {
+        break;
+      }
+      sum += of(part, limit - sum);
     }
     return sum;
   }

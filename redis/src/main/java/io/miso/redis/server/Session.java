@@ -117,10 +117,10 @@ final class Session implements Client, RequestHandler {
 
   /** Returns false if a reply may not fit into the output buffer. */
   boolean hasRoomFor(Reply reply) {
+    long room = server.context.settings().clientBufferBytes() - connection.outputBytes();
     return reply instanceof Reply.Int
         || reply instanceof Reply.Status
-        || ReplySizes.of(reply)
-            <= server.context.settings().clientBufferBytes() - connection.outputBytes();
+        || ReplySizes.of(reply, room) <= room;
   }
 
   /** Sends the reply that ends a command. */

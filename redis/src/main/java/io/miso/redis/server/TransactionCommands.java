@@ -120,7 +120,7 @@ final class TransactionCommands {
                 + " ms. Split it into smaller transactions");
       }
       Reply reply = exec.executeNested(queued.entry(), queued.args(), exec.protocol());
-      spareBytes -= ReplySizes.of(reply);
+      spareBytes -= ReplySizes.of(reply, spareBytes);
       if (spareBytes < 0) {
         throw new DiscardedException(
             new Reply.Failure(
