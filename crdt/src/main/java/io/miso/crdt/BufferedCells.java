@@ -93,9 +93,8 @@ final class BufferedCells extends Cells {
   }
 
   @Override
-  Cells mergedCopy() {
-    Object now = content;
-    return now instanceof CellBuffer buffer ? buffer.merge(length) : (Cells) now;
+  Dots<Live<Cell>> dotsWithoutMerging() {
+    return content instanceof CellBuffer buffer ? buffer.dots(length) : dots();
   }
 
   @Override

@@ -8,7 +8,10 @@ final class CellBuffer {
 
   private static final int MIN_CAPACITY = 256;
 
-  /** A log that cannot be compacted is merged in steps of twice this many entries, so that no single write pays for all. */
+  /** A log that starts with this many keys is not compacted again. */
+  private static final int MAX_COMPACTED_KEYS = CellLog.MAX_CAPACITY / 4;
+
+  /** The last log is merged in steps of twice this many entries, so that no single write pays for all. */
   private static final int MERGE_STEP = 2_048;
 
   /** The base with the first {@code length} entries of the log. */
@@ -20,7 +23,7 @@ final class CellBuffer {
   final Cells base;
   final CellLog log;
 
-  /** True if the log has too many keys to be compacted when it is full. */
+  /** True if the buffering ends when the log is full. */
   private final boolean isLast;
 
   private volatile Merged merged;
@@ -52,7 +55,7 @@ final class CellBuffer {
   }
 
   /** Returns the base with a prefix of the log. It continues from the previous merge if it can. */
-  Cells merge(int length) {
+  private Cells merge(int length) {
     Merged last = merged;
     Merged start = last.length() <= length ? last : new Merged(0, base);
     if (start.length() == length) {
@@ -65,15 +68,23 @@ final class CellBuffer {
     return cells;
   }
 
-  /** Returns the digest of the base with a prefix of the log. It continues from the previous digest if it can. */
+  /** Returns the dots of the base with a prefix of the log. They share their structure with the previous merge. */
+  Dots<Live<Cell>> dots(int length) {
+    Merged last = merged;
+    return last.cells().dots().replaceAll(lost(last.length(), length), lost(length, last.length()));
+  }
+
+  /** Returns the digest of the base with a prefix of the log. It continues from the previous digest. */
   long digest(int length) {
     Digest last = digest;
-    Digest start = last.length() <= length ? last : new Digest(0, base.digest());
-    long sum = start.sum()
-        + sum(log.added(start.length(), length))
-        - sum(log.removed(start.length(), length));
+    long sum = last.sum() - sum(lost(last.length(), length)) + sum(lost(length, last.length()));
     digest = new Digest(length, sum);
     return sum;
+  }
+
+  /** Returns the cells that are live at one length of the log, but not at another, which may be shorter or longer. */
+  private List<Live<Cell>> lost(int from, int to) {
+    return from <= to ? log.removed(from, to) : log.added(to, from);
   }
 
   private static long sum(List<Live<Cell>> cells) {
@@ -83,7 +94,7 @@ final class CellBuffer {
   /** Does the share of the final merge that is due at this length. */
   void mergeAhead(int length) {
     if (isLast && length % MERGE_STEP == 0) {
-      int remaining = 2 * (log.capacity() - length);
+      int remaining = log.capacity() - length;
       var unused = merge(Math.max(merged.length(), length - remaining));
     }
   }
@@ -98,10 +109,10 @@ final class CellBuffer {
       return null;
     }
     int keys = log.keyCount();
-    int capacity = Math.min(CellLog.MAX_CAPACITY, Math.max(MIN_CAPACITY, 2 * keys));
+    int capacity = Math.max(MIN_CAPACITY, 2 * keys);
     CellLog copy = log.compacted(capacity);
     return copy == null
         ? null
-        : new Compacted(new CellBuffer(base, copy, 2 * keys > capacity), keys);
+        : new Compacted(new CellBuffer(base, copy, keys >= MAX_COMPACTED_KEYS), keys);
   }
 }

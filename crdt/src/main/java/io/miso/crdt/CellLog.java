@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CellLog {
 
-  static final int MAX_CAPACITY = 1 << 18;
+  static final int MAX_CAPACITY = 1 << 19;
 
   /** Clients can choose keys with equal hashes. The log refuses a key that needs more probes. */
   private static final int MAX_PROBES = 64;

@@ -217,9 +217,9 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
     return this;
   }
 
-  /** Like {@link #merged}, but later writes may continue the buffer. */
-  Cells mergedCopy() {
-    return this;
+  /** Like {@link #dots}, but later writes may continue a buffer. */
+  Dots<Live<Cell>> dotsWithoutMerging() {
+    return dots();
   }
 
   /**
@@ -229,8 +229,8 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
    */
   void diff(
       Cells earlier, CausalContext seen, Consumer<Live<Cell>> removed, Consumer<Live<Cell>> added) {
-    Dots<Live<Cell>> before = earlier.mergedCopy().dots;
-    Dots<Live<Cell>> after = mergedCopy().dots;
+    Dots<Live<Cell>> before = earlier.dotsWithoutMerging();
+    Dots<Live<Cell>> after = dotsWithoutMerging();
     before.forEachNew(after, removed);
     after.forEachNew(before, added);
   }

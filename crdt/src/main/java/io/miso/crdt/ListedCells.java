@@ -59,11 +59,6 @@ final class ListedCells extends Cells {
   }
 
   @Override
-  Cells mergedCopy() {
-    return merged();
-  }
-
-  @Override
   void forEach(Consumer<Live<Cell>> action) {
     if (content instanceof List<?> list) {
       CellPrefetcher.forEach(cells(list), action);

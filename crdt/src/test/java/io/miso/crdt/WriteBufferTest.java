@@ -3,6 +3,8 @@ package io.miso.crdt;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -126,16 +128,44 @@ class WriteBufferTest {
   }
 
   @Test
-  void moreKeysThanALogHolds_areAllKept() {
-    int keys = CellLog.MAX_CAPACITY + 5_000;
+  void moreKeysThanALogHolds_areAllKept_andMergedInSteps() {
+    int keys = CellLog.MAX_CAPACITY / 2 + 5_000;
     CountingMap map = CountingMap.empty();
+    long maxBytes = 0;
     for (int i = 0; i < keys; i++) {
+      long before = allocatedBytes();
       map = map.put(A, 1, Value.of(i), Value.of(-i)).state();
+      maxBytes = Math.max(maxBytes, allocatedBytes() - before);
     }
+    assertThat(maxBytes).as("bytes that one write allocates").isLessThan(40L * keys);
     assertThat(map.size()).isEqualTo(keys);
     assertThat(map.scan(0, keys).elements())
         .hasSize(keys)
         .allMatch(entry -> entry.value().equals(Value.of(-((Value.Whole) entry.key()).value())));
+  }
+
+  @Test
+  void digestAndDeltaOfThePreviousVersion_doNotCostAsMuchAsTheBuffer() {
+    CountingMap earlier = FILLED.actual();
+    for (int i = 0; i < 20_000; i++) {
+      earlier = earlier.put(A, 1, Value.of(i), Value.of(i)).state();
+    }
+    CountingMap later = earlier.put(A, 1, Value.of(1), Value.of(-1)).state();
+    long digest = later.digest();
+    CountingMap merged = later.remove(A, Value.of(2)).state();
+
+    long before = allocatedBytes();
+    long earlierDigest = earlier.digest();
+    CountingMap delta = merged.changesSince(earlier);
+    long bytes = allocatedBytes() - before;
+
+    assertThat(bytes).isLessThan(200_000);
+    assertThat(earlierDigest).isNotEqualTo(digest);
+    assertThat(earlier.join(delta)).isEqualTo(merged);
+  }
+
+  private static long allocatedBytes() {
+    return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
   }
 
   @Test
