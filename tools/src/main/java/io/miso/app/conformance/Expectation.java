@@ -22,6 +22,8 @@ record Expectation(Kind kind, @Nullable Object value) {
     GIVES,
     /** This list, its items in this order. */
     IN_ORDER,
+    /** A number in the inclusive range that a list of two numbers gives. */
+    BETWEEN,
     /** This answer eventually. The command is repeated until then. */
     BECOMES,
     /** An error. */
@@ -46,6 +48,12 @@ record Expectation(Kind kind, @Nullable Object value) {
     if (answer.error() != null || kind == Kind.DONE) {
       return answer.error() == null;
     }
+    if (kind == Kind.BETWEEN) {
+      return value instanceof List<?> range
+          && answer.value() instanceof Number number
+          && number.doubleValue() >= ((Number) range.get(0)).doubleValue()
+          && number.doubleValue() <= ((Number) range.get(1)).doubleValue();
+    }
     Object expected = Protocol.canonical(value);
     Object was = Protocol.canonical(answer.value());
     return kind == Kind.IN_ORDER ? Objects.equals(expected, was) : same(expected, was);
@@ -68,6 +76,7 @@ record Expectation(Kind kind, @Nullable Object value) {
       case DONE -> "any answer";
       case FAILS -> "the error " + Protocol.write(value);
       case GIVES, BECOMES -> Protocol.write(value);
+      case BETWEEN -> "a number in the range " + Protocol.write(value);
       case IN_ORDER -> "in this order " + Protocol.write(value);
     };
   }

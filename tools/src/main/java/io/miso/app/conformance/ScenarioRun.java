@@ -22,12 +22,19 @@ final class ScenarioRun {
   /** The step that checks a watch's notifications instead of sending a command to the driver. */
   static final String TOLD = "told";
 
+  /** Like {@code to}, but the driver gets the node's name instead of its id. */
+  static final String TO_NAME = "toName";
+
+  /** The label under which a step's answer is kept, for the {@code after} of a later scan. */
+  static final String REMEMBER = "remember";
+
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int SYNC_TIMEOUT_MS = 2_000;
 
   private final Scenario scenario;
   private final TestBed bed;
   private final Map<String, Object> nodeIds = new HashMap<>();
+  private final Map<Object, Object> remembered = new HashMap<>();
 
   /** The last mismatch of an answer that is polled until it matches. */
   private String lastDifference = "";
@@ -126,6 +133,9 @@ final class ScenarioRun {
     expectation.difference(plain(answer)).ifPresent(difference -> {
       throw new Difference(ask, instance, difference);
     });
+    if (ask.command().get(REMEMBER) instanceof String label) {
+      remembered.put(label, String.valueOf(answer.value()));
+    }
   }
 
   private Answer answer(Ask ask, Instance instance, Map<String, Object> command) {
@@ -171,6 +181,15 @@ final class ScenarioRun {
       command.put("timeoutMs", SYNC_TIMEOUT_MS);
     }
     command.computeIfPresent("to", (key, name) -> nodeIds.getOrDefault(name, name));
+    if (command.remove(TO_NAME) instanceof String node) {
+      command.put("to", node);
+    }
+    command.remove(REMEMBER);
+    if ("scan".equals(command.get("do")) && command.get("value") instanceof Map<?, ?> range) {
+      Map<Object, Object> resolved = new HashMap<>(range);
+      resolved.computeIfPresent("after", (key, label) -> remembered.getOrDefault(label, label));
+      command.put("value", resolved);
+    }
     return command;
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Reads the steps of one scenario, and collects the features that they need. */
 final class StepReader {
@@ -52,7 +53,15 @@ final class StepReader {
 
   /** The verbs for the expiry time of a CRDT or a whole object. */
   private static final Set<String> ENDS =
-      Set.of("expireAfter", "expireAt", "expireObject", "persist", "expiresAt");
+      Set.of(
+      "expireAfter", "expireAt", "expireObject", "persist", "expiresAt", "ttl", "getAndRenew");
+
+  /** The verbs whose value is a number of elements. */
+  private static final Set<String> COUNTED = Set.of("top", "bottom", "first", "last", "latest");
+
+  /** The members that are copied to the command. */
+  private static final Set<String> PLAIN = Set.of(
+      "do", "name", "object", "prefix", "times", "to", "maxLength", LASTING, ScenarioRun.TO_NAME, ScenarioRun.REMEMBER);
 
   private static final int DELIVERY_TIMEOUT_MS = 10_000;
 
@@ -68,7 +77,19 @@ final class StepReader {
       SCAN,
       "expireAfter",
       "expireAt",
-      "expireObject");
+      "expireObject",
+      "getAndRenew",
+      "addIfAbsent",
+      "assignIfAbsent",
+      "put",
+      "score",
+      "rank",
+      "reverseRank",
+      "pushBack",
+      "pushFront",
+      "append",
+      "scanNames",
+      "scanObjects");
 
   private static final Map<String, Expectation.Kind> EXPECTED = Map.of(
       "gives",
@@ -77,6 +98,8 @@ final class StepReader {
       Expectation.Kind.GIVES,
       "inOrder",
       Expectation.Kind.IN_ORDER,
+      "between",
+      Expectation.Kind.BETWEEN,
       "becomes",
       Expectation.Kind.BECOMES,
       "fails",
@@ -175,7 +198,7 @@ final class StepReader {
       needs.add(name);
       command.put("type", name);
       command.put("name", value.unwrapped());
-    } else if (VERBS.contains(name)) {
+    } else if (VERBS.contains(name) || COUNTED.contains(name)) {
       if (name.equals(SCAN)) {
         needs.add(SCANS);
       }
@@ -194,7 +217,7 @@ final class StepReader {
       needs.add(BATCHES);
       command.put("do", name);
       command.put("operations", file.list(value).stream().map(this::operation).toList());
-    } else if (Set.of("do", "name", "object", "prefix", "times", "to", LASTING).contains(name)) {
+    } else if (PLAIN.contains(name)) {
       command.put(name, value.unwrapped());
     } else {
       throw file.wrong(value, "unexpected member '" + name + "'");
@@ -231,7 +254,15 @@ final class StepReader {
             ? field.get("type")
             : command.get("type"));
     if (SCAN.equals(command.get("do")) && value instanceof Map<?, ?> range) {
-      return !range.values().stream().allMatch(String.class::isInstance);
+      return Stream.of("from", "until")
+          .map(range::get)
+          .anyMatch(bound -> bound != null && !(bound instanceof String));
+    }
+    if (COUNTED.contains(String.valueOf(command.get("do")))) {
+      return false;
+    }
+    if (type.equals("SortedSet") && value instanceof List<?> scored) {
+      return !(scored.get(0) instanceof String);
     }
     return value != null
         && !(value instanceof String)
