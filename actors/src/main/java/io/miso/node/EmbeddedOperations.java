@@ -9,6 +9,7 @@ import io.miso.node.operation.Deadline;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionId;
@@ -163,6 +164,12 @@ final class EmbeddedOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<ObjectPage> objectIds(
+      String function, String prefix, String cursor, int limit) {
+    return callbacks.relay(node.objectIds(function, prefix, cursor, limit));
+  }
+
+  @Override
   public Watched watch(ObjectKey object, WatchedNames names, Runnable ready) {
     return node.watch(object, names, ready);
   }
@@ -175,6 +182,12 @@ final class EmbeddedOperations implements NodeOperations {
   @Override
   public CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout) {
     return node.deliver(key, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, int nodes, Duration timeout) {
+    return node.deliverAll(keys, nodes, timeout);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 
 /**
  * Computes results from states, for {@link OperationResult#of} and {@link StepResult#after}. The data types depend on this package, so it finds their
@@ -8,7 +9,7 @@ import io.miso.crdt.Crdt;
  */
 public interface Evaluator {
 
-  OperationResult read(Crdt<?> state, Question question);
+  OperationResult read(CrdtType type, Crdt<?> state, Question question);
 
   StepResult result(Update update, Crdt<?> before, Crdt<?> after);
 }

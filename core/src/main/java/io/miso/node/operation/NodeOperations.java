@@ -214,6 +214,15 @@ public interface NodeOperations {
   }
 
   /**
+   * Returns one page of the ids of a function's objects that have content on this node. Asks no peer. The parameters are those of {@link #names}.
+   */
+  default CompletionStage<ObjectPage> objectIds(
+      String function, String prefix, String cursor, int limit) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no cursor over objects"));
+  }
+
+  /**
    * Watches CRDTs of an object. The watch delivers the current states after the initial fetch, and
    * then every CRDT that changes or is created.
    *
@@ -236,6 +245,17 @@ public interface NodeOperations {
    * @param nodes the number of peers that must acknowledge; 0 means all that run the function
    */
   CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout);
+
+  /**
+   * Like {@link #deliver}, for the CRDTs that a {@link #batch} has written. A peer acknowledges once it has all of them.
+   *
+   * @param keys at least one, all of one object
+   */
+  default CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, int nodes, Duration timeout) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation has no reports for batches"));
+  }
 
   /**
    * Sets the replication interval for a function's CRDTs that have none of their own. Pending

@@ -1,6 +1,7 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
 import io.miso.crdt.Value;
 import java.util.List;
@@ -11,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Protocols and bindings translate results with a {@link ResultVisitor}. Later releases add kinds.
  */
 public sealed interface OperationResult
-    permits StepResult, OperationResult.Values, OperationResult.Entries, OperationResult.Range {
+    permits StepResult,
+        OperationResult.Values,
+        OperationResult.Entries,
+        OperationResult.Range,
+        OperationResult.Items {
 
   /** Calls the visitor's method for this kind of result. */
   <R> R accept(ResultVisitor<R> visitor);
@@ -44,11 +49,41 @@ public sealed interface OperationResult
     }
   }
 
+  /**
+   * One page of a sorted set, list or log.
+   *
+   * @param more true if the page is full, and further elements were selected
+   * @param size the number of elements in the whole CRDT
+   */
+  record Items(List<Item> items, boolean more, int size) implements OperationResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return visitor.items(items, more, size);
+    }
+  }
+
+  /**
+   * An element of a sorted set, list or log.
+   *
+   * @param score 0 except in a sorted set
+   * @param id empty except in a log
+   * @param rank the position from 0, counted in the direction of the read; 0 in a log
+   */
+  record Item(Value element, double score, String id, int rank) {}
+
   /** A field of a map and its value. */
   record Entry(Field field, OperationResult value) {}
 
-  /** Answers a question from a state. The result is {@link StepResult.Refused} if the type does not support it, or if a counter does not fit in 64 bits. */
+  /**
+   * Answers a question for a caller that asked for the given type, which is the state's type or one of its {@linkplain TypeViews views}. The result is
+   * {@link StepResult.Refused} if the type does not support the question, or if a counter does not fit in 64 bits.
+   */
+  static OperationResult of(CrdtType type, Crdt<?> state, Question question) {
+    return InstalledTypes.EVALUATOR.read(type, state, question);
+  }
+
+  /** Answers a question as the state's {@linkplain TypeViews#listed listed} type. */
   static OperationResult of(Crdt<?> state, Question question) {
-    return InstalledTypes.EVALUATOR.read(state, question);
+    return of(TypeViews.listed(state.type()), state, question);
   }
 }

@@ -21,7 +21,7 @@ public record Question(List<Field> path, What what) {
   }
 
   /** The part to read. Like an {@link Update}, it belongs to one family. */
-  public sealed interface What permits OfAnyType, OfCollection {}
+  public sealed interface What permits OfAnyType, OfCollection, OfOrdered {}
 
   /** A read that means the same for every type. */
   public sealed interface OfAnyType extends What {
@@ -70,7 +70,7 @@ public record Question(List<Field> path, What what) {
     }
   }
 
-  /** Reads the number of elements or keys. */
+  /** Reads the number of elements or keys, or the estimate of a HyperLogLog. */
   public record Count() implements OfCollection {
     @Override
     public Kind kind() {
@@ -85,12 +85,80 @@ public record Question(List<Field> path, What what) {
    * @param until the exclusive upper bound, or null
    * @param prefix if not empty, selects only strings with this prefix
    * @param weight the page's maximum size in bytes, unless a single element is larger
+   * @param reverse true for descending order; the next page then has {@link OperationResult.Range#next} as {@code until}
+   * @param limit the maximum number of elements in the page; 0 for no limit
    */
-  public record Range(@Nullable Value from, @Nullable Value until, String prefix, long weight)
+  public record Range(
+      @Nullable Value from,
+      @Nullable Value until,
+      String prefix,
+      long weight,
+      boolean reverse,
+      int limit)
       implements OfCollection {
+
+    /** Selects an ascending range without a limit. */
+    public Range(@Nullable Value from, @Nullable Value until, String prefix, long weight) {
+      this(from, until, prefix, weight, false, 0);
+    }
+
     @Override
     public Kind kind() {
       return Kind.RANGE;
+    }
+  }
+
+  /** A read of a sorted set, list or log. It returns {@link OperationResult.Items}. */
+  public sealed interface OfOrdered extends What {
+    /** One constant per record of the family. */
+    enum Kind {
+      SLICE,
+      MEMBER
+    }
+
+    Kind kind();
+  }
+
+  /**
+   * Reads one page of consecutive elements of a sorted set (by score), a list, or a log (oldest first).
+   *
+   * @param reverse true to start at the end
+   * @param offset the number of selected elements to skip
+   * @param limit the maximum number of elements; 0 for no limit
+   * @param minScore the inclusive lower bound for a sorted set, or negative infinity
+   * @param maxScore the inclusive upper bound for a sorted set, or positive infinity
+   * @param after continues after this item, in the direction of the slice. A sorted set uses its element and score, and a log its id. A list
+   *     ignores it.
+   */
+  public record Slice(
+      boolean reverse,
+      int offset,
+      int limit,
+      double minScore,
+      double maxScore,
+      OperationResult.@Nullable Item after)
+      implements OfOrdered {
+
+    /** Selects elements by position only. */
+    public Slice(boolean reverse, int offset, int limit) {
+      this(reverse, offset, limit, Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY, null);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.SLICE;
+    }
+  }
+
+  /**
+   * Reads the score and rank of a member of a sorted set. The result has no item if the member is absent.
+   *
+   * @param reverse true to count the rank from the highest score
+   */
+  public record Member(Value member, boolean reverse) implements OfOrdered {
+    @Override
+    public Kind kind() {
+      return Kind.MEMBER;
     }
   }
 }

@@ -34,6 +34,14 @@ public interface ResultVisitor<R> {
   R range(List<Value> values, @Nullable Value next);
 
   /**
+   * Translates one page of a sorted set, list or log.
+   *
+   * @param more true if the page is full, and further elements were selected
+   * @param size the number of elements in the whole CRDT
+   */
+  R items(List<OperationResult.Item> items, boolean more, int size);
+
+  /**
    * Translates an error.
    *
    * @param applied true if the write was applied and only its result is unavailable

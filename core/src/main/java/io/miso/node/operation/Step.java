@@ -16,6 +16,21 @@ public sealed interface Step {
     RIGHTS
   }
 
+  /**
+   * Reads, and sets the expiry time of the CRDT, or of the map field that the question names, if that has content. It is a write that returns
+   * {@link StepResult.State} with the state before it, from which the caller extracts the answer.
+   */
+  record Renew(Question question, Update.Expire end) implements Step {
+    /** Returns the update that sets the expiry time. */
+    public Update update() {
+      Update update = end;
+      for (int i = question.path().size() - 1; i >= 0; i--) {
+        update = new Update.MapUpdate(question.path().get(i), update);
+      }
+      return update;
+    }
+  }
+
   /** A step that is refused regardless of the state. It still takes its position in the order. */
   record Impossible(Outcome.Refused refused) implements Step {}
 

@@ -1,8 +1,11 @@
 package io.miso.node.operation;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Value;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The kinds of {@link OperationResult} that a {@link Step} returns. The result of a write is small, because the node stores it until the client confirms it. */
+/** The kinds of {@link OperationResult} that a {@link Step} returns. The result of a write has at most one element, because the node stores it until the client confirms it. */
 public sealed interface StepResult extends OperationResult {
 
   StepResult DONE = new Done();
@@ -28,6 +31,31 @@ public sealed interface StepResult extends OperationResult {
     @Override
     public <R> R accept(ResultVisitor<R> visitor) {
       return visitor.flag(value);
+    }
+  }
+
+  /**
+   * A popped element, a new score or the id of a new log entry.
+   *
+   * @param value null if there was nothing to pop
+   */
+  record Element(@Nullable Value value) implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return visitor.values(value == null ? List.of() : List.of(value));
+    }
+  }
+
+  /**
+   * A member that was popped from a sorted set.
+   *
+   * @param item null if the set was empty
+   * @param size the number of remaining members
+   */
+  record Member(@Nullable Item item, int size) implements StepResult {
+    @Override
+    public <R> R accept(ResultVisitor<R> visitor) {
+      return visitor.items(item == null ? List.of() : List.of(item), false, size);
     }
   }
 

@@ -19,6 +19,10 @@ public sealed interface Update
         Update.OfRegister,
         Update.OfFlag,
         Update.OfMap,
+        Update.OfScores,
+        Update.OfList,
+        Update.OfLog,
+        Update.OfOrdered,
         Update.OfAnyType {
 
   /** An update of a counter. */
@@ -61,7 +65,8 @@ public sealed interface Update
     /** One constant per record of the family. */
     enum Kind {
       TRANSFER,
-      GIFT
+      GIFT,
+      SPREAD
     }
 
     Kind kind();
@@ -92,11 +97,30 @@ public sealed interface Update
     }
   }
 
+  /** Divides the rights evenly among the nodes that run the function. Returns this node's rights afterwards. */
+  record Spread(Mode mode) implements OfRights {
+    /** When the rights are divided. */
+    public enum Mode {
+      /** Now. */
+      ONCE,
+      /** Now, and again as rights are added and used. */
+      CONTINUOUSLY,
+      /** Ends {@link #CONTINUOUSLY}, and moves no rights. */
+      STOP
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.SPREAD;
+    }
+  }
+
   /** An update of a set. */
   sealed interface OfSet extends Update {
     /** One constant per record of the family. */
     enum Kind {
       ADD,
+      ADD_NEW,
       REMOVE
     }
 
@@ -104,7 +128,7 @@ public sealed interface Update
   }
 
   /**
-   * Adds to a GSet, ORSet or RWSet.
+   * Adds to a GSet, ORSet, RWSet or HyperLogLog.
    *
    * @param oneKind whether to refuse the element if the set holds elements of another kind
    */
@@ -124,7 +148,18 @@ public sealed interface Update
     }
   }
 
-  /** Removes an element. An ORSet removes the additions that this node has seen, an RWSet also concurrent ones. */
+  /** Adds to a GSet, ORSet or RWSet. Returns true if this node did not have the element. */
+  record SetAddNew(Value element) implements OfSet {
+    @Override
+    public Kind kind() {
+      return Kind.ADD_NEW;
+    }
+  }
+
+  /**
+   * Removes an element. An ORSet removes the additions that this node has seen, an RWSet also concurrent ones. A sorted set returns true if it had
+   * the member.
+   */
   record SetRemove(Value element) implements OfSet {
     @Override
     public Kind kind() {
@@ -136,7 +171,8 @@ public sealed interface Update
   sealed interface OfRegister extends Update {
     /** One constant per record of the family. */
     enum Kind {
-      ASSIGN
+      ASSIGN,
+      ASSIGN_IF_ABSENT
     }
 
     Kind kind();
@@ -147,6 +183,14 @@ public sealed interface Update
     @Override
     public Kind kind() {
       return Kind.ASSIGN;
+    }
+  }
+
+  /** Assigns a register that has no value on this node. Returns true if it did. */
+  record RegisterAssignIfAbsent(Value value) implements OfRegister {
+    @Override
+    public Kind kind() {
+      return Kind.ASSIGN_IF_ABSENT;
     }
   }
 
@@ -205,6 +249,94 @@ public sealed interface Update
     @Override
     public Kind kind() {
       return Kind.CLEAR;
+    }
+  }
+
+  /** An update of a score in a sorted set. A member is text or bytes. */
+  sealed interface OfScores extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      SET,
+      ADD
+    }
+
+    Kind kind();
+  }
+
+  /** Adds a member, or replaces its score. Returns true if the member is new. */
+  record SetScore(Value member, double score) implements OfScores {
+    @Override
+    public Kind kind() {
+      return Kind.SET;
+    }
+  }
+
+  /** Adds to the score of a member, which counts as 0 if it is absent. Returns the new score as a {@link StepResult.Element}. */
+  record AddScore(Value member, double amount) implements OfScores {
+    @Override
+    public Kind kind() {
+      return Kind.ADD;
+    }
+  }
+
+  /** An update of a list. */
+  sealed interface OfList extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      PUSH
+    }
+
+    Kind kind();
+  }
+
+  /** Adds an element at the front or the back of a list. Returns the new length. */
+  record Push(Value element, boolean front) implements OfList {
+    @Override
+    public Kind kind() {
+      return Kind.PUSH;
+    }
+  }
+
+  /** An update of a log. */
+  sealed interface OfLog extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      APPEND
+    }
+
+    Kind kind();
+  }
+
+  /**
+   * Adds an entry to a log. Returns its id as text in a {@link StepResult.Element}.
+   *
+   * @param maxLength if above 0, the oldest entries beyond this number are removed
+   */
+  record Append(Value element, int maxLength) implements OfLog {
+    @Override
+    public Kind kind() {
+      return Kind.APPEND;
+    }
+  }
+
+  /** An update of a collection that has a first and a last element. */
+  sealed interface OfOrdered extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      POP
+    }
+
+    Kind kind();
+  }
+
+  /**
+   * Removes the first or the last element of a list, sorted set, ORSet or RWSet. Returns it as a {@link StepResult.Element}, or as a
+   * {@link StepResult.Member} of a sorted set.
+   */
+  record Pop(boolean last) implements OfOrdered {
+    @Override
+    public Kind kind() {
+      return Kind.POP;
     }
   }
 

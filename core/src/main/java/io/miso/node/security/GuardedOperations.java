@@ -9,6 +9,7 @@ import io.miso.node.operation.Deadline;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
@@ -227,6 +228,12 @@ final class GuardedOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<ObjectPage> objectIds(
+      String function, String prefix, String cursor, int limit) {
+    return allowed(Right.READ, function, () -> node.objectIds(function, prefix, cursor, limit));
+  }
+
+  @Override
   public Watched watch(ObjectKey object, WatchedNames names, Runnable ready) {
     require(Right.READ, object.function());
     return node.watch(object, names, ready);
@@ -240,6 +247,18 @@ final class GuardedOperations implements NodeOperations {
   @Override
   public CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout) {
     return allowed(Right.READ, key.object().function(), () -> node.deliver(key, nodes, timeout));
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, int nodes, Duration timeout) {
+    for (CrdtKey key : keys) {
+      @Nullable String refusal = guard.refusal(caller.get(), Right.READ, key.object().function());
+      if (refusal != null) {
+        return CompletableFuture.failedStage(new NotAllowedException(refusal));
+      }
+    }
+    return node.deliverAll(keys, nodes, timeout);
   }
 
   @Override

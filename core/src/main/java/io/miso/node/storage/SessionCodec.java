@@ -137,6 +137,12 @@ final class SessionCodec {
       throw onlyOfReads("a range");
     }
 
+    @Override
+    public io.miso.grpc.storage.v1.StepResult.Builder items(
+        List<OperationResult.Item> items, boolean more, int size) {
+      throw onlyOfReads("items");
+    }
+
     private static IllegalArgumentException onlyOfReads(String kind) {
       return new IllegalArgumentException("cannot store the result of a read: " + kind);
     }

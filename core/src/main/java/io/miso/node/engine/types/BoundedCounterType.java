@@ -38,6 +38,7 @@ final class BoundedCounterType extends CounterType<BoundedCounter> {
       return switch (rights.kind()) {
         case TRANSFER -> transfer;
         case GIFT -> give;
+        case SPREAD -> null;
       };
     }
     return null;

@@ -46,6 +46,7 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
     }
     return switch (register.kind()) {
       case ASSIGN -> assign;
+      case ASSIGN_IF_ABSENT -> null;
     };
   }
 

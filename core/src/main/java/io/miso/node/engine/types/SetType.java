@@ -135,6 +135,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
       }
       return switch (set.kind()) {
         case ADD -> add;
+        case ADD_NEW -> null;
         case REMOVE -> null;
       };
     }
@@ -201,6 +202,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
       }
       return switch (set.kind()) {
         case ADD -> add;
+        case ADD_NEW -> null;
         case REMOVE -> remove;
       };
     }
@@ -269,6 +271,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
       }
       return switch (set.kind()) {
         case ADD -> add;
+        case ADD_NEW -> null;
         case REMOVE -> remove;
       };
     }

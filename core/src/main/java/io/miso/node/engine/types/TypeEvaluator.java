@@ -1,6 +1,7 @@
 package io.miso.node.engine.types;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.node.operation.Evaluator;
@@ -13,7 +14,7 @@ import io.miso.node.operation.Update;
 public final class TypeEvaluator implements Evaluator {
 
   @Override
-  public OperationResult read(Crdt<?> state, Question question) {
+  public OperationResult read(CrdtType requested, Crdt<?> state, Question question) {
     Crdt<?> value = state;
     for (Field field : question.path()) {
       if (!Views.isMap(value)) {

@@ -4,6 +4,8 @@ import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.Done;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Field;
+import io.miso.grpc.session.v1.Item;
+import io.miso.grpc.session.v1.Items;
 import io.miso.grpc.session.v1.MapContent;
 import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.RangeContent;
@@ -109,6 +111,19 @@ public final class ResultCodec {
         content.setNext(Values.encode(next));
       }
       return Result.newBuilder().setRange(content).build();
+    }
+
+    @Override
+    public Result items(List<OperationResult.Item> items, boolean more, int size) {
+      Items.Builder page = Items.newBuilder().setMore(more).setSize(size);
+      for (OperationResult.Item item : items) {
+        page.addItems(Item.newBuilder()
+            .setElement(Values.encode(item.element()))
+            .setScore(item.score())
+            .setId(item.id())
+            .setRank(item.rank()));
+      }
+      return Result.newBuilder().setItems(page).build();
     }
 
     @Override

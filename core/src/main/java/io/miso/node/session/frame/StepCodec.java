@@ -3,18 +3,23 @@ package io.miso.node.session.frame;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
+import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.CrdtName;
 import io.miso.grpc.session.v1.Expire;
 import io.miso.grpc.session.v1.Group;
+import io.miso.grpc.session.v1.Item;
 import io.miso.grpc.session.v1.Lasting;
 import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Range;
 import io.miso.grpc.session.v1.Read;
+import io.miso.grpc.session.v1.Slice;
+import io.miso.grpc.session.v1.Spread;
 import io.miso.grpc.session.v1.Transfer;
 import io.miso.grpc.session.v1.UpdateField;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
@@ -80,6 +85,10 @@ public final class StepCodec {
           case CONTAINS -> new Question.Contains(Values.decode(read.getContains()));
           case COUNT -> new Question.Count();
           case RANGE -> range(read.getRange());
+          case SLICE -> slice(read.getSlice());
+          case MEMBER ->
+            new Question.Member(
+                Values.decode(read.getMember().getMember()), read.getMember().getReverse());
           case WHOLE, WHAT_NOT_SET -> new Question.Whole();
         });
   }
@@ -88,7 +97,7 @@ public final class StepCodec {
   public static Question question(Operation operation) {
     return operation.hasReadEnd()
         ? end(operation.getReadEnd().getPathList())
-        : question(operation.getRead());
+        : question(operation.hasRenewing() ? operation.getRenewing().getRead() : operation.getRead());
   }
 
   private static Question end(List<io.miso.grpc.session.v1.Field> path) {
@@ -102,7 +111,33 @@ public final class StepCodec {
         range.hasFrom() ? Values.decode(range.getFrom()) : null,
         range.hasUntil() ? Values.decode(range.getUntil()) : null,
         range.getPrefix(),
-        FrameRoom.FULL_BYTES);
+        FrameRoom.FULL_BYTES,
+        range.getReverse(),
+        unsigned(range.getLimit()));
+  }
+
+  private static Question.Slice slice(Slice slice) {
+    return new Question.Slice(
+        slice.getReverse(),
+        unsigned(slice.getOffset()),
+        unsigned(slice.getLimit()),
+        slice.hasMinScore() ? slice.getMinScore() : Double.NEGATIVE_INFINITY,
+        slice.hasMaxScore() ? slice.getMaxScore() : Double.POSITIVE_INFINITY,
+        slice.hasAfter() ? item(slice.getAfter()) : null);
+  }
+
+  /** Decodes the position of an item. That in a log needs no element. */
+  private static OperationResult.Item item(Item item) {
+    return new OperationResult.Item(
+        item.hasElement() ? Values.decode(item.getElement()) : Value.nullValue(),
+        item.getScore(),
+        item.getId(),
+        0);
+  }
+
+  /** Decodes a {@code uint32}. No collection is larger than the largest {@code int}. */
+  public static int unsigned(int value) {
+    return value < 0 ? Integer.MAX_VALUE : value;
   }
 
   /** Decodes an operation of a batch. */
@@ -124,6 +159,10 @@ public final class StepCodec {
       }
       if (operation.hasReadRights()) {
         return Step.Look.RIGHTS;
+      }
+      if (operation.hasRenewing()) {
+        return new Step.Renew(
+            question(operation), end("renewing.end", operation.getRenewing().getEnd()));
       }
       return new Step.Change(update(operation));
     } catch (FieldFault fault) {
@@ -165,10 +204,40 @@ public final class StepCodec {
       case TRANSFER -> transfer(operation.getTransfer());
       case EXPIRE -> end("expire", operation.getExpire());
       case LASTING -> lasting(operation.getLasting());
-      case READ, READ_RIGHTS, READ_END ->
+      case ADD_NEW_ELEMENT -> new Update.SetAddNew(Values.decode(operation.getAddNewElement()));
+      case ASSIGN_IF_ABSENT ->
+        new Update.RegisterAssignIfAbsent(Values.decode(operation.getAssignIfAbsent()));
+      case POP -> new Update.Pop(operation.getPop().getLast());
+      case SET_SCORE ->
+        new Update.SetScore(
+            Values.decode(operation.getSetScore().getMember()),
+            operation.getSetScore().getScore());
+      case ADD_SCORE ->
+        new Update.AddScore(
+            Values.decode(operation.getAddScore().getMember()),
+            operation.getAddScore().getScore());
+      case PUSH ->
+        new Update.Push(
+            Values.decode(operation.getPush().getElement()), operation.getPush().getFront());
+      case APPEND ->
+        new Update.Append(
+            Values.decode(operation.getAppend().getElement()),
+            unsigned(operation.getAppend().getMaxLength()));
+      case SPREAD -> spread(operation.getSpread());
+      case READ, READ_RIGHTS, READ_END, RENEWING ->
         throw new IllegalArgumentException("a read cannot be nested in another operation");
       case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of operation");
     };
+  }
+
+  private static Update spread(Spread spread) {
+    return new Update.Spread(
+        switch (spread.getMode()) {
+          case ONCE -> Update.Spread.Mode.ONCE;
+          case CONTINUOUSLY -> Update.Spread.Mode.CONTINUOUSLY;
+          case STOP -> Update.Spread.Mode.STOP;
+          case UNRECOGNIZED -> throw new FieldFault("spread.mode", "unknown mode");
+        });
   }
 
   private static Update.Expire end(String field, Expire end) {
