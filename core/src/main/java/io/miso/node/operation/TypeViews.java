@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The SDKs have no classes for the {@linkplain CrdtType#isCellBased cell-based} types. They use such a CRDT through a <em>view</em>: an operation or
- * watch that names the view's type reaches the CRDT.
+ * A client can use a CRDT of a {@linkplain CrdtType#isCellBased cell-based} type through a <em>view</em>: an operation or watch that names the view's
+ * type reaches the CRDT. Strings and hashes have only views. Earlier SDKs also need them for the {@linkplain #isCollection collections}.
  */
 public final class TypeViews {
   private static final List<CrdtType> REGISTER = List.of(CrdtType.LWW_REGISTER);
@@ -37,7 +37,7 @@ public final class TypeViews {
             type == CrdtType.COUNTING_REGISTER || type == CrdtType.COUNTING_MAP));
   }
 
-  /** Returns the views of a type, starting with the {@link #listed} one. A type that the SDKs know has none. */
+  /** Returns the views of a type, starting with the {@link #listed} one. Only cell-based types have any. */
   public static List<CrdtType> of(CrdtType type) {
     return switch (type) {
       case COUNTING_REGISTER -> REGISTER_OR_COUNTER;
@@ -47,7 +47,24 @@ public final class TypeViews {
     };
   }
 
-  /** Returns the type under which an SDK finds a CRDT in lists and in watches of several names. */
+  /** Returns true for the cell-based types that have operations of their own: sorted set, list, log and HyperLogLog. */
+  public static boolean isCollection(CrdtType type) {
+    return switch (type) {
+      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> true;
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns the type under which a client finds a CRDT in lists and in watches of several names.
+   *
+   * @param collections true if the client knows the {@linkplain #isCollection collections}
+   */
+  public static CrdtType listed(CrdtType type, boolean collections) {
+    return collections && isCollection(type) ? type : listed(type);
+  }
+
+  /** Like {@link #listed(CrdtType, boolean)}, for a client that does not know the collections. */
   public static CrdtType listed(CrdtType type) {
     List<CrdtType> views = of(type);
     return views.isEmpty() ? type : views.get(0);

@@ -7,7 +7,6 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched.Seen;
 import io.miso.node.operation.Watched.Since;
-import io.miso.node.operation.WatchedNames;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -91,8 +90,7 @@ public final class Mark implements Watch.Entry {
   /** Returns the key with the type that the watch asked for, or else the type under which the CRDT is listed. */
   private CrdtKey reportedKey() {
     CrdtKey key = handle.key();
-    CrdtType type =
-        watch.names() instanceof WatchedNames.One one ? one.type() : TypeViews.listed(key.type());
+    CrdtType type = watch.names().reportedType(key.type());
     return type == key.type() ? key : new CrdtKey(key.object(), key.name(), type);
   }
 
