@@ -19,6 +19,7 @@ import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
@@ -256,8 +257,7 @@ public final class LocalOperations implements NodeOperations {
   public CompletionStage<NamePage> names(
       ObjectKey object, String prefix, String cursor, int limit) {
     if (limit < 1 || limit > NamePage.MAX_SIZE) {
-      return CompletableFuture.failedStage(new IllegalArgumentException(
-          "the page size must be from 1 to " + NamePage.MAX_SIZE + ", not " + limit));
+      return invalidPageSize(limit);
     }
     if (switches.leaving) {
       return left();
@@ -269,6 +269,25 @@ public final class LocalOperations implements NodeOperations {
         : CompletableFuture.completedStage(null);
     return fetched.thenCompose(done -> engine.scan(() ->
         engine.table().names().page(object, prefix, cursor, limit, lives.clock().millis())));
+  }
+
+  @Override
+  public CompletionStage<ObjectPage> objectIds(
+      String function, String prefix, String cursor, int limit) {
+    if (limit < 1 || limit > NamePage.MAX_SIZE) {
+      return invalidPageSize(limit);
+    }
+    if (switches.leaving) {
+      return left();
+    }
+    renew(function);
+    Engine engine = lives.objects();
+    return engine.scan(() -> engine.table().scans().objectPage(function, prefix, cursor, limit));
+  }
+
+  private static <T> CompletionStage<T> invalidPageSize(int limit) {
+    return CompletableFuture.failedStage(new IllegalArgumentException(
+        "the page size must be from 1 to " + NamePage.MAX_SIZE + ", not " + limit));
   }
 
   @Override
@@ -400,6 +419,20 @@ public final class LocalOperations implements NodeOperations {
     }
     renew(key.object().function());
     return sync(List.of(Covered.only(key)), nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, int nodes, Duration timeout) {
+    if (keys.stream().map(CrdtKey::object).distinct().count() != 1) {
+      return CompletableFuture.failedStage(
+          new IllegalArgumentException("a delivery report needs CRDTs of exactly one object"));
+    }
+    if (switches.leaving) {
+      return left();
+    }
+    renew(keys.iterator().next().object().function());
+    return sync(keys.stream().distinct().map(Covered::only).toList(), nodes, timeout);
   }
 
   /** See {@link MisoNode#deliverWrites}. */

@@ -173,6 +173,11 @@ final class BufferedCells extends Cells {
   }
 
   @Override
+  boolean hasSortedIndex() {
+    return content instanceof Cells cells && cells.hasSortedIndex();
+  }
+
+  @Override
   int size() {
     return size;
   }

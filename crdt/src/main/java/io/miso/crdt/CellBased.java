@@ -34,6 +34,9 @@ public sealed interface CellBased permits CellCrdt {
   /** Frees the replaced cells that a large state keeps while it buffers writes. The state's value does not change. */
   void releaseWriteBuffer();
 
+  /** Returns true if the state has the index for reads in its type's order. The first such read builds it, and later states inherit it. */
+  boolean isSorted();
+
   /** Returns true if a live dot is a reset. */
   boolean hasResets();
 

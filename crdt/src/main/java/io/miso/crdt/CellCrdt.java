@@ -126,6 +126,11 @@ abstract sealed class CellCrdt<S extends CellCrdt<S>> extends CausalCrdt<S, Cell
   }
 
   @Override
+  public final boolean isSorted() {
+    return store().hasSortedIndex();
+  }
+
+  @Override
   public final boolean hasResets() {
     return store().hasResets();
   }

@@ -361,6 +361,12 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
     return sorted.elements(order);
   }
 
+  /** Returns true if {@link #sorted} has nothing to build. */
+  boolean hasSortedIndex() {
+    CellIndex known = index;
+    return known != null && known.sorted() != null;
+  }
+
   boolean hasResets() {
     return resets > 0;
   }

@@ -89,6 +89,11 @@ final class ListedCells extends Cells {
   }
 
   @Override
+  boolean hasSortedIndex() {
+    return content instanceof Cells cells && cells.hasSortedIndex();
+  }
+
+  @Override
   int size() {
     return size;
   }

@@ -275,6 +275,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (!owner.isCellBased()) {
       return "";
     }
+    if (TypeViews.isCollection(owner)) {
+      return "; an SDK without that type can use it as an " + TypeViews.listed(owner).label();
+    }
     return "; use it as an " + TypeViews.listed(owner).label()
         + (owner == CrdtType.COUNTING_REGISTER
             ? ", or as a PNCounter if its value is a 64-bit integer"

@@ -1,5 +1,6 @@
 package io.miso.node.session;
 
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Group;
 import io.miso.grpc.session.v1.GroupResults;
@@ -8,6 +9,7 @@ import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Results;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.Session.Reply;
@@ -17,10 +19,12 @@ import io.miso.node.session.frame.StepCodec;
 import io.miso.node.session.frame.Tellings;
 import io.miso.node.session.frame.Tellings.Telling;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +41,10 @@ public final class Answers {
 
   private static final class Answered implements Waiting {
     private final Group group;
+
+    /** The type that the client named; null if the name is invalid. */
+    private final @Nullable CrdtType type;
+
     private final List<StepResult> results;
     private int told;
 
@@ -48,7 +56,8 @@ public final class Answers {
 
     private final Object order;
 
-    Answered(Group group, List<StepResult> results, Object order) {
+    Answered(Group group, @Nullable CrdtType type, List<StepResult> results, Object order) {
+      this.type = type;
       this.order = order;
       this.group = group;
       this.results = results;
@@ -102,8 +111,15 @@ public final class Answers {
     return unanswered;
   }
 
-  void add(Group group, List<StepResult> results, Object order) {
-    waiting.add(new Answered(group, results, order));
+  /** @param type the type that the client named */
+  void add(Group group, CrdtType type, List<StepResult> results, Object order) {
+    waiting.add(new Answered(group, type, results, order));
+  }
+
+  /** Queues a refusal for each operation of a group whose CRDT name is invalid. */
+  void refuse(Group group, Refused refused, Object order) {
+    List<StepResult> results = Collections.nCopies(StepCodec.count(group), StepResult.of(refused));
+    waiting.add(new Answered(group, null, results, order));
   }
 
   /**
@@ -258,19 +274,23 @@ public final class Answers {
 
   /** Encodes the next result of a group. Returns null if it has to be sent in parts. */
   private @Nullable Result encoded(Answered group, StepResult result) {
+    if (!(result instanceof StepResult.State state)) {
+      return room.fitting(ResultCodec.encode(result), 0);
+    }
     Operation asked = asked(group.group, group.told);
-    if (!room.takesParts() || !(result instanceof StepResult.State state)) {
-      return room.fitting(ResultCodec.encode(result, asked), 0);
+    CrdtType type = Objects.requireNonNull(group.type);
+    if (!room.takesParts()) {
+      return room.fitting(ResultCodec.encode(result, type, asked), 0);
     }
     Question question = StepCodec.question(asked);
     boolean isOfAll =
         question.what() instanceof Question.Whole || question.what() instanceof Question.Range;
-    if (isOfAll && Tellings.isLong(state.state(), question.path())) {
+    if (isOfAll && Tellings.isLong(type, state.state(), question.path())) {
       group.isInParts = true;
-      tellings.read(state.state(), question, telling -> group.telling = telling);
+      tellings.read(type, state.state(), question, telling -> group.telling = telling);
       return null;
     }
-    Telling telling = new Telling(OperationResult.of(state.state(), question));
+    Telling telling = new Telling(OperationResult.of(type, state.state(), question));
     Result whole = telling.whole(FrameRoom.FULL_BYTES);
     if (whole == null) {
       group.isInParts = true;

@@ -4,6 +4,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.grpc.session.v1.Batch;
 import io.miso.grpc.session.v1.BatchOperation;
 import io.miso.grpc.session.v1.BatchResults;
+import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
@@ -11,6 +12,7 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.FrameRoom;
@@ -21,6 +23,7 @@ import io.miso.node.session.frame.StepCodec.KeyCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes a client's batch and encodes its results. */
 final class BatchRequest {
@@ -40,7 +43,7 @@ final class BatchRequest {
    * Decodes a batch. An invalid operation becomes a step that is rejected.
    *
    * @param most the maximum number of operations
-   * @throws FieldFault if a CRDT key is invalid, or if the batch has no operations or too many
+   * @throws FieldFault if a CRDT key or the delivery request is invalid, or if the batch has no operations or too many
    */
   BatchRequest(Batch batch, KeyCodec keys, int most) {
     this.batch = batch;
@@ -49,6 +52,12 @@ final class BatchRequest {
     if (count == 0 || count > most) {
       throw new FieldFault(
           "operations", "a batch must have 1 to " + most + " operations, not " + count);
+    }
+    long timeoutMs = Deliveries.timeout(batch.getDelivery()).toMillis();
+    if (batch.hasDelivery() && (timeoutMs < 1 || timeoutMs > StepCodec.LONGEST_WAIT_MS)) {
+      throw new FieldFault(
+          "delivery.timeout_ms",
+          "must be from 1 to " + StepCodec.LONGEST_WAIT_MS + ", not " + timeoutMs);
     }
     for (int i = 0; i < count; i++) {
       BatchOperation operation = batch.getOperations(i);
@@ -71,22 +80,49 @@ final class BatchRequest {
     return List.copyOf(steps);
   }
 
+  /** Returns the CRDTs that a delivery report covers: those that the batch writes, or all if it only reads. */
+  List<CrdtKey> deliveredKeys() {
+    boolean isRead = steps.stream().allMatch(step -> step.step() instanceof Step.Look);
+    return steps.stream()
+        .filter(step -> isRead || !(step.step() instanceof Step.Look))
+        .map(BatchStep::key)
+        .distinct()
+        .toList();
+  }
+
   /**
    * Returns a reply with one result per operation. If the results do not fit into one frame, the
    * largest are replaced by errors.
+   *
+   * @param delivered null if the batch has no delivery report
    */
-  Reply reply(long number, BatchOutcome outcome, FrameRoom room) {
+  Reply reply(long number, BatchOutcome outcome, @Nullable Delivered delivered, FrameRoom room) {
+    int besides = delivered == null ? 0 : delivered.getSerializedSize();
     return new Reply(
         number,
-        () -> response(number, room.fitting(results(outcome, false))),
-        () -> response(number, results(outcome, true)));
+        () -> response(number, markApplied(room.fitting(results(outcome, false), besides)), delivered),
+        () -> response(number, results(outcome, true), delivered));
   }
 
-  private static Response response(long number, List<Result> results) {
-    return Response.newBuilder()
-        .setNumber(number)
-        .setBatch(BatchResults.newBuilder().addAllResults(results))
-        .build();
+  /** A pop was applied, even if its element does not fit into the frame. */
+  private List<Result> markApplied(List<Result> results) {
+    for (int i = 0; i < results.size(); i++) {
+      Refusal refusal = results.get(i).getRefusal();
+      if (refusal.getReason() == Refusal.Reason.TOO_LARGE
+          && !(steps.get(i).step() instanceof Step.Look)) {
+        results.set(i, Result.newBuilder().setRefusal(refusal.toBuilder().setApplied(true)).build());
+      }
+    }
+    return results;
+  }
+
+  private static Response response(
+      long number, List<Result> results, @Nullable Delivered delivered) {
+    BatchResults.Builder all = BatchResults.newBuilder().addAllResults(results);
+    if (delivered != null) {
+      all.setDelivered(delivered);
+    }
+    return Response.newBuilder().setNumber(number).setBatch(all).build();
   }
 
   /**
@@ -114,7 +150,7 @@ final class BatchRequest {
       results.add(
           small && result instanceof StepResult.State
               ? READ_AGAIN
-              : ResultCodec.encode(result, batch.getOperations(i).getOperation()));
+              : ResultCodec.encode(result, steps.get(i).key().type(), batch.getOperations(i).getOperation()));
     }
     return results;
   }

@@ -13,6 +13,7 @@ import io.miso.node.operation.StepResult;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.session.frame.Failures;
 import io.miso.node.session.frame.ResultCodec;
+import io.miso.node.session.frame.StepCodec;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import java.time.Duration;
@@ -102,10 +103,8 @@ final class Deliveries {
     List<Long> waiting = asking.subList(0, room);
     if (room > 0) {
       awaited += room;
-      CompletionStage<SyncResult> delivered = node.deliver(
-          key,
-          (int) Math.min(Integer.toUnsignedLong(delivery.getNodes()), Integer.MAX_VALUE),
-          Duration.ofMillis(Integer.toUnsignedLong(delivery.getTimeoutMs())));
+      CompletionStage<SyncResult> delivered =
+          node.deliver(key, StepCodec.unsigned(delivery.getNodes()), timeout(delivery));
       long wait = begun++;
       underWay.put(wait, delivered.toCompletableFuture());
       delivered.whenComplete((result, failure) ->
@@ -125,7 +124,7 @@ final class Deliveries {
     awaited -= waiting.size();
     underWay.remove(wait);
     if (!ended) {
-      tell(recipient, waiting, failure == null ? delivered(result) : refused(failure));
+      tell(recipient, waiting, report(result, failure));
     }
   }
 
@@ -139,6 +138,15 @@ final class Deliveries {
 
   private static boolean isApplied(StepResult result) {
     return !(result instanceof StepResult.Refused refused) || refused.applied();
+  }
+
+  static Duration timeout(Delivery delivery) {
+    return Duration.ofMillis(Integer.toUnsignedLong(delivery.getTimeoutMs()));
+  }
+
+  /** Returns the report of a wait that has ended with a result or a failure. */
+  static Delivered report(SyncResult result, @Nullable Throwable failure) {
+    return failure == null ? delivered(result) : refused(failure);
   }
 
   private static Delivered delivered(SyncResult result) {

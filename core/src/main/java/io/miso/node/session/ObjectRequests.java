@@ -1,14 +1,13 @@
 package io.miso.node.session;
 
-import io.miso.grpc.session.v1.ListedCrdt;
-import io.miso.grpc.session.v1.ObjectList;
+import io.miso.grpc.session.v1.Delivery;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Sync;
 import io.miso.node.codec.SyncCodec;
+import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
-import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
@@ -16,7 +15,6 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
-import io.miso.node.operation.TypeViews;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.Failures;
 import io.miso.node.session.frame.FrameRoom;
@@ -40,6 +38,7 @@ final class ObjectRequests {
   private final KeyCodec keys;
   private final FrameRoom room;
   private final NodeOperations node;
+  private final Listings listings;
 
   /**
    * Creates the handler for one session.
@@ -54,6 +53,7 @@ final class ObjectRequests {
     this.keys = keys;
     this.room = room;
     this.node = node;
+    this.listings = new Listings(node, keys, room.knowsCollections());
   }
 
   /**
@@ -62,7 +62,7 @@ final class ObjectRequests {
    */
   static boolean isRead(Request request) {
     return switch (request.getKindCase()) {
-      case LIST, SYNC -> true;
+      case LIST, LIST_OBJECTS, SYNC -> true;
       case BATCH -> BatchRequest.isRead(request.getBatch());
       default -> false;
     };
@@ -136,8 +136,11 @@ final class ObjectRequests {
   private CompletionStage<Response.Builder> answer(Request request, Asked asked) {
     return switch (request.getKindCase()) {
       case LIST ->
-        node.list(keys.object(request.getList().getObjectId()))
-            .thenApply(listed -> Response.newBuilder().setList(list(listed)));
+        listings.names(request.getList()).thenApply(list -> Response.newBuilder().setList(list));
+      case LIST_OBJECTS ->
+        listings
+            .objects(request.getListObjects().getPage())
+            .thenApply(ids -> Response.newBuilder().setObjectIds(ids));
       case DELETE_NAME ->
         delete(
                 request,
@@ -180,8 +183,19 @@ final class ObjectRequests {
         break;
       }
     }
-    return node.batch(batch.object(), steps)
-        .thenApply(outcome -> batch.reply(request.getNumber(), outcome, room));
+    return node.batch(batch.object(), steps).thenCompose(outcome -> {
+      if (!request.getBatch().hasDelivery() || outcome instanceof BatchOutcome.Refused) {
+        return CompletableFuture.completedFuture(
+            batch.reply(request.getNumber(), outcome, null, room));
+      }
+      Delivery delivery = request.getBatch().getDelivery();
+      return node.deliverAll(
+              batch.deliveredKeys(),
+              StepCodec.unsigned(delivery.getNodes()),
+              Deliveries.timeout(delivery))
+          .handle(Deliveries::report)
+          .thenApply(report -> batch.reply(request.getNumber(), outcome, report, room));
+    });
   }
 
   private CompletionStage<Response.Builder> sync(Sync sync) {
@@ -194,14 +208,6 @@ final class ObjectRequests {
     }
     return node.sync(keys.object(sync.getObjectId()), Duration.ofMillis(timeoutMs))
         .thenApply(result -> Response.newBuilder().setSync(SyncCodec.response(result)));
-  }
-
-  private static ObjectList list(List<CrdtKey> keys) {
-    ObjectList.Builder list = ObjectList.newBuilder();
-    keys.forEach(key -> list.addCrdts(ListedCrdt.newBuilder()
-        .setName(key.name())
-        .setType(StepCodec.type(TypeViews.listed(key.type())))));
-    return list.build();
   }
 
   private static CompletionStage<Response.Builder> refused(Refused refused) {

@@ -131,8 +131,7 @@ final class References implements OperationIntake {
     answers.taken(steps.size());
     CrdtKey key = bound.key;
     if (key == null) {
-      answers.add(
-          group, all(steps, StepResult.of(Objects.requireNonNull(bound.refused))), group.getCrdt());
+      answers.refuse(group, Objects.requireNonNull(bound.refused), group.getCrdt());
       return;
     }
     Steps asked = new Steps(session.id(), group.getFirst(), group.getConfirmed(), steps);
@@ -140,7 +139,7 @@ final class References implements OperationIntake {
         bound.underWay.isEmpty() && asked.askForTheState() ? node.readNow(key) : Optional.empty();
     if (read.isPresent()) {
       // The client has no operation in flight that this read would have to see.
-      answers.add(group, all(steps, looked(read.get())), group.getCrdt());
+      answers.add(group, key.type(), all(steps, looked(read.get())), group.getCrdt());
     } else {
       send(bound, key, new BoundCrdt.Asked(group, asked));
     }
@@ -165,7 +164,7 @@ final class References implements OperationIntake {
         return;
       }
       bound.underWay.remove();
-      answers.add(first.group, results, first.group.getCrdt());
+      answers.add(first.group, key.type(), results, first.group.getCrdt());
       if (first.group.getOperationsCount() > 0) { // Additions cannot request a delivery report.
         deliveries.begin(key, first.group, results, first.group.getCrdt());
       }

@@ -96,7 +96,7 @@ final class Sequence implements OperationIntake {
     try {
       key = keys.key(group.getObjectId(), group.getName(), group.getType());
     } catch (FieldFault fault) {
-      answers.add(group, Collections.nCopies(steps.size(), StepResult.of(fault.refused())), group);
+      answers.refuse(group, fault.refused(), group);
       return;
     }
     Slots slots = session.slots();
@@ -147,7 +147,7 @@ final class Sequence implements OperationIntake {
         ? node.readNow(key)
         : Optional.empty();
     if (now.isPresent()) {
-      answers.add(group, List.of(References.looked(now.get())), key);
+      answers.add(group, key.type(), List.of(References.looked(now.get())), key);
     } else {
       await(key, group, node.perform(key, steps, null));
     }
@@ -196,7 +196,7 @@ final class Sequence implements OperationIntake {
 
     /** Returns the successor. */
     private @Nullable InFlight answer() {
-      answers.add(group, results, key);
+      answers.add(group, key.type(), results, key);
       if (group.getOperationsCount() > 0 && group.getOperations(0).hasDelivery()) {
         deliveries.begin(key, group, results, key);
       }

@@ -1,10 +1,10 @@
 package io.miso.node.session;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.session.v1.Change;
 import io.miso.grpc.session.v1.Changes;
 import io.miso.grpc.session.v1.Done;
-import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Read;
 import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Watch;
@@ -17,7 +17,7 @@ import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.StepResult;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Watched;
 import io.miso.node.operation.Watched.Seen;
 import io.miso.node.operation.WatchedNames;
@@ -282,12 +282,13 @@ final class SessionWatches {
       return null;
     }
     Change change = change(seen.key());
+    CrdtType type = seen.key().type();
     Crdt<?> state = seen.state();
     if (state != null && room.takesParts()) {
-      return begin(from, change, state);
+      return begin(from, change, type, state);
     }
     int besides = change.getSerializedSize() + FrameRoom.FRAMING_BYTES;
-    return change.toBuilder().setValue(room.fitting(value(state), besides)).build();
+    return change.toBuilder().setValue(room.fitting(value(type, state), besides)).build();
   }
 
   private static Change change(CrdtKey key) {
@@ -312,7 +313,7 @@ final class SessionWatches {
       large = null;
     }
     if (large == null) {
-      if (state == null || !isToldByDifferences(state)) {
+      if (state == null || TypeViews.isCollection(key.type()) || !isToldByDifferences(state)) {
         return false;
       }
       large = new Following(from.number, state.type(), change(key), seen.since());
@@ -327,16 +328,16 @@ final class SessionWatches {
         || (room.takesMapDifferences() && LargeMaps.isOne(state));
   }
 
-  private @Nullable Change begin(Open from, Change change, Crdt<?> state) {
+  private @Nullable Change begin(Open from, Change change, CrdtType type, Crdt<?> state) {
     from.begun = change;
-    if (Tellings.isLong(state, WHOLE.path())) {
-      tellings.read(state, WHOLE, telling -> {
+    if (Tellings.isLong(type, state, WHOLE.path())) {
+      tellings.read(type, state, WHOLE, telling -> {
         from.telling = telling;
         ready.add(from.number); // harmless if the watch has ended meanwhile
       });
       return null;
     }
-    Telling telling = new Telling(OperationResult.of(state, WHOLE));
+    Telling telling = new Telling(OperationResult.of(type, state, WHOLE));
     from.telling = telling;
     return part(from, change, telling);
   }
@@ -351,10 +352,8 @@ final class SessionWatches {
     return change.toBuilder().setValue(value).setUnfinished(!isOver).build();
   }
 
-  private static Result value(@Nullable Crdt<?> state) {
-    return state == null
-        ? DONE
-        : ResultCodec.encode(new StepResult.State(state), Operation.getDefaultInstance());
+  private static Result value(CrdtType type, @Nullable Crdt<?> state) {
+    return state == null ? DONE : ResultCodec.encode(OperationResult.of(type, state, WHOLE));
   }
 
   private WatchedNames names(Watch watch) {
@@ -364,8 +363,8 @@ final class SessionWatches {
             watch.getCrdt().toBuilder().setObjectId(watch.getObjectId()).build());
         yield new WatchedNames.One(key.name(), key.type());
       }
-      case PREFIX -> new WatchedNames.Prefix(keys.checked("prefix", watch.getPrefix()));
-      case EVERYTHING, WHAT_NOT_SET -> new WatchedNames.Everything();
+      case PREFIX -> new WatchedNames.Prefix(keys.checked("prefix", watch.getPrefix()), room.knowsCollections());
+      case EVERYTHING, WHAT_NOT_SET -> new WatchedNames.Everything(room.knowsCollections());
     };
   }
 

@@ -13,6 +13,7 @@ import io.miso.node.security.Caller;
 import io.miso.node.security.Guard;
 import io.miso.node.session.Session.Instance;
 import io.miso.node.session.frame.SessionFault;
+import io.miso.node.session.frame.StepCodec;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.Names;
@@ -203,6 +204,7 @@ public final class Sessions {
                 .setName(name)
                 .setAddress(address))
             .setLimits(limits)
+            .setRevision(StepCodec.REVISION)
             .build());
   }
 

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.miso.crdt.Value;
 import io.miso.grpc.storage.v1.RequestRecord;
 import io.miso.grpc.storage.v1.SessionRecord;
+import io.miso.grpc.storage.v1.StepElement;
+import io.miso.grpc.storage.v1.StepMember;
 import io.miso.grpc.storage.v1.StepRefusal;
+import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.engine.replica.SessionRecords.Saved;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
@@ -78,8 +81,23 @@ final class SessionCodec {
                 result.getRefusal().getField(),
                 result.getRefusal().getMessage()),
             result.getRefusal().getApplied());
+      case ELEMENT ->
+        new StepResult.Element(
+            result.getElement().hasValue()
+                ? ValueCodec.decode(result.getElement().getValue())
+                : null);
+      case MEMBER -> member(result.getMember());
       case KIND_NOT_SET -> StepResult.DONE;
     };
+  }
+
+  private static StepResult member(StepMember stored) {
+    return new StepResult.Member(
+        stored.hasMember()
+            ? new OperationResult.Item(
+                ValueCodec.decode(stored.getMember()), stored.getScore(), "", 0)
+            : null,
+        stored.getSize());
   }
 
   /** Maps the reasons of later releases to INTERNAL. */
@@ -123,7 +141,12 @@ final class SessionCodec {
 
     @Override
     public io.miso.grpc.storage.v1.StepResult.Builder values(List<Value> values) {
-      throw onlyOfReads("values");
+      if (values.size() > 1) {
+        throw onlyOfReads("several values");
+      }
+      StepElement.Builder element = StepElement.newBuilder();
+      values.forEach(value -> element.setValue(ValueCodec.encode(value)));
+      return encoded.setElement(element);
     }
 
     @Override
@@ -140,7 +163,13 @@ final class SessionCodec {
     @Override
     public io.miso.grpc.storage.v1.StepResult.Builder items(
         List<OperationResult.Item> items, boolean more, int size) {
-      throw onlyOfReads("items");
+      if (items.size() > 1) {
+        throw onlyOfReads("several items");
+      }
+      StepMember.Builder member = StepMember.newBuilder().setSize(size);
+      items.forEach(
+          item -> member.setMember(ValueCodec.encode(item.element())).setScore(item.score()));
+      return encoded.setMember(member);
     }
 
     private static IllegalArgumentException onlyOfReads(String kind) {

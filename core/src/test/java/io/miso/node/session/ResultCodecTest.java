@@ -21,13 +21,15 @@ final class ResultCodecTest {
         StepResult.DONE,
         new StepResult.Count(1),
         new StepResult.Flag(true),
+        new StepResult.Element(null),
+        new StepResult.Member(null, 0),
         new StepResult.State(CrdtType.GSET.empty()),
         StepResult.of(REFUSED));
 
     assertThat(all).hasExactlyElementsOfTypes(StepResult.class.getPermittedSubclasses());
     assertThat(all)
         .filteredOn(
-            result -> ResultCodec.encode(result, Operation.getDefaultInstance()).hasDone())
+            result -> ResultCodec.encode(result, CrdtType.GSET, Operation.getDefaultInstance()).hasDone())
         .containsExactly(StepResult.DONE);
   }
 
@@ -36,7 +38,8 @@ final class ResultCodecTest {
     List<OperationResult> all = List.of(
         new OperationResult.Values(List.of()),
         new OperationResult.Entries(List.of()),
-        new OperationResult.Range(List.of(), null));
+        new OperationResult.Range(List.of(), null),
+        new OperationResult.Items(List.of(), false, 0));
 
     assertThat(OperationResult.class.getPermittedSubclasses())
         .filteredOn(Class::isRecord)

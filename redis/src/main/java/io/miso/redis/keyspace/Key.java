@@ -1,5 +1,6 @@
 package io.miso.redis.keyspace;
 
+import io.miso.node.engine.types.ByteStrings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -13,7 +14,7 @@ public record Key(String name) implements Comparable<Key> {
   public static final String ESCAPE = "\uFDD0";
 
   public static Key of(byte[] bytes) {
-    String text = Values.utf8(bytes);
+    String text = ByteStrings.utf8(bytes);
     return new Key(
         text == null || text.isEmpty() || text.startsWith(ESCAPE)
             ? ESCAPE + new String(bytes, StandardCharsets.ISO_8859_1)
@@ -23,7 +24,7 @@ public record Key(String name) implements Comparable<Key> {
   /** Returns prefixes of names, in the order of their code points, that together cover all keys that start with some bytes. */
   public static List<String> namePrefixes(byte[] start) {
     String bytes = new String(start, StandardCharsets.ISO_8859_1);
-    String text = Values.utf8(start);
+    String text = ByteStrings.utf8(start);
     if (text == null) {
       // The bytes may end within a character.
       text =

@@ -1,15 +1,10 @@
 package io.miso.redis.keyspace;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Value;
-import io.miso.node.engine.types.JsonValues;
+import io.miso.node.engine.types.ByteStrings;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.Reply;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -19,26 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** Converts between Redis's byte strings and the values in CRDTs. UTF-8 is stored as a string, so that SDKs and the console show it as text. */
 public final class Values {
 
-  private static final JsonFactory JSON = new JsonFactory();
-  private static final char REPLACEMENT = '\uFFFD';
-
   /** A copy of this size takes about as much memory as a {@link Reply.LazyBulk}. */
   private static final int MAX_EAGER_BYTES = 32;
 
   private Values() {}
 
   public static Value of(byte[] bytes) {
-    String text = utf8(bytes);
+    String text = ByteStrings.utf8(bytes);
     return text == null ? Value.of(bytes) : Value.of(text);
-  }
-
-  /** Returns null if the bytes are not valid UTF-8. */
-  static @Nullable String utf8(byte[] bytes) {
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    return text.indexOf(REPLACEMENT) < 0
-            || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
-        ? text
-        : null;
   }
 
   /** Returns the bytes of a value. A boolean, array or object that an SDK has written becomes JSON. */
@@ -54,7 +37,7 @@ public final class Values {
     }
     return value instanceof Value.Real real
         ? Numbers.format(real.value()).getBytes(StandardCharsets.ISO_8859_1)
-        : json(value);
+        : ByteStrings.bytes(value);
   }
 
   /** Returns the value that a client would store for the bytes of a value. */
@@ -62,9 +45,16 @@ public final class Values {
     return value instanceof Value.Text ? value : of(bytes(value));
   }
 
+  /** Returns true if a stored value has the bytes of a client's argument, which is a result of {@link #of}. */
+  public static boolean matches(Value stored, Value argument) {
+    return stored.kind() == argument.kind()
+        ? stored.equals(argument)
+        : normalized(stored).equals(argument);
+  }
+
   /** Returns the strings, byte strings, numbers and booleans that a client sees as these bytes. The first is {@link #of}. */
   public static List<Value> equivalents(byte[] bytes) {
-    String text = utf8(bytes);
+    String text = ByteStrings.utf8(bytes);
     if (text == null) {
       return List.of(Value.of(bytes));
     }
@@ -97,15 +87,5 @@ public final class Values {
     return size <= MAX_EAGER_BYTES
         ? new Reply.Bulk(bytes(value))
         : new Reply.LazyBulk(size, () -> bytes(value));
-  }
-
-  private static byte[] json(Value value) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      JsonValues.write(value, json);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write JSON to memory", e);
-    }
-    return bytes.toByteArray();
   }
 }

@@ -94,7 +94,7 @@ final class ListReads {
     long matches = 0;
     for (int step = 0; step < steps && (count == 0 || found.size() < count); step++) {
       int index = rank < 0 ? size - 1 - step : step;
-      if (elements.get(index).equals(sought) && ++matches >= Math.abs(rank)) {
+      if (Values.matches(elements.get(index), sought) && ++matches >= Math.abs(rank)) {
         found.add(index);
       }
     }

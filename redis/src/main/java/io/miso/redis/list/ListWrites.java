@@ -56,10 +56,11 @@ final class ListWrites {
     }
     Key key = call.key(1);
     List<Value> elements = ListReads.elements(call, key);
-    int pivot = elements.indexOf(call.value(3));
-    if (pivot < 0) {
+    List<Integer> found = ListReads.find(elements, call.value(3), 1, 1, 0);
+    if (found.isEmpty()) {
       return Reply.of(elements.isEmpty() ? 0 : -1);
     }
+    int pivot = found.get(0);
     long stamp = call.db().stamp();
     call.db().edit(key, EMPTY, (list, writer) -> {
       try {

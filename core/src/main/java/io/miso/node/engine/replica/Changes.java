@@ -9,9 +9,11 @@ import io.miso.crdt.TimedChange;
 import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.Edit;
 import io.miso.node.engine.types.ExpiryRefusals;
+import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
@@ -164,7 +166,9 @@ public final class Changes {
       return refused;
     }
     try {
-      mutate(update, writes);
+      if (!UpdateRules.isDeclined(visible(), update)) {
+        mutate(update, writes);
+      }
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
@@ -188,13 +192,7 @@ public final class Changes {
     }
     ReplicaId writer = writer();
     try {
-      Mutation<? extends Crdt<?>> mutation = scope.rules().edit(visible(), edit, writer);
-      if (hasEventOf(writer, mutation)) {
-        change.write(mutation, writer);
-        replica = writer;
-      } else {
-        change.remove(mutation);
-      }
+      applyToCells(scope.rules().edit(visible(), edit, writer), writer);
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
@@ -220,13 +218,29 @@ public final class Changes {
     if (step instanceof Step.Impossible impossible) {
       return StepResult.of(impossible.refused());
     }
+    if (step instanceof Step.Renew renew) {
+      return renew(renew);
+    }
     Refused wrongType = admission.refuseType();
     if (wrongType != null) {
       return inView(wrongType, view -> view.look(step), StepResult::of);
     }
     return step == Step.Look.RIGHTS
         ? CounterRules.rights(visible(), replica)
-        : new StepResult.State(visible());
+        : new StepResult.State(SortedIndexes.build(visible()));
+  }
+
+  /** Returns the state before the renewal. A question that the type cannot answer renews nothing. */
+  private StepResult renew(Step.Renew renew) {
+    if (OperationResult.of(key.type(), key.type().empty(), renew.question())
+        instanceof StepResult.Refused unanswerable) {
+      return unanswerable;
+    }
+    StepResult seen = perform(Step.Look.LOOK);
+    if (seen instanceof StepResult.Refused) {
+      return seen;
+    }
+    return change(renew.update()) instanceof StepResult.Refused refused ? refused : seen;
   }
 
   /** Performs steps in order. In a run of additions, all but the first are applied as their sum. */
@@ -277,6 +291,8 @@ public final class Changes {
       }
     } else if (UpdateRules.deletes(update)) {
       delete();
+    } else if (visible() instanceof CellBased) {
+      mutateCells(update);
     } else if (update instanceof Update.Lasting lasting) {
       ReplicaId writer = writer();
       change.write(mutation(lasting.update(), writer), writer, lasting.end().atMs(nowMs()));
@@ -287,6 +303,36 @@ public final class Changes {
       keep(writer);
     } else {
       change.remove(mutation(update, replica == null ? UNWRITTEN : replica));
+    }
+  }
+
+  /** As in Redis, a collection that has become empty has no TTL, whether this update or a merge emptied it. */
+  private void mutateCells(Update update) throws UpdateRules.RefusedException {
+    if (visible().isEmptyWithDeadline()) {
+      delete();
+    }
+    boolean wasLive = visible().isLive();
+    ReplicaId writer = writer();
+    Mutation<? extends Crdt<?>> mutation = mutation(update, writer);
+    boolean isEmptied = wasLive && !mutation.state().isLive();
+    if (update instanceof Update.Lasting lasting && !isEmptied) {
+      change.write(mutation, writer, lasting.end().atMs(nowMs()));
+      keep(writer);
+    } else {
+      applyToCells(mutation, writer);
+    }
+    if (isEmptied) {
+      delete();
+    }
+  }
+
+  /** A removal from a cell-based type is a write if it resets the contributions of other replicas. */
+  private void applyToCells(Mutation<? extends Crdt<?>> mutation, ReplicaId writer) {
+    if (hasEventOf(writer, mutation)) {
+      change.write(mutation, writer);
+      replica = writer;
+    } else {
+      change.remove(mutation);
     }
   }
 

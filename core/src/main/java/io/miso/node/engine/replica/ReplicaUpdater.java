@@ -8,6 +8,7 @@ import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
@@ -134,7 +135,7 @@ public final class ReplicaUpdater {
   public Outcome read() {
     Refused wrongType = target.refuseType();
     if (wrongType == null) {
-      return new Done(target.published().at(scope.clock().millis()));
+      return new Done(SortedIndexes.build(target.published().at(scope.clock().millis())));
     }
     Outcome viewed =
         target.onViewed(owner -> new Done(new ViewChanges(key().type(), owner, scope).visible()));
@@ -268,7 +269,9 @@ public final class ReplicaUpdater {
         ? null
         : target.recordsFor(request.session()).resultsInSequence(request, steps.size());
     if (recorded != null) {
-      return recorded;
+      return SessionRecords.isLostRead(recorded)
+          ? List.of(begin(target).perform(Step.Look.LOOK))
+          : recorded;
     }
     Changes changes = begin(target);
     List<StepResult> results = changes.perform(steps);

@@ -182,10 +182,12 @@ public final class SessionRecords {
     List<StepResult> results = new ArrayList<>(steps.steps().size());
     long number = steps.first();
     for (Step step : steps.steps()) {
-      results.add(
-          record != null && number <= record.last && !(step instanceof Step.Look)
-              ? record.result(number)
-              : performer.apply(step));
+      StepResult result = record != null && number <= record.last && !(step instanceof Step.Look)
+          ? record.result(number)
+          : performer.apply(step);
+      // A renewal is applied once, but its read is repeated.
+      boolean lacksState = step instanceof Step.Renew && result instanceof StepResult.Done;
+      results.add(lacksState ? performer.apply(Step.Look.LOOK) : result);
       number++;
     }
     return new Performed(steps, results);
@@ -227,6 +229,11 @@ public final class SessionRecords {
     return found.getKey() == request.number() && found.getValue().result().size() == count
         ? found.getValue().result()
         : Collections.nCopies(count, UNRECORDED);
+  }
+
+  /** Returns true if the recorded results of a group are those of a renewal, whose read has to be repeated. */
+  static boolean isLostRead(List<StepResult> recorded) {
+    return recorded.size() == 1 && recorded.get(0).equals(READ_AGAIN);
   }
 
   /** Returns true if some of these steps were already applied. */

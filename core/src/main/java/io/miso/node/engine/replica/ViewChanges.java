@@ -51,6 +51,9 @@ record ViewChanges(CrdtType view, Changes owner, ReplicaUpdater.Scope scope) {
     if (!UpdateRules.accepts(view.empty(), update)) {
       return UpdateRules.notOf(view, update);
     }
+    if (UpdateRules.isDeclined(visible(), update)) {
+      return null;
+    }
     if (update instanceof Update.Expire || UpdateRules.deletes(update)) {
       return owner.make(update);
     }

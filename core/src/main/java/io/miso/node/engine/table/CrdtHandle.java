@@ -8,6 +8,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.tombstone.PeersWithCopy;
 import io.miso.node.engine.tombstone.TombstoneRule;
+import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.watch.Marks;
 import io.miso.node.engine.watch.Watchable;
 import io.miso.node.identity.NodeClock;
@@ -145,7 +146,8 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     Published latest = published;
     boolean safe = !durability().isStrict() || latest.version() == durable().version();
     return isCurrent && latest.restored() && safe && ownsName()
-        ? Optional.of(latest.expires() ? latest.at(clock.millis()) : latest.state())
+        ? Optional.<Crdt<?>>of(latest.expires() ? latest.at(clock.millis()) : latest.state())
+            .filter(state -> !SortedIndexes.isMissing(state))
         : Optional.empty();
   }
 
@@ -155,6 +157,9 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
    * @param delta the change; null if the content is unchanged, or if the new state is not a join of the old one
    */
   public void publish(Published latest, @Nullable Crdt<?> delta) {
+    if (isWatched() && SortedIndexes.appliesTo(key().type())) {
+      SortedIndexes.build(latest.shown());
+    }
     Published previous = published;
     long before = previous.version();
     published = latest;

@@ -4,6 +4,7 @@ import io.miso.node.engine.table.StoredReplicas.StoredObject;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.ObjectPage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,7 +14,10 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -118,6 +122,36 @@ public final class TableScans {
         return;
       }
     }
+  }
+
+  /** Returns one page of object ids. It examines {@code limit} objects, and selects them in one pass over the objects in memory. */
+  public ObjectPage objectPage(String function, String prefix, String after, int limit) {
+    String from =
+        MergedCursor.ORDER.compare(after, prefix) < 0 ? prefix : MergedCursor.after(after);
+    // Memory first, so that an object that is being evicted is in one of the two.
+    NavigableMap<String, Integer> first = new TreeMap<>(MergedCursor.ORDER);
+    for (String id : table.objectsHere(function)) {
+      if (id.startsWith(prefix)
+          && MergedCursor.ORDER.compare(id, from) >= 0
+          && (first.size() <= limit || MergedCursor.ORDER.compare(id, first.lastKey()) < 0)) {
+        first.put(id, 0);
+        if (first.size() > limit + 1) {
+          first.pollLastEntry();
+        }
+      }
+    }
+    for (StoredObject stored : storedObjects(function, from, limit + 1)) {
+      if (stored.objectId().startsWith(prefix)) {
+        first.put(stored.objectId(), stored.replicas());
+      }
+    }
+    List<Map.Entry<String, Integer>> examined = first.entrySet().stream().limit(limit).toList();
+    return new ObjectPage(
+        examined.stream()
+            .filter(each -> count(new ObjectKey(function, each.getKey()), each.getValue()) > 0)
+            .map(Map.Entry::getKey)
+            .toList(),
+        first.size() > limit ? Optional.of(examined.get(limit - 1).getKey()) : Optional.empty());
   }
 
   /** Returns the number of an object's CRDTs. */

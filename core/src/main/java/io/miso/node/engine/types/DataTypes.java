@@ -48,8 +48,11 @@ public final class DataTypes {
       case EW_FLAG -> new FlagType.EnableWins();
       case DW_FLAG -> new FlagType.DisableWins();
       case OR_MAP -> new MapType();
-      case COUNTING_REGISTER, COUNTING_MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
-        new CellType(type);
+      case COUNTING_REGISTER, COUNTING_MAP -> new CountingType(type);
+      case SORTED_SET -> new SortedSetType();
+      case LIST -> new ListType();
+      case LOG -> new LogType();
+      case HYPER_LOG_LOG -> new HyperLogLogType();
     };
   }
 

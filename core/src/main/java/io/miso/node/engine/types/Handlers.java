@@ -70,6 +70,12 @@ final class Handlers {
     return require(state.type(), update).apply(state, update, replica, scope);
   }
 
+  /** Returns the mutation of an update that has nothing to do. */
+  @SuppressWarnings("unchecked") // a state and the empty state of its type have one class
+  static <S extends Crdt<S>> Mutation<S> unchanged(Crdt<S> state) {
+    return new Mutation<>((S) state, (S) state.type().empty());
+  }
+
   static StepResult result(Update update, Crdt<?> before, Crdt<?> after) {
     return require(after.type(), update).result(update, before, after);
   }

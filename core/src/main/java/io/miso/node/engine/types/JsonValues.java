@@ -3,13 +3,16 @@ package io.miso.node.engine.types;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.miso.crdt.ArrayValue;
 import io.miso.crdt.ByteValue;
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.ObjectValue;
 import io.miso.crdt.Value;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Writes values as JSON for people. Bytes become {@code {"base64": ...}}, and NaN and the infinities become strings. */
 public final class JsonValues {
@@ -26,6 +29,23 @@ public final class JsonValues {
     json.writeStartArray();
     for (Value value : values) {
       write(value, json);
+    }
+    json.writeEndArray();
+  }
+
+  /** Writes an array of objects that each have a key and a value under the given names. */
+  static void writePairs(
+      Stream<CountingMap.Entry> entries, String keyName, String valueName, JsonGenerator json)
+      throws IOException {
+    json.writeStartArray();
+    for (Iterator<CountingMap.Entry> rest = entries.iterator(); rest.hasNext(); ) {
+      CountingMap.Entry entry = rest.next();
+      json.writeStartObject();
+      json.writeFieldName(keyName);
+      write(entry.key(), json);
+      json.writeFieldName(valueName);
+      write(entry.value(), json);
+      json.writeEndObject();
     }
     json.writeEndArray();
   }

@@ -92,7 +92,7 @@ final class MapType implements DataType<ORMap> {
     checkLimits(map, outer, scope);
     Field field = outer.field();
     Update update = outer.update();
-    TimedChange.Context time = scope.fieldTime();
+    TimedChange.Context time = scope.time();
     boolean setsDeadline = UpdateRules.isEnd(update) && !UpdateRules.deletes(update);
     FieldChange change = map.change(field, replica, time, setsDeadline);
     if (setsDeadline && time.legacyPeers() && change.hasSharedContent()) {

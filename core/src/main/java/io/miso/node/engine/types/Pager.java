@@ -2,7 +2,10 @@ package io.miso.node.engine.types;
 
 import io.miso.crdt.Value;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
+import io.miso.node.operation.StepResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -22,20 +25,24 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
   private static final int ITEM_WEIGHT = 6;
 
   OperationResult page(Question.Range range) {
+    if (range.limit() < 0) {
+      return StepResult.of(new Refused(Reason.INVALID, "limit", "must not be negative"));
+    }
+    Value start = start(range);
+    int from = start == null ? 0 : firstIndex(0, value -> value.compareTo(start) >= 0);
+    int until = firstIndex(from, value -> isBeyond(value, range));
     List<Value> page = new ArrayList<>();
     long weight = 0;
     @Nullable Value last = null;
-    for (T item : items.subList(lowerBound(start(range)), items.size())) {
+    for (int step = 0; step < until - from; step++) {
+      T item = items.get(range.reverse() ? until - 1 - step : from + step);
       Value next = key.apply(item);
-      if (isBeyond(next, range)) {
-        break;
-      }
       if (next.equals(last) || !isVisible.test(item)) { // a map key has one field per type
         continue;
       }
       weight += next.weight() + ITEM_WEIGHT;
-      if (weight > range.weight() && !page.isEmpty()) {
-        return new OperationResult.Range(page, next);
+      if (!page.isEmpty() && (weight > range.weight() || page.size() == range.limit())) {
+        return new OperationResult.Range(page, range.reverse() ? last : next);
       }
       page.add(next);
       last = next;
@@ -58,16 +65,13 @@ record Pager<T>(List<T> items, Function<T, Value> key, Predicate<T> isVisible) {
             && !(value instanceof Value.Text text && text.value().startsWith(range.prefix())));
   }
 
-  /** Returns the index of the first item whose key is not less than {@code from}. */
-  private int lowerBound(@Nullable Value from) {
-    if (from == null) {
-      return 0;
-    }
-    int low = 0;
+  /** Returns the first index from a given one on whose key passes a test. All later keys must pass it too. */
+  private int firstIndex(int from, Predicate<Value> test) {
+    int low = from;
     int high = items.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (key.apply(items.get(middle)).compareTo(from) < 0) {
+      if (!test.test(key.apply(items.get(middle)))) {
         low = middle + 1;
       } else {
         high = middle;

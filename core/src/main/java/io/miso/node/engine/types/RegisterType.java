@@ -18,6 +18,7 @@ import io.miso.node.engine.types.UpdateRules.RefusedException;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Question;
+import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.List;
@@ -34,6 +35,16 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
         scope.limits().checkValue(update.value());
         return assign(state, update.value(), replica, scope);
       });
+  private final UpdateHandler<S> assignIfAbsent =
+      UpdateHandler.<S, Update.RegisterAssignIfAbsent>of(
+          Effect.WRITE,
+          (state, update, replica, scope) -> {
+            scope.limits().checkValue(update.value());
+            return state.isLive()
+                ? Handlers.unchanged((Crdt<?>) state)
+                : assign(state, update.value(), replica, scope);
+          },
+          (update, before, after) -> new StepResult.Flag(!before.isLive()));
 
   /** Assigns a value that is within the limits. */
   abstract Mutation<? extends Crdt<?>> assign(
@@ -46,7 +57,7 @@ abstract class RegisterType<S extends Crdt<?>> implements DataType<S> {
     }
     return switch (register.kind()) {
       case ASSIGN -> assign;
-      case ASSIGN_IF_ABSENT -> null;
+      case ASSIGN_IF_ABSENT -> assignIfAbsent;
     };
   }
 

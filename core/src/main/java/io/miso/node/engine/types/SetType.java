@@ -89,6 +89,40 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
     return storedCount(state) == count(state) || contains(state, stored);
   }
 
+  /** Returns the handler that adds like another one, and returns whether the element was new. */
+  final UpdateHandler<S> reportingNew(UpdateHandler<S> add) {
+    return UpdateHandler.<S, Update.SetAddNew>of(
+        add.effect(),
+        (state, update, replica, scope) ->
+            add.apply(state, new Update.SetAdd(update.element()), replica, scope),
+        (update, before, after) -> new StepResult.Flag(!contains(before, update.element())));
+  }
+
+  /** Returns the handler that passes the first or last element to the handler of removals. */
+  final UpdateHandler<S> popping(UpdateHandler<S> remove) {
+    return UpdateHandler.<S, Update.Pop>of(
+        remove.effect(),
+        (state, update, replica, scope) -> {
+          Value element = end(state, update.last());
+          return element == null
+              ? Handlers.unchanged((Crdt<?>) state)
+              : remove.apply(state, new Update.SetRemove(element), replica, scope);
+        },
+        (update, before, after) -> new StepResult.Element(end(before, update.last())));
+  }
+
+  /** Returns the first or last element, or null if the set is empty. */
+  private @Nullable Value end(S state, boolean last) {
+    List<Value> stored = count(state) == 0 ? List.of() : stored(state);
+    for (int step = 0; step < stored.size(); step++) {
+      Value element = stored.get(last ? stored.size() - 1 - step : step);
+      if (isVisible(state, element)) {
+        return element;
+      }
+    }
+    return null;
+  }
+
   /** Checks an addition to a set that stores only its visible elements. */
   final void checkAddition(S state, Update.SetAdd add, Optional<Value> anyElement, WriteScope scope)
       throws RefusedException {
@@ -122,6 +156,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
           checkAddition(state, update, state.anyElement(), scope);
           return state.add(replica, update.element());
         });
+    private final UpdateHandler<GSet> addNew = reportingNew(add);
 
     @Override
     public boolean isBlind(Update update) {
@@ -135,7 +170,7 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
       }
       return switch (set.kind()) {
         case ADD -> add;
-        case ADD_NEW -> null;
+        case ADD_NEW -> addNew;
         case REMOVE -> null;
       };
     }
@@ -189,6 +224,8 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
         });
     private final UpdateHandler<ORSet> remove = UpdateHandler.<ORSet, Update.SetRemove>of(
         Effect.REMOVE, (state, update, replica, scope) -> state.remove(update.element()));
+    private final UpdateHandler<ORSet> addNew = reportingNew(add);
+    private final UpdateHandler<ORSet> pop = popping(remove);
 
     @Override
     public boolean isBlind(Update update) {
@@ -198,11 +235,11 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
     @Override
     public @Nullable UpdateHandler<ORSet> handler(Update update) {
       if (!(update instanceof Update.OfSet set)) {
-        return null;
+        return update instanceof Update.Pop ? pop : null;
       }
       return switch (set.kind()) {
         case ADD -> add;
-        case ADD_NEW -> null;
+        case ADD_NEW -> addNew;
         case REMOVE -> remove;
       };
     }
@@ -258,6 +295,8 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
         Effect.WRITE_REMOVAL,
         (state, update, replica, scope) ->
             state.remove(replica, checked(state, update.element(), scope)));
+    private final UpdateHandler<RWSet> addNew = reportingNew(add);
+    private final UpdateHandler<RWSet> pop = popping(remove);
 
     @Override
     public boolean isBlind(Update update) {
@@ -267,11 +306,11 @@ abstract class SetType<S extends Crdt<?>> implements DataType<S>, SetView<S> {
     @Override
     public @Nullable UpdateHandler<RWSet> handler(Update update) {
       if (!(update instanceof Update.OfSet set)) {
-        return null;
+        return update instanceof Update.Pop ? pop : null;
       }
       return switch (set.kind()) {
         case ADD -> add;
-        case ADD_NEW -> null;
+        case ADD_NEW -> addNew;
         case REMOVE -> remove;
       };
     }

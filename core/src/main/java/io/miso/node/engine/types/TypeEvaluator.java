@@ -8,6 +8,7 @@ import io.miso.node.operation.Evaluator;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Update;
 
 /** Computes the results of reads and writes. Public because {@link java.util.ServiceLoader} creates it. */
@@ -15,6 +16,9 @@ public final class TypeEvaluator implements Evaluator {
 
   @Override
   public OperationResult read(CrdtType requested, Crdt<?> state, Question question) {
+    if (!question.path().isEmpty() && TypeViews.isCollection(requested)) {
+      return unsupported(state);
+    }
     Crdt<?> value = state;
     for (Field field : question.path()) {
       if (!Views.isMap(value)) {
@@ -27,13 +31,15 @@ public final class TypeEvaluator implements Evaluator {
       value = inner;
     }
     DataType<Crdt<?>> type = DataTypes.of(value);
+    boolean isView = requested != value.type() && value.type().isCellBased();
     if (question.what() instanceof Question.OfAnyType shared) {
       return switch (shared.kind()) {
-        case WHOLE -> type.read(value);
+        case WHOLE -> isView ? ViewReads.read(value) : type.read(value);
         case EXPIRY -> expiryTime(value, question.path().size());
       };
     }
-    OperationResult answer = type.answer(value, question.what());
+    OperationResult answer =
+        isView ? ViewReads.answer(value, question.what()) : type.answer(value, question.what());
     return answer == null ? unsupported(value) : answer;
   }
 

@@ -1,5 +1,6 @@
 package io.miso.node.engine.types;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
@@ -85,17 +86,21 @@ public final class UpdateRules {
   /**
    * Applies an update that the state's type {@link #accepts}.
    *
-   * @param context used for the write times and deadlines of map fields
+   * @param context used for the ids of log entries, and for the write times and deadlines of map fields
    */
   public Mutation<? extends Crdt<?>> applyAt(
       Crdt<?> state, Update update, ReplicaId replica, TimedChange.Context context)
       throws RefusedException {
     UpdateHandler<Crdt<?>> handler = Handlers.require(state.type(), update);
-    Mutation<? extends Crdt<?>> mutation = handler.apply(
-        state,
-        update,
-        replica,
-        update instanceof Update.MapUpdate ? scope.withFieldTime(context) : scope);
+    if (room.isTight() && state instanceof CellBased cells) {
+      cells.releaseWriteBuffer();
+    }
+    boolean isTimed = update instanceof Update.MapUpdate || state instanceof AppendLog;
+    Mutation<? extends Crdt<?>> mutation =
+        handler.apply(state, update, replica, isTimed ? scope.withTime(context) : scope);
+    if (state instanceof CellBased) {
+      scope.limits().checkEdit(state, mutation);
+    }
     if (room.isFull() && Growth.isOf(state, handler.effect(), mutation.state())) {
       throw new RefusedException(noRoom());
     }
@@ -195,6 +200,30 @@ public final class UpdateRules {
     return update instanceof Update.Lasting lasting
         ? deletes(lasting.update())
         : update instanceof Update.Delete;
+  }
+
+  /** Returns true if the update assigns only an absent value, and the value is present. Such an update changes nothing, not even a TTL. */
+  public static boolean isDeclined(Crdt<?> state, Update update) {
+    return isConditional(update) && hasTarget(state, update);
+  }
+
+  private static boolean isConditional(Update update) {
+    Update inner = wrapped(update);
+    return inner == null ? update instanceof Update.RegisterAssignIfAbsent : isConditional(inner);
+  }
+
+  private static boolean hasTarget(Crdt<?> state, Update update) {
+    Crdt<?> value =
+        update instanceof Update.MapUpdate inMap ? Views.field(state, inMap.field()) : state;
+    Update inner = wrapped(update);
+    return value != null && (inner == null ? value.isLive() : hasTarget(value, inner));
+  }
+
+  private static @Nullable Update wrapped(Update update) {
+    if (update instanceof Update.MapUpdate inMap) {
+      return inMap.update();
+    }
+    return update instanceof Update.Lasting lasting ? lasting.update() : null;
   }
 
   /** Returns true if the update sets the CRDT's deadline. */

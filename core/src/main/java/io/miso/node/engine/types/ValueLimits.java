@@ -18,6 +18,20 @@ record ValueLimits(Limits limits, LimitCounts counts) {
   /** An edit writes metadata beside its value, such as a position or resets. */
   private static final int EDIT_OVERHEAD_BYTES = 16 * 1024;
 
+  /** The view of a log wraps an element in its payload, an object and an array. */
+  private static final int MAX_ELEMENT_DEPTH = Value.MAX_DEPTH - 3;
+
+  /** Checks an element of a list or log. */
+  void checkNestedElement(Value element) throws RefusedException {
+    checkValue(element);
+    if (element.depth() > MAX_ELEMENT_DEPTH) {
+      throw new RefusedException(
+          Reason.LIMIT,
+          "value",
+          "an element of a list or log can be nested at most " + MAX_ELEMENT_DEPTH + " levels deep");
+    }
+  }
+
   void checkValue(Value value) throws RefusedException {
     check("value", value, limits.valueBytes(), Limit.VALUE_BYTES);
   }
@@ -26,7 +40,7 @@ record ValueLimits(Limits limits, LimitCounts counts) {
     check("key", key, limits.keyBytes(), Limit.KEY_BYTES);
   }
 
-  /** Checks the size of an {@link Edit}'s write, and the number of elements after it. */
+  /** Checks the size of a write by an {@link Edit} or to a cell-based type, and the number of elements after it. */
   void checkEdit(Crdt<?> before, Mutation<? extends Crdt<?>> mutation) throws RefusedException {
     Crdt<?> delta = mutation.delta();
     if (!delta.isLive()) {

@@ -26,7 +26,8 @@ public final class ViewUpdates {
   }
 
   /**
-   * Returns the edit for an update of the content. The view's type must accept the update.
+   * Returns the edit for an update of the content. The view's type must accept the update, and it must not be
+   * {@linkplain UpdateRules#isDeclined declined}.
    *
    * @throws RefusedException if the state's type has no such write, or the update is beyond a limit
    */
@@ -44,7 +45,7 @@ public final class ViewUpdates {
     if (update instanceof Update.MapUpdate inField) {
       return ofField(state, inField.field(), inField.update());
     }
-    throw unsupported(state, "can be changed only through the Redis port");
+    throw unsupported(state, "cannot be changed as an LWWRegister");
   }
 
   private Edit<Crdt<?>> ofRegister(CountingRegister register, Update update)
@@ -70,6 +71,10 @@ public final class ViewUpdates {
     }
     scope.limits().checkKey(key);
     if (field.type() == CrdtType.LWW_REGISTER && update instanceof Update.RegisterAssign assign) {
+      return assignment(state, key, assign.value());
+    }
+    if (field.type() == CrdtType.LWW_REGISTER
+        && update instanceof Update.RegisterAssignIfAbsent assign) {
       return assignment(state, key, assign.value());
     }
     if (field.type() == CrdtType.PNCOUNTER && state instanceof CountingMap map) {
@@ -128,6 +133,9 @@ public final class ViewUpdates {
           inField.update(),
           Objects.requireNonNull(Views.field(before, inField.field())),
           Objects.requireNonNull(Views.field(after, inField.field())));
+    }
+    if (update instanceof Update.RegisterAssignIfAbsent) {
+      return new StepResult.Flag(!before.isLive());
     }
     return UpdateRules.accepts(after, update)
         ? Handlers.result(update, before, after)

@@ -30,7 +30,7 @@ public final class Views {
   private Views() {}
 
   /**
-   * Returns the state that a reader of a type gets, or null if that reader cannot read it. {@link CellType} answers questions as the listed view, so
+   * Returns the state that a reader of a type gets, or null if that reader cannot read it. {@link ViewReads} answers questions as the listed view, so
    * only the counter view needs another state.
    */
   public static @Nullable Crdt<?> as(CrdtType type, Crdt<?> state) {

@@ -11,19 +11,19 @@ import java.util.function.LongSupplier;
  * @param clock stamps assignments
  * @param generationMs distinguishes a bounded counter that is created now from earlier ones of the same name
  * @param mapLevels the levels of maps that are still allowed, including the updated state
- * @param fieldTime the time of a write to a field of a top-level map; {@link #UNTIMED} anywhere else
+ * @param time the time of a write to a log, or to a field of a top-level map; {@link #UNTIMED} anywhere else
  */
 record WriteScope(
     ValueLimits limits,
     HybridClock clock,
     LongSupplier generationMs,
     int mapLevels,
-    TimedChange.Context fieldTime) {
+    TimedChange.Context time) {
 
   static final TimedChange.Context UNTIMED = TimedChange.Context.at(WriteTimes.UNKNOWN);
 
-  WriteScope withFieldTime(TimedChange.Context time) {
-    return new WriteScope(limits, clock, generationMs, mapLevels, time);
+  WriteScope withTime(TimedChange.Context now) {
+    return new WriteScope(limits, clock, generationMs, mapLevels, now);
   }
 
   /** Returns the scope of a value in the map that this scope updates. */

@@ -36,6 +36,7 @@ public final class FrameRoom {
   private boolean takesParts;
   private boolean takesDifferences;
   private boolean takesMapDifferences;
+  private boolean knowsCollections;
 
   /** @param mostBytes the maximum size of a frame */
   public FrameRoom(int mostBytes, LimitCounts refusals) {
@@ -53,6 +54,12 @@ public final class FrameRoom {
     takesParts = hello.getParts();
     takesDifferences = hello.getDifferences();
     takesMapDifferences = hello.getMapDifferences();
+    knowsCollections = hello.getCollections();
+  }
+
+  /** Returns true if the client knows sorted sets, lists, logs and HyperLogLogs. */
+  public boolean knowsCollections() {
+    return knowsCollections;
   }
 
   /** Returns true if the client accepts large values in parts. */
@@ -85,11 +92,15 @@ public final class FrameRoom {
         : Result.newBuilder().setRefusal(tooLarge(bytes)).build();
   }
 
-  /** Fits results into one frame, replacing the largest with refusals until the others fit. */
-  public List<Result> fitting(List<Result> results) {
+  /**
+   * Fits results into one frame, replacing the largest with refusals until the others fit.
+   *
+   * @param besides the bytes that accompany the results
+   */
+  public List<Result> fitting(List<Result> results, int besides) {
     List<Result> fitting = new ArrayList<>(results);
     fitting.replaceAll(result -> isTooDeep(result) ? tooDeep() : result);
-    long bytes = FRAMING_BYTES;
+    long bytes = (long) FRAMING_BYTES + besides;
     PriorityQueue<Integer> largest = new PriorityQueue<>(
         Comparator.comparingInt((Integer i) -> results.get(i).getSerializedSize())
             .reversed());

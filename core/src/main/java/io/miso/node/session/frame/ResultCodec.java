@@ -1,5 +1,6 @@
 package io.miso.node.session.frame;
 
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.Done;
 import io.miso.grpc.session.v1.Entry;
@@ -32,11 +33,12 @@ public final class ResultCodec {
   /**
    * Encodes the result of a step.
    *
+   * @param type the type that the client named
    * @param asked the client's operation, which selects the part of a state to return
    */
-  public static Result encode(StepResult result, Operation asked) {
+  public static Result encode(StepResult result, CrdtType type, Operation asked) {
     return result instanceof StepResult.State state
-        ? encode(OperationResult.of(state.state(), StepCodec.question(asked)))
+        ? encode(OperationResult.of(type, state.state(), StepCodec.question(asked)))
         : result.accept(ENCODER);
   }
 

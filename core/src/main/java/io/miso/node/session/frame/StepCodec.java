@@ -37,6 +37,9 @@ import java.util.Optional;
  * a step that carries the reason.
  */
 public final class StepCodec {
+  /** The revision of the operations that this node supports. */
+  public static final int REVISION = 1;
+
   /** The longest timeout for a response from other nodes. */
   public static final long LONGEST_WAIT_MS = SyncResult.LONGEST_WAIT.toMillis();
 
@@ -146,7 +149,7 @@ public final class StepCodec {
         ? new Step.Impossible(new Refused(
             Reason.INVALID,
             "delivery",
-            "delivery reports are not available in a batch; call sync after the batch"))
+            "set it on the batch, not on an operation of the batch"))
         : step(operation);
   }
 

@@ -2,6 +2,7 @@ package io.miso.node.session.frame;
 
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.Value;
@@ -15,6 +16,7 @@ import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
+import io.miso.node.operation.TypeViews;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -52,10 +54,15 @@ public final class Tellings {
         || ((asked instanceof ORMap || asked instanceof CellBased) && asked.weight() > HEAVY_BYTES);
   }
 
+  /** Like {@link #isLong(Crdt, List)}, for a client that named a type. The whole value of a collection is one page. */
+  public static boolean isLong(CrdtType type, Crdt<?> state, List<Field> path) {
+    return !TypeViews.isCollection(type) && isLong(state, path);
+  }
+
   /** Reads a state in the background, and delivers the result in the stream's context. */
-  public void read(Crdt<?> state, Question question, Consumer<Telling> then) {
+  public void read(CrdtType type, Crdt<?> state, Question question, Consumer<Telling> then) {
     beside(
-        () -> OperationResult.of(state, question),
+        () -> OperationResult.of(type, state, question),
         StepResult::of,
         result -> then.accept(new Telling(result)));
   }

@@ -27,6 +27,13 @@ final class DataTypesTest {
       new Update.RightsTransfer(new NodeId(3, 4), 1),
       new Update.RightsGift(new ReplicaId(3, 4, 1), 0, 1),
       new Update.SetAdd(ONE),
+      new Update.SetAddNew(ONE),
+      new Update.RegisterAssignIfAbsent(ONE),
+      new Update.SetScore(ONE, 1),
+      new Update.AddScore(ONE, 1),
+      new Update.Push(ONE, true),
+      new Update.Append(ONE, 0),
+      new Update.Pop(true),
       new Update.SetRemove(ONE),
       new Update.RegisterAssign(ONE),
       new Update.FlagAssign(true),
@@ -42,7 +49,9 @@ final class DataTypesTest {
       new Question.End(),
       new Question.Contains(ONE),
       new Question.Count(),
-      new Question.Range(null, null, "", 100));
+      new Question.Range(null, null, "", 100),
+      new Question.Slice(false, 0, 0),
+      new Question.Member(Value.of("a"), false));
 
   @Test
   void everyUpdate_isAcceptedBySomeType() {
@@ -60,7 +69,7 @@ final class DataTypesTest {
         .containsExactlyInAnyOrder(members(Question.What.class));
     assertThat(QUESTIONS)
         .allMatch(what -> types()
-            .map(type -> OperationResult.of(type.empty(), new Question(List.of(), what)))
+            .map(type -> OperationResult.of(type, type.empty(), new Question(List.of(), what)))
             .anyMatch(answer -> !(answer instanceof StepResult.Refused)));
   }
 

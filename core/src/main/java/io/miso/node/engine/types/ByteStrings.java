@@ -1,0 +1,53 @@
+package io.miso.node.engine.types;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.miso.crdt.ByteValue;
+import io.miso.crdt.Value;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Relates values to the byte strings of Redis clients. The Redis port stores UTF-8 as a string, and anything else as bytes. */
+public final class ByteStrings {
+
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final char REPLACEMENT = '\uFFFD';
+
+  private ByteStrings() {}
+
+  /** Returns null if the bytes are not valid UTF-8. */
+  public static @Nullable String utf8(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return text.indexOf(REPLACEMENT) < 0
+            || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
+        ? text
+        : null;
+  }
+
+  /** Returns a string for bytes that are valid UTF-8, and any other value unchanged. */
+  static Value normalized(Value value) {
+    String text = value instanceof ByteValue bytes ? utf8(bytes.bytes()) : null;
+    return text == null ? value : Value.of(text);
+  }
+
+  /** Returns the bytes of a string or of a byte array, and the JSON text of any other value. */
+  public static byte[] bytes(Value value) {
+    if (value instanceof Value.Text text) {
+      return text.value().getBytes(StandardCharsets.UTF_8);
+    }
+    if (value instanceof ByteValue bytes) {
+      return bytes.bytes();
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      JsonValues.write(value, json);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write JSON to memory", e);
+    }
+    return bytes.toByteArray();
+  }
+}
