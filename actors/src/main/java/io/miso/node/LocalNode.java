@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.settings.NodeSettings;
 
@@ -13,4 +14,9 @@ public interface LocalNode {
 
   /** Returns the host at which peers reach the node. */
   String host();
+
+  /** Returns the node's Unix time in milliseconds, which is virtual in a simulated cluster. */
+  default long nowMs() {
+    return NodeClock.system().millis();
+  }
 }

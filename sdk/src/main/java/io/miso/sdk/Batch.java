@@ -1,5 +1,6 @@
 package io.miso.sdk;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -38,4 +39,22 @@ public interface Batch extends ObjectCrdts {
 
   /** Asynchronous version of {@link #apply}. */
   CompletionStage<@Nullable Void> applyAsync();
+
+  /** Returns a view of this same batch in which every write also sets a TTL. */
+  @Override
+  default Batch withTtl(Duration ttl) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Makes this batch, with all its operations, a delivery to all nodes. */
+  @Override
+  default BatchDelivery delivery(Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Makes this batch, with all its operations, a delivery to the given number of peers. */
+  @Override
+  default BatchDelivery delivery(int nodes, Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

@@ -50,21 +50,59 @@ public interface BoundedCounter extends Watchable<Long> {
 
   /**
    * Transfers rights from this node to another node without changing the value. The recipient can
-   * spend them once the change has been replicated to it. The recipient must have added to the
-   * counter, and this node must have received that addition.
+   * spend them once the change has been replicated to it.
    *
    * <p>Most programs do not need this method, because nodes request rights automatically.
    *
-   * @param nodeId the recipient's id: 32 hex digits, as in {@link NodeInfo}
+   * @param node the recipient's name, or its id of 32 hex digits, as in {@link NodeInfo}
    * @param amount a positive amount
    * @throws MisoException.InsufficientRights if this node has too few rights
-   * @throws MisoException.InvalidRequest if the recipient is this node, or if this node has seen no
-   *     addition by the recipient
+   * @throws MisoException.InvalidRequest if the recipient is this node or is unknown
    */
-  void transfer(String nodeId, long amount);
+  void transfer(String node, long amount);
 
   /** Asynchronous version of {@link #transfer}. */
-  CompletionStage<@Nullable Void> transferAsync(String nodeId, long amount);
+  CompletionStage<@Nullable Void> transferAsync(String node, long amount);
+
+  /**
+   * Divides the rights evenly among the nodes that run the function, so that each can subtract its
+   * share during a network partition.
+   *
+   * @return this node's rights afterwards
+   */
+  default long spread() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #spread}. */
+  default CompletionStage<Long> spreadAsync() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
+   * Like {@link #spread}, and from then on all nodes restore the balance as rights are added and
+   * spent.
+   *
+   * @return this node's rights afterwards
+   */
+  default long spreadContinuously() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #spreadContinuously}. */
+  default CompletionStage<Long> spreadContinuouslyAsync() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Ends {@link #spreadContinuously} on all nodes. The rights stay where they are. */
+  default void stopSpreading() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #stopSpreading}. */
+  default CompletionStage<@Nullable Void> stopSpreadingAsync() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 
   /**
    * Returns the amount that this node can subtract without contacting its peers. It is at most the

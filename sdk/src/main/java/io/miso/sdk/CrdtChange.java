@@ -70,4 +70,24 @@ public interface CrdtChange {
 
   /** Returns a snapshot of the map. */
   <K> MapValue<K> getORMap(ElementType<K> keys);
+
+  /** Returns the first page of the sorted set. */
+  default <E> Page<ScoredMember<E>> getSortedSet(ElementType<E> type) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Returns the first page of the list. */
+  default <E> Page<E> getList(ElementType<E> type) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Returns the last page of the log. */
+  default <E> Page<LogEntry<E>> getLog(ElementType<E> type) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Returns the estimated number of distinct elements. */
+  default long getHyperLogLog() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

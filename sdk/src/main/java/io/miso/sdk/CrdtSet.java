@@ -11,13 +11,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <E> the Java type of the elements
  */
-public interface CrdtSet<E> extends Watchable<Set<E>>, Expiring {
+public interface CrdtSet<E> extends Watchable<Set<E>>, Expiring, Renewable<Set<E>> {
 
   /** Adds an element. The set's value does not change if it already contains the element. */
   void add(E element);
 
   /** Asynchronous version of {@link #add}. */
   CompletionStage<@Nullable Void> addAsync(E element);
+
+  /**
+   * Like {@link #add}, but returns true if the element was new on this node. Nodes that add the same
+   * element concurrently all return true.
+   */
+  default boolean addIfAbsent(E element) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #addIfAbsent}. */
+  default CompletionStage<Boolean> addIfAbsentAsync(E element) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 
   /** Returns true if the set contains the element on this node. */
   boolean contains(E element);
@@ -57,7 +70,7 @@ public interface CrdtSet<E> extends Watchable<Set<E>>, Expiring {
 
   /**
    * Watches the set and reports only the added and removed elements, from local and remote writes.
-   * The first notification reports all current elements as added. For a large set this is cheaper
+   * The first notification reports all current elements as added, even if there are none. For a large set this is cheaper
    * than {@link #watch}, which builds the whole value at each change.
    *
    * <p>If the watcher is slower than the changes, they are coalesced. An element that was added and

@@ -1,5 +1,6 @@
 package io.miso.sdk;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -33,4 +34,16 @@ public interface Delivery extends ObjectCrdts {
 
   /** Asynchronous version of {@link #report}. */
   CompletionStage<DeliveryReport> reportAsync();
+
+  /** Returns a view of this same delivery in which every write also sets a TTL. */
+  @Override
+  default Delivery withTtl(Duration ttl) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Starts a batch whose writes this delivery's report covers once the batch is applied. */
+  @Override
+  default BatchDelivery batch() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

@@ -82,4 +82,17 @@ public interface Expiring {
   default CompletionStage<Optional<Instant>> expiresAtAsync() {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
+
+  /**
+   * Returns the time until {@link #expiresAt}; empty if there is no expiry time. With a daemon, it is
+   * measured by the caller's clock.
+   */
+  default Optional<Duration> ttl() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #ttl}. */
+  default CompletionStage<Optional<Duration>> ttlAsync() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

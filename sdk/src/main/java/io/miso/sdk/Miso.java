@@ -67,6 +67,15 @@ public interface Miso extends AutoCloseable {
   StatefulObject statefulObject(String id);
 
   /**
+   * Returns the ids of the function's objects that have content on this node, fetched page by page.
+   *
+   * @param prefix selects the ids that start with it; empty for all
+   */
+  default Paged<String> scanObjects(String prefix) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
    * Closes the session with the daemon, which also ends this instance's registration. If this
    * instance started an embedded node, stops that node. Calls in flight have a short time to
    * complete.

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <K> the Java type of the keys
  */
-public interface ORMap<K> extends Crdts<K>, Watchable<MapValue<K>>, Expiring {
+public interface ORMap<K> extends Crdts<K>, Watchable<MapValue<K>>, Expiring, Renewable<MapValue<K>> {
 
   /** Removes the values of all types that this node has seen under the key, if there are any. */
   void remove(K key);
@@ -100,7 +100,7 @@ public interface ORMap<K> extends Crdts<K>, Watchable<MapValue<K>>, Expiring {
   /**
    * Watches the map and reports only the changed and removed keys, from local and remote writes.
    * Each changed key comes with its complete value. The first notification reports all current keys
-   * as changed. For a large map this is cheaper than {@link #watch}, which builds the whole value
+   * as changed, even if there are none. For a large map this is cheaper than {@link #watch}, which builds the whole value
    * at each change.
    *
    * <p>If the watcher is slower than the changes, they are coalesced.

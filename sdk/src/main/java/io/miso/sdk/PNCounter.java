@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
  * <p>Amounts must be positive; otherwise the call throws {@link MisoException.InvalidRequest}.
  * Arithmetic is exact and never wraps around.
  */
-public interface PNCounter extends Watchable<Long>, Expiring {
+public interface PNCounter extends Watchable<Long>, Expiring, Renewable<Long> {
 
   /**
    * Adds an amount.

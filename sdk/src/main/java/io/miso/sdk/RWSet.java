@@ -1,5 +1,6 @@
 package io.miso.sdk;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -20,4 +21,17 @@ public interface RWSet<E> extends CrdtSet<E> {
 
   /** Asynchronous version of {@link #remove}. */
   CompletionStage<@Nullable Void> removeAsync(E element);
+
+  /**
+   * Removes and returns the first element in the order of a scan; empty if there is none. Nodes that
+   * pop concurrently can return the same element.
+   */
+  default Optional<E> pop() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #pop}. */
+  default CompletionStage<Optional<E>> popAsync() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

@@ -1,8 +1,6 @@
 package io.miso.sdk;
 
 import java.util.Iterator;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /**
  * A paged iteration over the elements of a set or the keys of a map on this node. The iterator
@@ -22,7 +20,7 @@ import java.util.stream.StreamSupport;
  *
  * @param <E> the Java type of the elements
  */
-public interface Scan<E> extends Iterable<E> {
+public interface Scan<E> extends Paged<E> {
 
   /** Returns a scan that starts at this element, inclusive. The element need not exist. */
   Scan<E> from(E first);
@@ -38,6 +36,23 @@ public interface Scan<E> extends Iterable<E> {
   Scan<E> startingWith(String prefix);
 
   /**
+   * Returns a scan of the same range in descending order. {@link #from} remains the lower bound, and
+   * {@link #until} the upper bound.
+   */
+  default Scan<E> reverse() {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
+   * Returns a scan that ends after this many elements.
+   *
+   * @param n at least 1
+   */
+  default Scan<E> limit(int n) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
    * Starts the scan.
    *
    * @throws MisoException.WrongType from this method or from the iterator, if an element has
@@ -45,9 +60,4 @@ public interface Scan<E> extends Iterable<E> {
    */
   @Override
   Iterator<E> iterator();
-
-  /** Returns the scan as a stream that fetches pages on demand. */
-  default Stream<E> stream() {
-    return StreamSupport.stream(spliterator(), false);
-  }
 }

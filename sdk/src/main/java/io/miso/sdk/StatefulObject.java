@@ -57,6 +57,15 @@ public interface StatefulObject extends ObjectCrdts {
   CompletionStage<List<CrdtEntry>> listAsync();
 
   /**
+   * Like {@link #list}, but only for the names with a prefix, and fetched page by page.
+   *
+   * @param prefix empty for all names
+   */
+  default Paged<CrdtEntry> scanNames(String prefix) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
    * Registers this function instance, identified by its replica id, with the node. The node then
    * receives the function's writes from other nodes.
    *
@@ -111,6 +120,7 @@ public interface StatefulObject extends ObjectCrdts {
    *
    * @param ttl at least 1 ms, counted from the time that the node applies the write
    */
+  @Override
   default ObjectCrdts withTtl(Duration ttl) {
     // Delegates to the older name, which existing implementations override.
     return lasting(ttl);
@@ -184,6 +194,7 @@ public interface StatefulObject extends ObjectCrdts {
   }
 
   /** Starts a batch of operations on this object that are applied atomically. */
+  @Override
   Batch batch();
 
   /**
@@ -202,6 +213,7 @@ public interface StatefulObject extends ObjectCrdts {
    *
    * @param timeout how long to wait after each write, from 1 ms to 10 minutes
    */
+  @Override
   Delivery delivery(Duration timeout);
 
   /**
@@ -211,5 +223,6 @@ public interface StatefulObject extends ObjectCrdts {
    * @param nodes the number of peers, at least 1
    * @param timeout how long to wait after each write, from 1 ms to 10 minutes
    */
+  @Override
   Delivery delivery(int nodes, Duration timeout);
 }

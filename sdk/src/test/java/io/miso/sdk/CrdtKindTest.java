@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.types.DataTypes;
-import io.miso.node.operation.TypeViews;
 import io.miso.sdk.binding.CrdtKind;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -13,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,14 +21,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class CrdtKindTest {
   @Test
   void everyListedTypeOfTheNode_hasAKindWithTheSameProperties() {
+    // Redis strings and hashes have only views.
+    Set<CrdtType> viewed = Set.of(CrdtType.COUNTING_REGISTER, CrdtType.COUNTING_MAP);
     List<CrdtType> listed =
-        Arrays.stream(CrdtType.values()).map(TypeViews::listed).distinct().toList();
-    assertThat(Arrays.stream(CrdtKind.values()).map(CrdtKind::name))
-        .containsExactlyElementsOf(listed.stream().map(CrdtType::name).toList());
-    for (CrdtType type : listed) {
-      CrdtKind kind = CrdtKind.valueOf(type.name());
+        Arrays.stream(CrdtType.values()).filter(type -> !viewed.contains(type)).toList();
+    assertThat(Arrays.stream(CrdtKind.values()).map(CrdtKind::label))
+        .containsExactlyElementsOf(listed.stream().map(CrdtType::label).toList());
+    for (CrdtKind kind : CrdtKind.values()) {
+      CrdtType type = listed.get(kind.ordinal());
 
-      assertThat(kind.label()).isEqualTo(type.label());
+      assertThat(kind.has(CrdtKind.Trait.REVISION_1)).isEqualTo(type.isCellBased());
       assertThat(io.miso.grpc.session.v1.CrdtType.valueOf(kind.name()).getNumber())
           .isEqualTo(type.number() + 1);
       assertThat(kind.has(CrdtKind.Trait.NOT_IN_MAPS)).isEqualTo(!type.isMapValue());
@@ -62,7 +64,8 @@ final class CrdtKindTest {
         Proxy.newProxyInstance(getters.getClassLoader(), new Class<?>[] {getters}, handler);
     for (Method method : getters.getMethods()) {
       if (method.getName().equals("get" + kind.label())) {
-        assertThatThrownBy(() -> method.invoke(instance, new Object[method.getParameterCount()]))
+        Object[] arguments = Arrays.stream(method.getParameterTypes()).map(type -> type == int.class ? 0 : null).toArray();
+        assertThatThrownBy(() -> method.invoke(instance, arguments))
             .hasCauseInstanceOf(UnsupportedOperationException.class);
       }
     }

@@ -219,6 +219,8 @@ final class LineReading {
       case REGISTER ->
         new Content.One(value == null ? Optional.empty() : Optional.of(element(value, where)));
       case MAP -> entries(list(value, where), where);
+      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        throw new Malformed(line, where + " of a " + kind.label() + " cannot be imported");
     };
   }
 

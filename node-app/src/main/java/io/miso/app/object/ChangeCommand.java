@@ -163,7 +163,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
           typed.add(element(typed::kinds));
           yield report(object, typed, List.of());
         }
-        case FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP ->
+        case FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
           throw new UserFailure(
               typed.label() + " has type " + typed.kind().label()
                   + ", which does not support 'add'. Use 'assign' for a register or flag, or --key for a map");
@@ -224,7 +224,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
       Runnable assignment = switch (typed.kind().family()) {
         case FLAG -> () -> typed.assign(truth());
         case REGISTER, MULTI_VALUE_REGISTER -> () -> typed.assign(element(typed::kinds));
-        case COUNTER, SET, MAP ->
+        case COUNTER, SET, MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
           throw new UserFailure(
               typed.label() + " has type " + typed.kind().label()
                   + ", which does not support 'assign'. Use 'add' for a counter or set, or --key for a map");
@@ -257,7 +257,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
       TypedPlace<?> place = object.existing(name, path);
       boolean canRemove = switch (place.kind().family()) {
         case SET, MAP -> !place.kind().has(Trait.MONOTONIC);
-        case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER -> false;
+        case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> false;
       };
       if (!canRemove) {
         throw new UserFailure(place.label() + " has type " + place.kind().label()

@@ -57,7 +57,7 @@ final class Difference {
             && (isMonotonic || ((Content.One) wanted).element().isEmpty());
       case MULTI_VALUE_REGISTER ->
         elements(wanted).isEmpty() && !elements(present).isEmpty();
-      case FLAG, MAP -> false;
+      case FLAG, MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> false;
     };
   }
 
@@ -140,6 +140,8 @@ final class Difference {
       case MULTI_VALUE_REGISTER ->
         () -> assignOneOfSeveral(at, elements(present), elements(wanted));
       case MAP -> () -> entries(at, present, wanted, Expiry.NONE, Expiry.NONE);
+      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        throw new IllegalArgumentException("cannot import a " + at.kind().label());
     };
     search.run();
   }

@@ -82,7 +82,7 @@ record ExpiryLookup(StatefulObject object, Function<Set<String>, List<CrdtEntry>
     return switch (place.kind().family()) {
       case SET -> place.set().sizeAsync().thenApply(size -> size > 0);
       case MAP -> place.map().sizeAsync().thenApply(size -> size > 0);
-      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER ->
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
         place
             .readAsync()
             .thenApply(value -> !ObjectSnapshot.isBlank(ObjectSnapshot.content(value)));

@@ -65,7 +65,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
       case MULTI_VALUE_REGISTER -> Kinds.of(multiValueRegister().getValue());
       case REGISTER -> Kinds.of(register().getValue().stream().toList());
       case MAP -> Kinds.of(map().keys());
-      case COUNTER, FLAG -> throw isNot("a set, a register or a map");
+      case COUNTER, FLAG, SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> throw isNot("a set, a register or a map");
     };
   }
 

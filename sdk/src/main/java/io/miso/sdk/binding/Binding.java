@@ -20,6 +20,9 @@ public interface Binding {
   /** Returns the maximum duration of a blocking call. */
   Duration callTimeout();
 
+  /** Returns the Unix time in milliseconds, by the clock that is closest to the node's. */
+  long nowMs();
+
   /** Announces that the calling thread will wait for its next call with a timed {@code get}, so that a binding can skip a thread hand-off. */
   default void expectBlockingCall() {}
 
@@ -41,7 +44,13 @@ public interface Binding {
    *     run the function
    * @param timeout from 1 ms to 10 minutes, counted from when the write is applied
    */
-  Delivered deliver(CrdtRef crdt, Op op, int nodes, Duration timeout);
+  Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout);
+
+  /**
+   * Performs a {@link #batch} with at least one write, and replicates it like a single write. The
+   * results may arrive only together with the report.
+   */
+  Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout);
 
   /**
    * The result and the delivery report of a write.
@@ -49,7 +58,7 @@ public interface Binding {
    * @param holders completes with the nodes that have the write, once enough have acknowledged it
    *     or the wait has ended; fails if the write fails or no report is available
    */
-  record Delivered(CompletionStage<OpResult> answer, CompletionStage<SyncResult> holders) {
+  record Delivered<T>(CompletionStage<T> answer, CompletionStage<SyncResult> holders) {
 
     /** The prefix of the error message if no delivery report is available. */
     public static final String NOBODY_WAITS =
@@ -109,6 +118,27 @@ public interface Binding {
   CompletionStage<Integer> deleteObject(String objectId);
 
   CompletionStage<List<CrdtEntry>> list(String objectId);
+
+  /**
+   * Returns one page of an object's CRDTs whose names start with the prefix.
+   *
+   * @param cursor empty for the first page, and then {@link Listing#next}
+   */
+  CompletionStage<Listing<CrdtEntry>> names(String objectId, String prefix, String cursor);
+
+  /** Like {@link #names}, for the ids of the function's objects. */
+  CompletionStage<Listing<String>> objects(String prefix, String cursor);
+
+  /**
+   * One page of names or ids. It can be empty even if it is not the last.
+   *
+   * @param next the cursor of the next page; empty after the last one
+   */
+  record Listing<T>(List<T> items, String next) {
+
+    /** The page size that bindings request. */
+    public static final int SIZE = 1_000;
+  }
 
   /**
    * See {@code StatefulObject.sync}.

@@ -2,13 +2,18 @@ package io.miso.sdk.binding;
 
 import io.miso.sdk.BoundedCounter;
 import io.miso.sdk.CrdtChange;
+import io.miso.sdk.CrdtList;
+import io.miso.sdk.CrdtLog;
+import io.miso.sdk.CrdtSortedSet;
 import io.miso.sdk.Crdts;
 import io.miso.sdk.DWFlag;
 import io.miso.sdk.EWFlag;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.GCounter;
 import io.miso.sdk.GSet;
+import io.miso.sdk.HyperLogLog;
 import io.miso.sdk.LWWRegister;
+import io.miso.sdk.LogEntry;
 import io.miso.sdk.MVRegister;
 import io.miso.sdk.MapValue;
 import io.miso.sdk.MaxRegister;
@@ -17,7 +22,9 @@ import io.miso.sdk.ORMap;
 import io.miso.sdk.ORSet;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.PNCounter;
+import io.miso.sdk.Page;
 import io.miso.sdk.RWSet;
+import io.miso.sdk.ScoredMember;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +48,11 @@ public enum CrdtKind {
   MIN_REGISTER("MinRegister", Family.REGISTER, Trait.MONOTONIC),
   RW_SET("RWSet", Family.SET, Trait.STORES_REMOVALS),
   BOUNDED_COUNTER(
-      "BoundedCounter", Family.COUNTER, Trait.NON_NEGATIVE, Trait.NO_EXPIRY, Trait.NOT_IN_MAPS);
+      "BoundedCounter", Family.COUNTER, Trait.NON_NEGATIVE, Trait.NO_EXPIRY, Trait.NOT_IN_MAPS),
+  SORTED_SET("SortedSet", Family.SORTED_SET, Trait.NOT_IN_MAPS, Trait.REVISION_1),
+  LIST("List", Family.LIST, Trait.NOT_IN_MAPS, Trait.REVISION_1),
+  APPEND_LOG("Log", Family.LOG, Trait.NOT_IN_MAPS, Trait.REVISION_1),
+  HYPER_LOG_LOG("HyperLogLog", Family.HYPER_LOG_LOG, Trait.NOT_IN_MAPS, Trait.REVISION_1);
 
   /** The types that have the same form of value. */
   public enum Family {
@@ -50,7 +61,11 @@ public enum CrdtKind {
     SET(new OpResult.Values(List.of())),
     REGISTER(new OpResult.Values(List.of())),
     MULTI_VALUE_REGISTER(new OpResult.Values(List.of())),
-    MAP(new OpResult.Entries(List.of()));
+    MAP(new OpResult.Entries(List.of())),
+    SORTED_SET(OpResult.Items.NONE),
+    LIST(OpResult.Items.NONE),
+    LOG(OpResult.Items.NONE),
+    HYPER_LOG_LOG(new OpResult.Count(0));
 
     private final OpResult emptyValue;
 
@@ -67,7 +82,9 @@ public enum CrdtKind {
     /** Removing an absent element is a write, which wins over concurrent additions. */
     STORES_REMOVALS,
     NO_EXPIRY,
-    NOT_IN_MAPS
+    NOT_IN_MAPS,
+    /** A node of an earlier protocol revision does not offer the type to SDKs. */
+    REVISION_1
   }
 
   private final String label;
@@ -80,7 +97,7 @@ public enum CrdtKind {
     this.traits = Set.of(traits);
   }
 
-  /** Returns the name used in messages, which is also the name of the type's interface. */
+  /** Returns the name used in messages and in the type's getters. */
   public String label() {
     return label;
   }
@@ -166,11 +183,37 @@ public enum CrdtKind {
   }
 
   /** The getters of the types that a map cannot hold. */
+  @SuppressWarnings("unchecked") // a proxy has the element type that it was given
   public interface ObjectProxies extends Proxies<String>, ObjectCrdts {
     @Override
     default BoundedCounter getBoundedCounter(String name) {
       return (BoundedCounter) proxy(name, BOUNDED_COUNTER, ElementType.ELEMENT);
     }
+
+    @Override
+    default <E> CrdtSortedSet<E> getSortedSet(String name, ElementType<E> type) {
+      return (CrdtSortedSet<E>) proxy(name, SORTED_SET, type);
+    }
+
+    @Override
+    default <E> CrdtList<E> getList(String name, ElementType<E> type) {
+      return (CrdtList<E>) proxy(name, LIST, type);
+    }
+
+    @Override
+    default <E> CrdtLog<E> getLog(String name, int maxLength, ElementType<E> type) {
+      return ((Cappable<E>) proxy(name, APPEND_LOG, type)).capped(maxLength);
+    }
+
+    @Override
+    default <E> HyperLogLog<E> getHyperLogLog(String name, ElementType<E> type) {
+      return (HyperLogLog<E>) proxy(name, HYPER_LOG_LOG, type);
+    }
+  }
+
+  /** The proxy of a log, which starts without a cap. */
+  public interface Cappable<E> extends CrdtLog<E> {
+    CrdtLog<E> capped(int maxLength);
   }
 
   /** The getters of a value that was read. */
@@ -242,6 +285,26 @@ public enum CrdtKind {
     @Override
     default <K> MapValue<K> getORMap(ElementType<K> keys) {
       return (MapValue<K>) decode(OR_MAP, keys);
+    }
+
+    @Override
+    default <E> Page<ScoredMember<E>> getSortedSet(ElementType<E> type) {
+      return (Page<ScoredMember<E>>) decode(SORTED_SET, type);
+    }
+
+    @Override
+    default <E> Page<E> getList(ElementType<E> type) {
+      return (Page<E>) decode(LIST, type);
+    }
+
+    @Override
+    default <E> Page<LogEntry<E>> getLog(ElementType<E> type) {
+      return (Page<LogEntry<E>>) decode(APPEND_LOG, type);
+    }
+
+    @Override
+    default long getHyperLogLog() {
+      return (long) decode(HYPER_LOG_LOG, ElementType.ELEMENT);
     }
   }
 

@@ -27,7 +27,16 @@ public sealed interface Op {
     TRANSFER(Access.WRITE_WITHOUT_TTL),
     DELETE(Access.WRITE_WITHOUT_TTL),
     EXPIRE(Access.WRITE_WITHOUT_TTL),
-    WITH_TTL(Access.WRITE_WITHOUT_TTL);
+    WITH_TTL(Access.WRITE_WITHOUT_TTL),
+    ADD_NEW_ELEMENT(Access.WRITE),
+    ASSIGN_IF_ABSENT(Access.WRITE),
+    READ_AND_RENEW(Access.WRITE_WITHOUT_TTL),
+    POP(Access.WRITE),
+    SET_SCORE(Access.WRITE),
+    ADD_SCORE(Access.WRITE),
+    PUSH(Access.WRITE),
+    APPEND(Access.WRITE),
+    SPREAD(Access.WRITE_WITHOUT_TTL);
 
     private enum Access {
       READ,
@@ -93,7 +102,7 @@ public sealed interface Op {
     }
   }
 
-  /** Adds to a set of any kind. */
+  /** Adds to a set of any kind, or to a HyperLogLog. */
   record AddElement(Element element) implements Op {
     @Override
     public Kind kind() {
@@ -101,7 +110,7 @@ public sealed interface Op {
     }
   }
 
-  /** Removes from an ORSet or RWSet. */
+  /** Removes from an ORSet or RWSet; or from a sorted set, whose result is a flag. */
   record RemoveElement(Element element) implements Op {
     @Override
     public Kind kind() {
@@ -151,13 +160,18 @@ public sealed interface Op {
   /**
    * Gives rights of this node in a BoundedCounter to another node.
    *
-   * @param toNodeId 32 hex digits
+   * @param toNodeId a node's id of 32 hex digits, or its name
    * @param amount above 0
    */
   record Transfer(String toNodeId, long amount) implements Op {
     @Override
     public Kind kind() {
       return Kind.TRANSFER;
+    }
+
+    /** Returns true if the text is a node's id and not its name. */
+    public static boolean isNodeId(String node) {
+      return node.matches("[0-9a-f]{32}");
     }
   }
 
@@ -198,6 +212,91 @@ public sealed interface Op {
     }
   }
 
+  /** Adds to a set. The result is a flag: whether the element was new. */
+  record AddNewElement(Element element) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.ADD_NEW_ELEMENT;
+    }
+  }
+
+  /** Assigns a register that has no value. The result is a flag: whether it was assigned. */
+  record AssignIfAbsent(Element value) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.ASSIGN_IF_ABSENT;
+    }
+  }
+
+  /** Reads a CRDT or a map field, and sets its expiry time. The result is that of the read. */
+  record ReadAndRenew(Read read, Expire end) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.READ_AND_RENEW;
+    }
+  }
+
+  /**
+   * Removes the first or last element. The result has it as a value, or as an item of a sorted set.
+   */
+  record Pop(boolean last) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.POP;
+    }
+  }
+
+  /** Sets a member's score. The result is a flag: whether the member was new. */
+  record SetScore(Element member, double score) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.SET_SCORE;
+    }
+  }
+
+  /** Adds to a member's score. The result has the new score as its value. */
+  record AddScore(Element member, double amount) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.ADD_SCORE;
+    }
+  }
+
+  /** Adds to a list. The result is the new length. */
+  record Push(Element element, boolean front) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.PUSH;
+    }
+  }
+
+  /**
+   * Adds to a log. The result has the entry's id as its value.
+   *
+   * @param maxLength the number of entries to keep; 0 for all
+   */
+  record Append(Element element, int maxLength) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.APPEND;
+    }
+  }
+
+  /** Spreads the rights in a BoundedCounter. Unless it stops, the result is this node's rights. */
+  record Spread(Mode mode) implements Op {
+    @Override
+    public Kind kind() {
+      return Kind.SPREAD;
+    }
+
+    /** The constants have the names of the session protocol's. */
+    public enum Mode {
+      ONCE,
+      CONTINUOUSLY,
+      STOP
+    }
+  }
+
   /** Identifies a value in a map by key and type. */
   record Field(Element key, CrdtKind kind) {}
 
@@ -209,7 +308,9 @@ public sealed interface Op {
       CONTAINS,
       EXPIRY,
       COUNT,
-      RANGE
+      RANGE,
+      SLICE,
+      MEMBER
     }
 
     Kind kind();
@@ -244,11 +345,41 @@ public sealed interface Op {
       }
     }
 
-    /** Counts the elements of a set or the keys of a map. */
+    /** Counts the elements of a collection or the keys of a map. */
     record Count() implements What {
       @Override
       public Kind kind() {
         return Kind.COUNT;
+      }
+    }
+
+    /**
+     * Reads one page of a sorted set, list or log. The result is {@link OpResult.Items}.
+     *
+     * @param limit the maximum number of items; 0 for no limit
+     * @param minScore the inclusive lower bound in a sorted set, or null for none
+     * @param maxScore the inclusive upper bound in a sorted set, or null for none
+     * @param after the position in a sorted set or log after which the page starts, or null for none
+     */
+    record Slice(boolean reverse, int offset, int limit, @Nullable Double minScore, @Nullable Double maxScore, @Nullable Position after) implements What {
+      @Override
+      public Kind kind() {
+        return Kind.SLICE;
+      }
+    }
+
+    /** A position in a sorted set, by member and score, or in a log, by id. */
+    record Position(@Nullable Element member, double score, String id) {}
+
+    /**
+     * Reads a member of a sorted set. The result is {@link OpResult.Items} with at most one item.
+     *
+     * @param reverse true to count the rank from the highest score
+     */
+    record Member(Element member, boolean reverse) implements What {
+      @Override
+      public Kind kind() {
+        return Kind.MEMBER;
       }
     }
 
@@ -259,8 +390,9 @@ public sealed interface Op {
      * @param from the inclusive lower bound, or null for none
      * @param until the exclusive upper bound, or null for none
      * @param prefix matches only strings with this prefix; empty matches all elements
+     * @param limit the maximum number of elements; 0 for no limit
      */
-    record Range(@Nullable Element from, @Nullable Element until, String prefix) implements What {
+    record Range(@Nullable Element from, @Nullable Element until, String prefix, boolean reverse, int limit) implements What {
       @Override
       public Kind kind() {
         return Kind.RANGE;
@@ -268,6 +400,11 @@ public sealed interface Op {
 
       public Range {
         Names.requireWellFormed("prefix", prefix);
+      }
+
+      /** Creates an ascending range without a limit. */
+      public Range(@Nullable Element from, @Nullable Element until, String prefix) {
+        this(from, until, prefix, false, 0);
       }
 
       /** Selects this range from the whole value of a set or map. */

@@ -32,9 +32,39 @@ public sealed interface OpResult {
   /**
    * One page of a set's elements or a map's keys, in order.
    *
-   * @param next the start of the next page, or null if this is the last
+   * @param next the start of the next page, or its exclusive end in a reversed range; null if this is the last
    */
   record Range(List<Element> values, @Nullable Element next) implements OpResult {}
+
+  /**
+   * One page of a sorted set, list or log.
+   *
+   * @param more true if the read selected further items that did not fit
+   * @param size the number of items in the whole CRDT
+   */
+  record Items(List<Item> items, boolean more, int size) implements OpResult {
+    static final Items NONE = new Items(List.of(), false, 0);
+
+    @Override
+    public Items page() {
+      return this;
+    }
+
+    /** A partial page does not show whether the rest of the CRDT has changed. */
+    @Override
+    public boolean isUnchangedFrom(@Nullable OpResult before) {
+      return items.size() == size && equals(before);
+    }
+  }
+
+  /**
+   * One element of a sorted set, list or log.
+   *
+   * @param score for a sorted set
+   * @param id for a log
+   * @param rank the position in a sorted set or list, counted in the direction of the read
+   */
+  record Item(Element element, double score, String id, int rank) {}
 
   /** The entries of a map. */
   record Entries(List<Entry> entries) implements OpResult {}
@@ -76,6 +106,15 @@ public sealed interface OpResult {
 
   default List<Entry> entries() {
     throw unexpected("entries");
+  }
+
+  default Items page() {
+    throw unexpected("items");
+  }
+
+  /** Returns true if a watcher that has received the earlier value need not receive this one. */
+  default boolean isUnchangedFrom(@Nullable OpResult before) {
+    return equals(before);
   }
 
   private IllegalStateException unexpected(String asked) {

@@ -5,6 +5,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.LocalNode;
 import io.miso.node.MisoNode;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.settings.NodeEnvironment;
 import io.miso.node.settings.NodeSettings;
@@ -120,7 +121,7 @@ public final class EmbeddedMiso {
     requireFunction(function);
     NodeSettings settings = node.settings();
     return bound(
-        node.forFunctions(), settings, node.host(), function, settings.nodeName(), () -> {});
+        node.forFunctions(), node::nowMs, settings, node.host(), function, settings.nodeName(), () -> {});
   }
 
   /** Like {@link #of(MisoNode, String)}, with another mode than the node's {@code miso.restore.mode}. */
@@ -128,6 +129,7 @@ public final class EmbeddedMiso {
     requireFunction(function);
     return bound(
         in(mode, node.operations()),
+        NodeClock.system(),
         node.settings(),
         node.host(),
         function,
@@ -141,6 +143,7 @@ public final class EmbeddedMiso {
     NodeSettings settings = node.settings();
     return bound(
         in(mode, node.forFunctions()),
+        node::nowMs,
         settings,
         node.host(),
         function,
@@ -164,11 +167,12 @@ public final class EmbeddedMiso {
   }
 
   private static Miso bound(MisoNode node, String function, String replicaId, Runnable onClose) {
-    return bound(node.operations(), node.settings(), node.host(), function, replicaId, onClose);
+    return bound(node.operations(), NodeClock.system(), node.settings(), node.host(), function, replicaId, onClose);
   }
 
   private static Miso bound(
       NodeOperations operations,
+      NodeClock clock,
       NodeSettings settings,
       String host,
       String function,
@@ -177,7 +181,7 @@ public final class EmbeddedMiso {
     NodeBinding.Instance instance =
         new NodeBinding.Instance(function, replicaId, settings.nodeName(), host);
     return new BoundMiso(
-        new NodeBinding(operations, instance, settings.limits().nameBytes(), onClose));
+        new NodeBinding(operations, clock, instance, settings.limits().nameBytes(), onClose));
   }
 
   private static void requireFunction(String function) {

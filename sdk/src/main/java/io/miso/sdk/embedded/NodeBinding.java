@@ -1,5 +1,6 @@
 package io.miso.sdk.embedded;
 
+import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -7,7 +8,6 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
-import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
@@ -36,6 +36,7 @@ final class NodeBinding implements Binding {
   private static final int MOST_BYTES_PER_UNIT = 3;
 
   private final NodeOperations node;
+  private final NodeClock clock;
   private final Instance instance;
   private final int nameBytes;
   private final Runnable onClose;
@@ -55,8 +56,9 @@ final class NodeBinding implements Binding {
    *     network endpoints, which this binding bypasses.
    * @throws MisoException.InvalidRequest if a name is too long
    */
-  NodeBinding(NodeOperations node, Instance instance, int nameBytes, Runnable onClose) {
+  NodeBinding(NodeOperations node, NodeClock clock, Instance instance, int nameBytes, Runnable onClose) {
     this.node = node;
+    this.clock = clock;
     this.instance = instance;
     this.nameBytes = nameBytes;
     this.onClose = onClose;
@@ -75,6 +77,11 @@ final class NodeBinding implements Binding {
   }
 
   @Override
+  public long nowMs() {
+    return clock.millis();
+  }
+
+  @Override
   public CompletionStage<OpResult> perform(CrdtRef crdt, Op op) {
     return perform(crdt, op, Function.identity());
   }
@@ -88,11 +95,12 @@ final class NodeBinding implements Binding {
       return NodeCall.READ.told(
           open().read(key),
           outcome ->
-              answer.apply(Outcomes.answer(OperationResult.of(Outcomes.state(outcome), question))));
+              answer.apply(Outcomes.answer(OperationResult.of(key.type(), Outcomes.state(outcome), question))));
     }
-    if (op instanceof Op.ReadRights) {
-      return batch(crdt.objectId(), List.of(new Part(crdt, op)))
-          .thenApply(all -> answer.apply(all.get(0)));
+    if (op instanceof Op.ReadRights || op instanceof Op.ReadAndRenew) {
+      List<BatchStep> step = List.of(new BatchStep(key, NodeUpdates.step(op)));
+      return (op.changes() ? NodeCall.CHANGE : NodeCall.READ)
+          .told(open().batch(key.object(), step), outcome -> answer.apply(Outcomes.only(new Part(crdt, op), outcome)));
     }
     return NodeCall.CHANGE.told(
         open().change(key, NodeUpdates.update(op)),
@@ -100,13 +108,24 @@ final class NodeBinding implements Binding {
   }
 
   @Override
-  public Delivered deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
+  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
     CompletionStage<OpResult> answer = perform(crdt, op);
-    return new Delivered(
+    return new Delivered<>(
         answer,
         answer
             .thenCompose(
                 applied -> NodeCall.DELIVERY.told(open().deliver(key(crdt), nodes, timeout)))
+            .thenApply(NodeBinding::result));
+  }
+
+  @Override
+  public Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout) {
+    CompletionStage<List<OpResult>> answers = batch(objectId, parts);
+    List<CrdtKey> written = parts.stream().filter(part -> part.op().changes()).map(part -> key(part.crdt())).distinct().toList();
+    return new Delivered<>(
+        answers,
+        answers
+            .thenCompose(applied -> NodeCall.DELIVERY.told(open().deliverAll(written, nodes, timeout)))
             .thenApply(NodeBinding::result));
   }
 
@@ -154,11 +173,27 @@ final class NodeBinding implements Binding {
 
   @Override
   public CompletionStage<List<CrdtEntry>> list(String objectId) {
-    return NodeCall.READ
-        .told(open().list(object(objectId)))
-        .thenApply(keys -> keys.stream()
-            .map(key -> new CrdtEntry(key.name(), TypeViews.listed(key.type()).name()))
-            .toList());
+    return NodeCall.READ.told(open().list(object(objectId)), NodeBinding::entries);
+  }
+
+  @Override
+  public CompletionStage<Listing<CrdtEntry>> names(String objectId, String prefix, String cursor) {
+    return NodeCall.READ.told(
+        open().names(object(objectId), fitting("prefix", prefix), cursor, Listing.SIZE),
+        page -> new Listing<>(entries(page.crdts()), page.next().orElse("")));
+  }
+
+  @Override
+  public CompletionStage<Listing<String>> objects(String prefix, String cursor) {
+    return NodeCall.READ.told(
+        open().objectIds(instance.function(), fitting("prefix", prefix), cursor, Listing.SIZE),
+        page -> new Listing<>(page.objectIds(), page.next().orElse("")));
+  }
+
+  private static List<CrdtEntry> entries(List<CrdtKey> keys) {
+    return keys.stream()
+        .map(key -> new CrdtEntry(key.name(), NodeUpdates.kind(key.type()).name()))
+        .toList();
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.miso.node.operation.Question;
 import io.miso.node.operation.Watched;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
-import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
 import io.miso.sdk.binding.Op;
@@ -79,7 +78,7 @@ final class NodeFeed implements Feed {
   private Event changed(Watched.Seen seen) {
     CrdtKey key = seen.key();
     CrdtRef crdt = new CrdtRef(
-        key.object().objectId(), key.name(), CrdtKind.valueOf(key.type().name()));
+        key.object().objectId(), key.name(), NodeUpdates.kind(key.type()));
     Crdt<?> state = seen.state();
     if (state == null) {
       followed.remove(key);
@@ -87,7 +86,7 @@ final class NodeFeed implements Feed {
     }
     return followed.contains(key) || LargeSets.isOne(state) || LargeMaps.isOne(state)
         ? difference(key, crdt, seen.since().get())
-        : new Changed(crdt, Outcomes.value(OperationResult.of(state, Question.WHOLE)));
+        : new Changed(crdt, Outcomes.value(OperationResult.of(key.type(), state, Question.WHOLE)));
   }
 
   private Event difference(CrdtKey key, CrdtRef crdt, Watched.Since now) {

@@ -5,8 +5,10 @@ import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.Value;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Update;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
@@ -33,9 +35,13 @@ final class NodeUpdates {
   /** A lookup table, because every operation needs this mapping. */
   private static final Map<CrdtKind, CrdtType> TYPES = new EnumMap<>(CrdtKind.class);
 
+  private static final Map<CrdtType, CrdtKind> KINDS = new EnumMap<>(CrdtType.class);
+
   static {
     for (CrdtKind kind : CrdtKind.values()) {
-      TYPES.put(kind, CrdtType.valueOf(kind.name()));
+      CrdtType type = kind == CrdtKind.APPEND_LOG ? CrdtType.LOG : CrdtType.valueOf(kind.name());
+      TYPES.put(kind, type);
+      KINDS.put(type, kind);
     }
   }
 
@@ -54,6 +60,11 @@ final class NodeUpdates {
           case EXPIRY -> new Question.End();
           case COUNT -> COUNT;
           case RANGE -> range((Op.What.Range) what);
+          case SLICE -> slice((Op.What.Slice) what);
+          case MEMBER -> {
+            Op.What.Member member = (Op.What.Member) what;
+            yield new Question.Member(value(member.member()), member.reverse());
+          }
         });
   }
 
@@ -62,12 +73,33 @@ final class NodeUpdates {
         range.from() == null ? null : value(range.from()),
         range.until() == null ? null : value(range.until()),
         range.prefix(),
-        RANGE_WEIGHT);
+        RANGE_WEIGHT,
+        range.reverse(),
+        range.limit());
+  }
+
+  private static Question.Slice slice(Op.What.Slice slice) {
+    Op.What.Position after = slice.after();
+    return new Question.Slice(
+        slice.reverse(),
+        slice.offset(),
+        slice.limit(),
+        Objects.requireNonNullElse(slice.minScore(), Double.NEGATIVE_INFINITY),
+        Objects.requireNonNullElse(slice.maxScore(), Double.POSITIVE_INFINITY),
+        after == null ? null : item(after));
+  }
+
+  private static OperationResult.Item item(Op.What.Position position) {
+    Value member = position.member() == null ? Value.nullValue() : value(position.member());
+    return new OperationResult.Item(member, position.score(), position.id(), 0);
   }
 
   static Step step(Op op) {
     if (op instanceof Op.ReadRights) {
       return Step.Look.RIGHTS;
+    }
+    if (op instanceof Op.ReadAndRenew renewal) {
+      return new Step.Renew(question(renewal.read()), end(renewal.end()));
     }
     return op.changes() ? new Step.Change(update(op)) : Step.Look.LOOK;
   }
@@ -97,7 +129,27 @@ final class NodeUpdates {
         Op.Lasting lasting = (Op.Lasting) op;
         yield new Update.Lasting(update(lasting.op()), end(lasting.end()));
       }
-      case READ, READ_RIGHTS ->
+      case ADD_NEW_ELEMENT -> new Update.SetAddNew(value(((Op.AddNewElement) op).element()));
+      case ASSIGN_IF_ABSENT -> new Update.RegisterAssignIfAbsent(value(((Op.AssignIfAbsent) op).value()));
+      case POP -> new Update.Pop(((Op.Pop) op).last());
+      case SET_SCORE -> {
+        Op.SetScore set = (Op.SetScore) op;
+        yield new Update.SetScore(value(set.member()), set.score());
+      }
+      case ADD_SCORE -> {
+        Op.AddScore add = (Op.AddScore) op;
+        yield new Update.AddScore(value(add.member()), add.amount());
+      }
+      case PUSH -> {
+        Op.Push push = (Op.Push) op;
+        yield new Update.Push(value(push.element()), push.front());
+      }
+      case APPEND -> {
+        Op.Append append = (Op.Append) op;
+        yield new Update.Append(value(append.element()), append.maxLength());
+      }
+      case SPREAD -> new Update.Spread(Update.Spread.Mode.valueOf(((Op.Spread) op).mode().name()));
+      case READ, READ_RIGHTS, READ_AND_RENEW ->
         throw new IllegalArgumentException("expected a write operation, got " + op);
     };
   }
@@ -120,7 +172,16 @@ final class NodeUpdates {
     return Objects.requireNonNull(TYPES.get(kind));
   }
 
+  /** Returns the kind of a type, or that of its view if the SDK has no class for the type. */
+  static CrdtKind kind(CrdtType type) {
+    CrdtKind kind = KINDS.get(type);
+    return kind == null ? kind(TypeViews.listed(type)) : kind;
+  }
+
   private static NodeId node(String hex) {
+    if (!Op.Transfer.isNodeId(hex)) {
+      throw new MisoException.InvalidRequest("to_node_id", "to_node_id: unknown node '" + hex + "'");
+    }
     return new NodeId(
         Long.parseUnsignedLong(hex, 0, 16, 16), Long.parseUnsignedLong(hex, 16, 32, 16));
   }

@@ -15,7 +15,6 @@ import io.miso.node.operation.StepResult;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding;
-import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.PlainValues;
@@ -56,14 +55,23 @@ final class Outcomes {
     List<StepResult> results = ((BatchOutcome.Applied) outcome).results();
     List<OpResult> answers = new ArrayList<>(parts.size());
     for (int i = 0; i < parts.size(); i++) {
-      answers.add(answer(parts.get(i).op(), results.get(i)));
+      answers.add(answer(parts.get(i), results.get(i)));
     }
     return answers;
   }
 
-  static OpResult answer(Op op, StepResult result) {
+  /** Returns the result of a step that was performed as a batch of its own, or throws its error. */
+  static OpResult only(Binding.Part part, BatchOutcome outcome) {
+    if (outcome instanceof BatchOutcome.Refused fault) {
+      throw refusal(fault.refused());
+    }
+    return answer(part, ((BatchOutcome.Applied) outcome).results().get(0)).told();
+  }
+
+  private static OpResult answer(Binding.Part part, StepResult result) {
+    Op op = part.op() instanceof Op.ReadAndRenew renewal ? renewal.read() : part.op();
     if (result instanceof StepResult.State looked && op instanceof Op.Read read) {
-      return value(OperationResult.of(looked.state(), NodeUpdates.question(read)));
+      return value(OperationResult.of(NodeUpdates.type(part.crdt().kind()), looked.state(), NodeUpdates.question(read)));
     }
     if (result instanceof StepResult.State && op instanceof Op.ReadRights) {
       return new OpResult.Count(0); // the counter was never written
@@ -86,7 +94,7 @@ final class Outcomes {
   }
 
   static Op.Field field(Field field) {
-    return new Op.Field(element(field.key()), CrdtKind.valueOf(field.type().name()));
+    return new Op.Field(element(field.key()), NodeUpdates.kind(field.type()));
   }
 
   private static MisoException refusal(Outcome.Refused refused) {
@@ -166,6 +174,14 @@ final class Outcomes {
     public OpResult range(List<Value> values, @Nullable Value next) {
       return new OpResult.Range(
           values.stream().map(Outcomes::element).toList(), next == null ? null : element(next));
+    }
+
+    @Override
+    public OpResult items(List<OperationResult.Item> items, boolean more, int size) {
+      List<OpResult.Item> page = items.stream()
+          .map(item -> new OpResult.Item(element(item.element()), item.score(), item.id(), item.rank()))
+          .toList();
+      return new OpResult.Items(page, more, size);
     }
 
     @Override

@@ -1,11 +1,15 @@
 package io.miso.sdk.remote;
 
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.session.v1.BatchResults;
 import io.miso.grpc.session.v1.DeleteName;
 import io.miso.grpc.session.v1.DeleteObject;
 import io.miso.grpc.session.v1.Delivery;
 import io.miso.grpc.session.v1.ListObject;
+import io.miso.grpc.session.v1.ListObjects;
+import io.miso.grpc.session.v1.ObjectList;
 import io.miso.grpc.session.v1.Operation;
+import io.miso.grpc.session.v1.Page;
 import io.miso.grpc.session.v1.Register;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Response;
@@ -26,6 +30,7 @@ import io.miso.sdk.remote.session.Call.RequestCall;
 import io.miso.sdk.remote.session.OpResultCodec;
 import io.miso.sdk.remote.session.OperationCodec;
 import io.miso.sdk.remote.session.WatchFeed;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -41,14 +46,15 @@ final class RemoteBinding implements Binding {
 
   private final ConnectionSettings settings;
   private final ClientSession session;
+  private final Clock clock;
 
   private final OpResultCodec codec;
   private final AtomicLong watches = new AtomicLong();
 
-  RemoteBinding(ConnectionSettings settings, ClientSession session) {
+  RemoteBinding(ConnectionSettings settings, ClientSession session, Clock clock) {
     this.settings = settings;
     this.session = session;
-
+    this.clock = clock;
     this.codec = new OpResultCodec(session.endings);
   }
 
@@ -60,6 +66,11 @@ final class RemoteBinding implements Binding {
   @Override
   public Duration callTimeout() {
     return settings.callTimeout().plus(settings.session().whileAway().time());
+  }
+
+  @Override
+  public long nowMs() {
+    return clock.millis();
   }
 
   @Override
@@ -97,15 +108,23 @@ final class RemoteBinding implements Binding {
   }
 
   @Override
-  public Delivered deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
-    Operation operation = OperationCodec.encode(op).toBuilder()
-        .setDelivery(Delivery.newBuilder().setNodes(nodes).setTimeoutMs((int) timeout.toMillis()))
-        .build();
+  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
+    Operation operation = OperationCodec.encode(op).toBuilder().setDelivery(delivery(nodes, timeout)).build();
     OpResult.Stage<io.miso.grpc.session.v1.Delivered> report = new OpResult.Stage<>(session);
-    return new Delivered(
-        handed(call(crdt, operation, report)),
-        report.thenApply(told ->
-            result(told.getAcknowledgedList(), told.getMissingList(), told.getUnreachableList())));
+    return new Delivered<>(handed(call(crdt, operation, report)), report.thenApply(RemoteBinding::result));
+  }
+
+  @Override
+  public Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout) {
+    Request.Builder request = OperationCodec.encode(objectId, parts);
+    request.getBatchBuilder().setDelivery(delivery(nodes, timeout));
+    CompletionStage<BatchResults> response = ask(request, true, timeout.plus(settings.callTimeout()), Response::getBatch);
+    CompletionStage<List<OpResult>> results = response.thenApply(batch -> codec.decode(parts, batch));
+    return new Delivered<>(results, results.thenCombine(response, (applied, batch) -> result(codec.report(batch))));
+  }
+
+  private static Delivery.Builder delivery(int nodes, Duration timeout) {
+    return Delivery.newBuilder().setNodes(nodes).setTimeoutMs((int) timeout.toMillis());
   }
 
   @Override
@@ -146,9 +165,35 @@ final class RemoteBinding implements Binding {
         Request.newBuilder().setList(ListObject.newBuilder().setObjectId(objectId)),
         false,
         settings.callTimeout(),
-        response -> response.getList().getCrdtsList().stream()
-            .map(entry -> new CrdtEntry(entry.getName(), entry.getType().name()))
-            .toList());
+        response -> entries(response.getList()));
+  }
+
+  @Override
+  public CompletionStage<Listing<CrdtEntry>> names(String objectId, String prefix, String cursor) {
+    return ask(
+        Request.newBuilder().setList(ListObject.newBuilder().setObjectId(objectId).setPage(page(prefix, cursor))),
+        false,
+        settings.callTimeout(),
+        response -> new Listing<>(entries(response.getList()), response.getList().getNext()));
+  }
+
+  @Override
+  public CompletionStage<Listing<String>> objects(String prefix, String cursor) {
+    return ask(
+        Request.newBuilder().setListObjects(ListObjects.newBuilder().setPage(page(prefix, cursor))),
+        false,
+        settings.callTimeout(),
+        response -> new Listing<>(response.getObjectIds().getObjectIdsList(), response.getObjectIds().getNext()));
+  }
+
+  private static Page.Builder page(String prefix, String cursor) {
+    return Page.newBuilder().setPrefix(prefix).setCursor(cursor).setLimit(Listing.SIZE);
+  }
+
+  private static List<CrdtEntry> entries(ObjectList list) {
+    return list.getCrdtsList().stream()
+        .map(entry -> new CrdtEntry(entry.getName(), entry.getType().name()))
+        .toList();
   }
 
   @Override
@@ -190,6 +235,10 @@ final class RemoteBinding implements Binding {
   private <T> CompletionStage<T> ask(
       Request.Builder request, boolean changes, Duration timeout, Function<Response, T> answer) {
     return handed(new RequestCall<>(session, request.build(), changes, timeout, answer));
+  }
+
+  private static SyncResult result(io.miso.grpc.session.v1.Delivered report) {
+    return result(report.getAcknowledgedList(), report.getMissingList(), report.getUnreachableList());
   }
 
   private static SyncResult result(

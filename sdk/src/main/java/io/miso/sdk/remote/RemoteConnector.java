@@ -4,6 +4,7 @@ import io.miso.sdk.ConnectionSettings;
 import io.miso.sdk.Connector;
 import io.miso.sdk.Miso;
 import io.miso.sdk.binding.proxy.BoundMiso;
+import java.time.Clock;
 
 /** Connects to a daemon over gRPC. Public so that {@link java.util.ServiceLoader} can create it. */
 public final class RemoteConnector implements Connector {
@@ -28,6 +29,6 @@ public final class RemoteConnector implements Connector {
   }
 
   private static Miso bound(ConnectionSettings settings, ClientSession session) {
-    return new BoundMiso(new RemoteBinding(settings, session));
+    return new BoundMiso(new RemoteBinding(settings, session, Clock.systemUTC()));
   }
 }

@@ -33,6 +33,11 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
+  public long nowMs() {
+    return binding.nowMs();
+  }
+
+  @Override
   public void expectBlockingCall() {
     binding.expectBlockingCall();
   }
@@ -43,10 +48,18 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
-  public Delivered deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
+  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
     return traced(
         span(crdt, op).setAttribute("miso.nodes", nodes),
         () -> binding.deliver(crdt, op, nodes, timeout),
+        Delivered::holders);
+  }
+
+  @Override
+  public Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout) {
+    return traced(
+        span("batch", objectId).setAttribute("miso.operations", parts.size()).setAttribute("miso.nodes", nodes),
+        () -> binding.deliver(objectId, parts, nodes, timeout),
         Delivered::holders);
   }
 
@@ -80,6 +93,16 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
+  public CompletionStage<Listing<CrdtEntry>> names(String objectId, String prefix, String cursor) {
+    return traced(span("list", objectId), () -> binding.names(objectId, prefix, cursor));
+  }
+
+  @Override
+  public CompletionStage<Listing<String>> objects(String prefix, String cursor) {
+    return traced(span("list objects"), () -> binding.objects(prefix, cursor));
+  }
+
+  @Override
   public CompletionStage<SyncResult> sync(String objectId, Duration timeout) {
     return traced(span("sync", objectId), () -> binding.sync(objectId, timeout));
   }
@@ -107,11 +130,14 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   private Span span(String name, String objectId) {
+    return span(name).setAttribute("miso.object", objectId);
+  }
+
+  private Span span(String name) {
     return tracer
         .spanBuilder(name)
         .setSpanKind(SpanKind.CLIENT)
         .setAttribute("miso.function", function())
-        .setAttribute("miso.object", objectId)
         .startSpan();
   }
 

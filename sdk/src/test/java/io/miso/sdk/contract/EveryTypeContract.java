@@ -7,4 +7,6 @@ interface EveryTypeContract
         RemoveWinsContract,
         MapContract,
         KindContract,
+        CollectionContract,
+        CombinationContract,
         LargeValueContract {}

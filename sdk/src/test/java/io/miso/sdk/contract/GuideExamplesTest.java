@@ -73,6 +73,7 @@ final class GuideExamplesTest {
   })
   void everyExampleOfAPage_isOneOfThese(String page, int minExamples) throws IOException {
     String source = squeezed(Files.readString(SOURCES.resolve("GuideExamplesTest.java"))
+        + Files.readString(SOURCES.resolve("GuideCollectionExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTogetherExamplesTest.java"))
         + Files.readString(SOURCES.resolve("GuideTransactionExampleTest.java")));
     List<String> examples = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)

@@ -8,6 +8,7 @@ import io.miso.node.SimulatedActors;
 import io.miso.node.engine.Databases;
 import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.function.FunctionView;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.operation.NodeOperations;
@@ -29,6 +30,7 @@ public final class SimulatedNode implements LocalNode {
   private final NodeOperations operations;
   private final NodeOperations forFunctions;
   private final NodeSettings settings;
+  private final NodeClock clock;
 
   private SimulatedNode(
       String name,
@@ -36,7 +38,8 @@ public final class SimulatedNode implements LocalNode {
       ActorTestKit kit,
       SimulatedActors actors,
       WaitingCallers callers,
-      NodeSettings settings) {
+      NodeSettings settings,
+      NodeClock clock) {
     this.name = name;
     this.address = address;
     this.kit = kit;
@@ -44,6 +47,7 @@ public final class SimulatedNode implements LocalNode {
     this.operations = actors.operations();
     this.forFunctions = callers.of(name, operations);
     this.settings = settings;
+    this.clock = clock;
   }
 
   static SimulatedNode start(SimulatedCluster cluster, int index, List<Seed> seeds) {
@@ -61,7 +65,7 @@ public final class SimulatedNode implements LocalNode {
         new Random(cluster.random().nextLong()),
         cluster.network().transportOf(address),
         List.of(new StaticFinder(seeds)));
-    return new SimulatedNode(name, address, kit, actors, cluster.callers(), settings);
+    return new SimulatedNode(name, address, kit, actors, cluster.callers(), settings, cluster.clock(index));
   }
 
   /** Returns the node's operations. Waiting for a result does not advance virtual time. */
@@ -97,6 +101,11 @@ public final class SimulatedNode implements LocalNode {
    */
   public String nodeId() {
     return id().hex();
+  }
+
+  @Override
+  public long nowMs() {
+    return clock.millis();
   }
 
   public Seed address() {

@@ -44,6 +44,15 @@ final class ExpectationTest {
   }
 
   @Test
+  void range_includesItsBounds() {
+    assertThat(isMet(Kind.BETWEEN, List.of(1, 2), "1")).isTrue();
+    assertThat(isMet(Kind.BETWEEN, List.of(1, 2), "2")).isTrue();
+    assertThat(isMet(Kind.BETWEEN, List.of(1, 2), "0")).isFalse();
+    assertThat(isMet(Kind.BETWEEN, List.of(1, 2), "3")).isFalse();
+    assertThat(isMet(Kind.BETWEEN, List.of(1, 2), "null")).isFalse();
+  }
+
+  @Test
   void error_meetsNoValue_andNoValueAnError() {
     Answer refused = new Answer(null, Map.of("kind", "WrongType", "message", "m"));
 

@@ -2,25 +2,22 @@ package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.BoundedCounter;
 import io.miso.sdk.GCounter;
-import io.miso.sdk.MisoException;
+import io.miso.sdk.Names;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The proxy for all counter types. Each interface exposes the methods that its type allows. */
-record BoundCounter(Place place) implements Placed, GCounter, PNCounter, BoundedCounter {
+record BoundCounter(Place place) implements Placed<Long>, GCounter, PNCounter, BoundedCounter {
 
   // The session protocol's names for the fields that are validated before sending.
   private static final String AMOUNT = "value";
   private static final String TO_NODE_ID = "to_node_id";
   private static final String RIGHTS = "amount";
-
-  private static final Pattern NODE_ID = Pattern.compile("[0-9a-f]{32}");
 
   @Override
   public long add(long amount) {
@@ -43,16 +40,44 @@ record BoundCounter(Place place) implements Placed, GCounter, PNCounter, Bounded
   }
 
   @Override
-  public void transfer(String nodeId, long amount) {
-    place.blocking().write(transferAsync(nodeId, amount));
+  public void transfer(String node, long amount) {
+    place.blocking().write(transferAsync(node, amount));
   }
 
   @Override
-  public CompletionStage<@Nullable Void> transferAsync(String nodeId, long amount) {
-    if (!NODE_ID.matcher(nodeId).matches()) {
-      throw invalid(TO_NODE_ID, "a node id must be 32 hex digits, not '" + nodeId + "'");
-    }
-    return place.apply(new Op.Transfer(nodeId, positive(RIGHTS, amount)));
+  public CompletionStage<@Nullable Void> transferAsync(String node, long amount) {
+    Names.require(TO_NODE_ID, node);
+    return place.apply(new Op.Transfer(node, positive(RIGHTS, amount)));
+  }
+
+  @Override
+  public long spread() {
+    return place.blocking().write(spreadAsync());
+  }
+
+  @Override
+  public CompletionStage<Long> spreadAsync() {
+    return place.change(new Op.Spread(Op.Spread.Mode.ONCE), OpResult::count);
+  }
+
+  @Override
+  public long spreadContinuously() {
+    return place.blocking().write(spreadContinuouslyAsync());
+  }
+
+  @Override
+  public CompletionStage<Long> spreadContinuouslyAsync() {
+    return place.change(new Op.Spread(Op.Spread.Mode.CONTINUOUSLY), OpResult::count);
+  }
+
+  @Override
+  public void stopSpreading() {
+    place.blocking().write(stopSpreadingAsync());
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> stopSpreadingAsync() {
+    return place.apply(new Op.Spread(Op.Spread.Mode.STOP));
   }
 
   @Override
@@ -80,14 +105,15 @@ record BoundCounter(Place place) implements Placed, GCounter, PNCounter, Bounded
     return place.watch(watcher, OpResult::count);
   }
 
-  private static long positive(String field, long amount) {
-    if (amount <= 0) {
-      throw invalid(field, "the amount must be above 0, not " + amount);
-    }
-    return amount;
+  @Override
+  public Long valueOf(OpResult whole) {
+    return whole.count();
   }
 
-  private static MisoException invalid(String field, String message) {
-    return new MisoException.InvalidRequest(field, field + ": " + message);
+  private static long positive(String field, long amount) {
+    if (amount <= 0) {
+      throw Arguments.invalid(field, "the amount must be above 0, not " + amount);
+    }
+    return amount;
   }
 }

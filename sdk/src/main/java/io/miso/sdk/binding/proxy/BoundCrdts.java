@@ -16,13 +16,12 @@ abstract class BoundCrdts<K> implements CrdtKind.Proxies<K> {
   }
 
   /** The proxies of an object, for any {@link Way} of sending their operations. */
-  abstract static class OfObject<W extends Way> extends BoundCrdts<String>
-      implements CrdtKind.ObjectProxies {
+  abstract static class OfObject extends BoundCrdts<String> implements CrdtKind.ObjectProxies {
 
-    final W way;
+    final Way way;
     final String objectId;
 
-    OfObject(W way, String objectId) {
+    OfObject(Way way, String objectId) {
       this.way = way;
       this.objectId = objectId;
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A flag of either kind. */
-record BoundFlag(Place place) implements Placed, EWFlag, DWFlag {
+record BoundFlag(Place place) implements Placed<Boolean>, EWFlag, DWFlag {
 
   @Override
   public void assign(boolean value) {
@@ -35,5 +35,10 @@ record BoundFlag(Place place) implements Placed, EWFlag, DWFlag {
   @Override
   public Watch watch(Watcher<? super Boolean> watcher) {
     return place.watch(watcher, OpResult::flag);
+  }
+
+  @Override
+  public Boolean valueOf(OpResult whole) {
+    return whole.flag();
   }
 }

@@ -2,6 +2,7 @@ package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.Miso;
 import io.miso.sdk.Names;
+import io.miso.sdk.Paged;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtRef;
@@ -45,6 +46,12 @@ public final class BoundMiso implements Miso {
   @Override
   public StatefulObject statefulObject(String id) {
     return new BoundObject(way, Names.require(CrdtRef.OBJECT_ID, id));
+  }
+
+  @Override
+  public Paged<String> scanObjects(String prefix) {
+    Names.requireWellFormed("prefix", prefix);
+    return PageIterator.listing(way, cursor -> binding.objects(prefix, cursor));
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-final class BoundORMap<K> extends BoundCrdts<K> implements Placed, ORMap<K> {
+final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, ORMap<K> {
 
   private final Place place;
   private final ElementType<K> keys;
@@ -93,7 +93,7 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed, ORMap<K> {
 
   @Override
   public CompletionStage<MapValue<K>> getValueAsync() {
-    return place.ask(Place.WHOLE, this::read);
+    return place.ask(Place.WHOLE, this::valueOf);
   }
 
   @Override
@@ -106,7 +106,8 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed, ORMap<K> {
     return place.watch(new ToldMap.Changes<>(place, keys, watcher));
   }
 
-  private MapValue<K> read(OpResult answer) {
-    return new ReadMap<>(place, keys, answer.entries());
+  @Override
+  public MapValue<K> valueOf(OpResult whole) {
+    return new ReadMap<>(place, keys, whole.entries());
   }
 }

@@ -4,9 +4,9 @@ import io.miso.sdk.Batch;
 import io.miso.sdk.CrdtChange;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Delivery;
-import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
 import io.miso.sdk.ObjectCrdts;
+import io.miso.sdk.Paged;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.Watch;
@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,10 +34,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The proxy of an object, with the operations that apply to the whole object. */
-final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObject {
-
-  private static final Duration SHORTEST_WAIT = Duration.ofMillis(1);
-  private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   /** The types that can expire, by their names in a listing. A newer node may list others. */
   private static final Map<String, CrdtKind> EXPIRING = Arrays.stream(CrdtKind.values())
@@ -90,6 +86,12 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
   }
 
   @Override
+  public Paged<CrdtEntry> scanNames(String prefix) {
+    Names.requireWellFormed("prefix", prefix);
+    return PageIterator.listing(way, cursor -> way.binding.names(objectId, prefix, cursor));
+  }
+
+  @Override
   public boolean registerServerlessFunction() {
     return way.write(registerServerlessFunctionAsync());
   }
@@ -116,12 +118,12 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
 
   @Override
   public CompletionStage<SyncResult> syncAsync(Duration timeout) {
-    return way.binding.sync(objectId, checked(timeout));
+    return way.binding.sync(objectId, Arguments.timeout(timeout));
   }
 
   @Override
   public Batch batch() {
-    return new BoundBatch(way, objectId);
+    return view().batch();
   }
 
   @Override
@@ -137,20 +139,21 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
 
   @Override
   public Delivery delivery(Duration timeout) {
-    return new BoundDelivery(way, objectId, 0, checked(timeout));
+    return view().delivery(timeout);
   }
 
   @Override
   public Delivery delivery(int nodes, Duration timeout) {
-    if (nodes <= 0) {
-      throw new MisoException.InvalidRequest("nodes", "nodes: must be above 0, not " + nodes);
-    }
-    return new BoundDelivery(way, objectId, nodes, checked(timeout));
+    return view().delivery(nodes, timeout);
   }
 
   @Override
   public ObjectCrdts lasting(Duration time) {
-    return new BoundLasting(way, objectId, Placed.after(time));
+    return view().withTtl(time);
+  }
+
+  private BoundView view() {
+    return new BoundView(way, objectId);
   }
 
   @Override
@@ -222,15 +225,6 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
     return all;
   }
 
-  private static Duration checked(Duration timeout) {
-    if (timeout.compareTo(SHORTEST_WAIT) < 0 || timeout.compareTo(LONGEST_WAIT) > 0) {
-      throw new MisoException.InvalidRequest(
-          "timeout_ms",
-          "timeout_ms: must be from 1 to " + LONGEST_WAIT.toMillis() + ", not " + timeout);
-    }
-    return timeout;
-  }
-
   /** Notifies a watcher of this object's CRDTs, and keeps the last value of each. */
   private final class Contents extends Told<CrdtChange> {
 
@@ -243,7 +237,7 @@ final class BoundObject extends BoundCrdts.OfObject<Way> implements StatefulObje
     @Override
     protected void changed(CrdtRef crdt, @Nullable OpResult value) {
       OpResult before = value == null ? last.remove(crdt) : last.put(crdt, value);
-      if (!Objects.equals(value, before)) {
+      if (value == null ? before != null : !value.isUnchangedFrom(before)) {
         watcher.changed(new BoundChange(Place.of(way, crdt), value));
       }
     }

@@ -8,6 +8,7 @@ import io.miso.sdk.MinRegister;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.OpResult;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The proxy for all register types that hold a single value. */
 record BoundRegister<E>(Place place, ElementType<E> type)
-    implements Placed, LWWRegister<E>, MaxRegister<E>, MinRegister<E> {
+    implements Placed<Optional<E>>, LWWRegister<E>, MaxRegister<E>, MinRegister<E> {
 
   @Override
   public void assign(E value) {
@@ -28,22 +29,37 @@ record BoundRegister<E>(Place place, ElementType<E> type)
   }
 
   @Override
+  public boolean assignIfAbsent(E value) {
+    return place.blocking().write(assignIfAbsentAsync(value));
+  }
+
+  @Override
+  public CompletionStage<Boolean> assignIfAbsentAsync(E value) {
+    return place.change(new Op.AssignIfAbsent(type.encode(value)), OpResult::flag);
+  }
+
+  @Override
+  public Optional<E> valueOf(OpResult whole) {
+    return place.first(whole, type);
+  }
+
+  @Override
   public Optional<E> getValue() {
     return place.blocking().read(getValueAsync());
   }
 
   @Override
   public CompletionStage<Optional<E>> getValueAsync() {
-    return place.ask(Place.WHOLE, result -> place.first(result, type));
+    return place.ask(Place.WHOLE, this::valueOf);
   }
 
   @Override
   public Watch watch(Watcher<? super Optional<E>> watcher) {
-    return place.watch(watcher, result -> place.first(result, type));
+    return place.watch(watcher, this::valueOf);
   }
 
   /** The proxy for a register that keeps all concurrently assigned values. */
-  record Several<E>(Place place, ElementType<E> type) implements Placed, MVRegister<E> {
+  record Several<E>(Place place, ElementType<E> type) implements Placed<Set<E>>, MVRegister<E> {
 
     @Override
     public void assign(E value) {
@@ -56,18 +72,33 @@ record BoundRegister<E>(Place place, ElementType<E> type)
     }
 
     @Override
+    public boolean assignIfAbsent(E value) {
+      return place.blocking().write(assignIfAbsentAsync(value));
+    }
+
+    @Override
+    public CompletionStage<Boolean> assignIfAbsentAsync(E value) {
+      return place.change(new Op.AssignIfAbsent(type.encode(value)), OpResult::flag);
+    }
+
+    @Override
+    public Set<E> valueOf(OpResult whole) {
+      return place.all(whole, type);
+    }
+
+    @Override
     public Set<E> getValue() {
       return place.blocking().read(getValueAsync());
     }
 
     @Override
     public CompletionStage<Set<E>> getValueAsync() {
-      return place.ask(Place.WHOLE, result -> place.all(result, type));
+      return place.ask(Place.WHOLE, this::valueOf);
     }
 
     @Override
     public Watch watch(Watcher<? super Set<E>> watcher) {
-      return place.watch(watcher, result -> place.all(result, type));
+      return place.watch(watcher, this::valueOf);
     }
   }
 }

@@ -3,74 +3,68 @@ package io.miso.sdk.binding.proxy;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Scan;
-import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.Op.What.Range;
 import io.miso.sdk.binding.OpResult;
-import java.util.Collections;
+import io.miso.sdk.binding.proxy.PageIterator.Fetched;
 import java.util.Iterator;
-import java.util.NoSuchElementException;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletionStage;
 
 /** Reads a set's elements or a map's keys page by page. */
-record BoundScan<E>(Place place, ElementType<E> type, Op.What.Range range) implements Scan<E> {
+record BoundScan<E>(Place place, ElementType<E> type, Range range) implements Scan<E> {
 
   BoundScan(Place place, ElementType<E> type) {
-    this(place, type, new Op.What.Range(null, null, ""));
+    this(place, type, new Range(null, null, ""));
   }
 
   @Override
   public Scan<E> from(E first) {
-    return with(new Op.What.Range(type.encode(first), range.until(), range.prefix()));
+    return with(new Range(type.encode(first), range.until(), range.prefix(), range.reverse(), range.limit()));
   }
 
   @Override
   public Scan<E> until(E end) {
-    return with(new Op.What.Range(range.from(), type.encode(end), range.prefix()));
+    return with(new Range(range.from(), type.encode(end), range.prefix(), range.reverse(), range.limit()));
   }
 
   @Override
   public Scan<E> startingWith(String prefix) {
-    return with(new Op.What.Range(range.from(), range.until(), prefix));
+    return with(new Range(range.from(), range.until(), prefix, range.reverse(), range.limit()));
   }
 
-  private Scan<E> with(Op.What.Range other) {
+  @Override
+  public Scan<E> reverse() {
+    return with(new Range(range.from(), range.until(), range.prefix(), true, range.limit()));
+  }
+
+  @Override
+  public Scan<E> limit(int n) {
+    return with(new Range(range.from(), range.until(), range.prefix(), range.reverse(), Arguments.limit(n)));
+  }
+
+  private Scan<E> with(Range other) {
     return new BoundScan<>(place, type, other);
   }
 
   @Override
   public Iterator<E> iterator() {
-    return new Parts();
+    return new PageIterator<Range, Element, E>(place.way(), range, this::fetch, element -> place.one(element, type));
   }
 
-  private final class Parts implements Iterator<E> {
+  /** A node of an earlier release returns the whole value instead of a page. */
+  private CompletionStage<Fetched<Range, Element>> fetch(Range asked) {
+    return place.ask(asked, answer -> fetched(asked, answer instanceof OpResult.Range page ? page : asked.of(answer)));
+  }
 
-    private Iterator<Element> part = Collections.emptyIterator();
-
-    /** The range of the next request; null after the last page. */
-    private Op.What.@Nullable Range rest = range;
-
-    @Override
-    public boolean hasNext() {
-      while (!part.hasNext() && rest != null) {
-        OpResult.Range told = place.blocking().read(place.ask(rest, this::range));
-        part = told.values().iterator();
-        rest = told.next() == null
-            ? null
-            : new Op.What.Range(told.next(), range.until(), range.prefix());
-      }
-      return part.hasNext();
+  private static Fetched<Range, Element> fetched(Range asked, OpResult.Range page) {
+    int count = page.values().size();
+    if (page.next() == null || (asked.limit() > 0 && count >= asked.limit())) {
+      return new Fetched<>(page.values(), null);
     }
-
-    /** Extracts the page. A node of an earlier release returns the whole value instead. */
-    private OpResult.Range range(OpResult answer) {
-      return answer instanceof OpResult.Range told ? told : range.of(answer);
-    }
-
-    @Override
-    public E next() {
-      if (!hasNext()) {
-        throw new NoSuchElementException();
-      }
-      return place.one(part.next(), type);
-    }
+    int limit = asked.limit() == 0 ? 0 : asked.limit() - count;
+    return new Fetched<>(
+        page.values(),
+        asked.reverse()
+            ? new Range(asked.from(), page.next(), asked.prefix(), true, limit)
+            : new Range(page.next(), asked.until(), asked.prefix(), false, limit));
   }
 }

@@ -9,13 +9,15 @@ import io.miso.sdk.SetChange;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Op;
+import io.miso.sdk.binding.OpResult;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The proxy for all set types. The interface of a grow-only set hides the removal methods. */
 record BoundSet<E>(Place place, ElementType<E> type)
-    implements Placed, GSet<E>, ORSet<E>, RWSet<E> {
+    implements Placed<Set<E>>, GSet<E>, ORSet<E>, RWSet<E> {
 
   @Override
   public void add(E element) {
@@ -25,6 +27,26 @@ record BoundSet<E>(Place place, ElementType<E> type)
   @Override
   public CompletionStage<@Nullable Void> addAsync(E element) {
     return place.apply(new Op.AddElement(type.encode(element)));
+  }
+
+  @Override
+  public boolean addIfAbsent(E element) {
+    return place.blocking().write(addIfAbsentAsync(element));
+  }
+
+  @Override
+  public CompletionStage<Boolean> addIfAbsentAsync(E element) {
+    return place.change(new Op.AddNewElement(type.encode(element)), OpResult::flag);
+  }
+
+  @Override
+  public Optional<E> pop() {
+    return place.blocking().write(popAsync());
+  }
+
+  @Override
+  public CompletionStage<Optional<E>> popAsync() {
+    return place.change(new Op.Pop(false), result -> place.first(result, type));
   }
 
   @Override
@@ -69,7 +91,7 @@ record BoundSet<E>(Place place, ElementType<E> type)
 
   @Override
   public CompletionStage<Set<E>> getValueAsync() {
-    return place.ask(Place.WHOLE, result -> place.all(result, type));
+    return place.ask(Place.WHOLE, this::valueOf);
   }
 
   @Override
@@ -80,5 +102,10 @@ record BoundSet<E>(Place place, ElementType<E> type)
   @Override
   public Watch watchChanges(Watcher<? super SetChange<E>> watcher) {
     return place.watch(new ToldSet.Changes<>(place, type, watcher));
+  }
+
+  @Override
+  public Set<E> valueOf(OpResult whole) {
+    return place.all(whole, type);
   }
 }

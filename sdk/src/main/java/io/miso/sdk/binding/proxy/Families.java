@@ -17,7 +17,7 @@ public final class Families {
 
   private Families() {}
 
-  static Placed proxy(Place place, ElementType<?> elements) {
+  static Placed<?> proxy(Place place, ElementType<?> elements) {
     return switch (place.kind().family()) {
       case COUNTER -> new BoundCounter(place);
       case FLAG -> new BoundFlag(place);
@@ -25,6 +25,10 @@ public final class Families {
       case REGISTER -> new BoundRegister<>(place, elements);
       case MULTI_VALUE_REGISTER -> new BoundRegister.Several<>(place, elements);
       case MAP -> new BoundORMap<>(place, elements);
+      case SORTED_SET -> new BoundSortedSet<>(place, elements);
+      case LIST -> new BoundList<>(place, elements);
+      case LOG -> new BoundLog<>(place, elements, 0);
+      case HYPER_LOG_LOG -> new BoundHyperLogLog<>(place, elements);
     };
   }
 
@@ -33,19 +37,14 @@ public final class Families {
     return ((CrdtKind.Proxies<K>) crdts).proxy(key, kind, ElementType.ELEMENT);
   }
 
-  /** Reads the whole value. */
+  /** Reads the whole value, which is a {@link io.miso.sdk.Page} for a sorted set, list or log. */
   public static <K> CompletionStage<?> read(Crdts<K> crdts, K key, CrdtKind kind) {
-    return ((Placed) proxy(crdts, key, kind)).getValueAsync();
+    Placed<?> proxy = (Placed<?>) proxy(crdts, key, kind);
+    return proxy.place().ask(Place.WHOLE, proxy::valueOf);
   }
 
   static Object decode(Place place, OpResult value, ElementType<?> elements) {
-    return switch (place.kind().family()) {
-      case COUNTER -> value.count();
-      case FLAG -> value.flag();
-      case SET, MULTI_VALUE_REGISTER -> place.all(value, elements);
-      case REGISTER -> place.first(value, elements);
-      case MAP -> new ReadMap<>(place, elements, value.entries());
-    };
+    return proxy(place, elements).valueOf(value);
   }
 
   /** Returns the value that the type's getter returns. */

@@ -3,6 +3,7 @@ package io.miso.sdk.binding.proxy;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.Page;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Binding;
@@ -98,6 +99,11 @@ record Place(
     return way.perform(root, new Op.Read(path, what), answer);
   }
 
+  /** Reads the whole value and sets its expiry time. */
+  <T> CompletionStage<T> readAndRenew(Op.Expire end, Function<OpResult, T> answer) {
+    return way.perform(root, new Op.ReadAndRenew(new Op.Read(path, WHOLE), end), answer);
+  }
+
   /**
    * Watches this place.
    *
@@ -145,6 +151,12 @@ record Place(
   <E> Optional<E> first(OpResult result, ElementType<E> type) {
     List<Element> values = result.values();
     return values.isEmpty() ? Optional.empty() : Optional.of(one(values.get(0), type));
+  }
+
+  /** Decodes the value of a sorted set, list or log. */
+  static <T> Page<T> page(OpResult result, Function<OpResult.Item, T> decode) {
+    OpResult.Items page = result.page();
+    return new Page<>(page.items().stream().map(decode).toList(), page.size());
   }
 
   /** @throws MisoException.WrongType if the element cannot be decoded as this type */
@@ -197,6 +209,11 @@ record Place(
       return binding.perform(crdt, op, answer);
     }
 
+    /** Returns true if operations are only queued, so that a result cannot lead to another one. */
+    boolean isBatch() {
+      return false;
+    }
+
     /** Starts a watch. */
     Watch watch(Binding.Scope scope, Told<?> told) {
       return watches.begin(binding, scope, told);
@@ -216,6 +233,11 @@ record Place(
     /** Waits for a write. Without a response, the write may or may not have been applied. */
     final <T extends @Nullable Object> T write(CompletionStage<T> stage) {
       return await(stage, callTimeout, true);
+    }
+
+    /** Waits for a write, with the timeout extended by {@code longer}. */
+    final <T extends @Nullable Object> T write(CompletionStage<T> stage, Duration longer) {
+      return await(stage, callTimeout.plus(longer), true);
     }
 
     /** Waits for a read-only call. */

@@ -2,6 +2,8 @@ package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.Expiring;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.Renewable;
+import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.time.Duration;
@@ -10,12 +12,40 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** A proxy of a CRDT that can expire. */
-interface Placed extends Expiring {
+/**
+ * A proxy of a CRDT that can expire.
+ *
+ * @param <V> the type of its value
+ */
+interface Placed<V> extends Expiring, Renewable<V> {
 
   Place place();
 
-  CompletionStage<?> getValueAsync();
+  /** Converts the result of reading the whole value. */
+  V valueOf(OpResult whole);
+
+  @Override
+  default V getAndRenew(Duration ttl) {
+    return place().blocking().write(getAndRenewAsync(ttl));
+  }
+
+  @Override
+  default CompletionStage<V> getAndRenewAsync(Duration ttl) {
+    return place().readAndRenew(after(ttl), this::valueOf);
+  }
+
+  @Override
+  default Optional<Duration> ttl() {
+    return place().blocking().read(ttlAsync());
+  }
+
+  @Override
+  default CompletionStage<Optional<Duration>> ttlAsync() {
+    Binding binding = place().way().binding;
+    return expiresAtAsync()
+        .thenApply(end ->
+            end.map(at -> Duration.ofMillis(Math.max(0, at.toEpochMilli() - binding.nowMs()))));
+  }
 
   @Override
   default boolean expireAfter(Duration time) {

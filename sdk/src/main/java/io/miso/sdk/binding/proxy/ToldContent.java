@@ -39,11 +39,11 @@ abstract class ToldContent<A, C extends Map<?, ?>, V> extends Told<V> {
   abstract C difference(A before, A after);
 
   /**
-   * Returns the value to deliver for a change, or null to deliver nothing.
+   * Returns the value to deliver for a change. Only the first change can be empty.
    *
    * @throws MisoException if the value cannot be decoded
    */
-  abstract @Nullable V value(C changes, A all);
+  abstract V value(C changes, A all);
 
   final A content() {
     return content;
@@ -79,15 +79,13 @@ abstract class ToldContent<A, C extends Map<?, ?>, V> extends Told<V> {
       return;
     }
     isTold = true;
-    @Nullable V value;
+    V value;
     try {
       value = value(changes, after);
     } catch (MisoException e) {
       watcher.untold(e);
       return;
     }
-    if (value != null) {
-      watcher.changed(value);
-    }
+    watcher.changed(value);
   }
 }

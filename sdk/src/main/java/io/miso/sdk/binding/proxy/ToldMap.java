@@ -119,11 +119,7 @@ abstract class ToldMap<K, V> extends ToldContent<PatchedMap, Map<Op.Field, @Null
     }
 
     @Override
-    @Nullable
     MapChange<K> value(Map<Op.Field, @Nullable OpResult> changes, PatchedMap all) {
-      if (changes.isEmpty()) {
-        return null;
-      }
       changes.keySet().forEach(field -> kinds.add(field.kind()));
       List<OpResult.Entry> changed = new ArrayList<>();
       Set<K> removed = new LinkedHashSet<>();

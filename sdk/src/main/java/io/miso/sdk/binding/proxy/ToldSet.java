@@ -112,9 +112,8 @@ abstract class ToldSet<E, V> extends ToldContent<PatchedSet<Element>, Map<Elemen
     }
 
     @Override
-    @Nullable
     SetChange<E> value(Map<Element, Boolean> changes, PatchedSet<Element> all) {
-      return changes.isEmpty() ? null : new SetChange<>(of(changes, true), of(changes, false));
+      return new SetChange<>(of(changes, true), of(changes, false));
     }
 
     private Set<E> of(Map<Element, Boolean> changes, boolean isIn) {

@@ -142,7 +142,7 @@ public abstract class Told<V> {
     }
 
     private void tell(OpResult result) {
-      if (result.equals(last)) {
+      if (result.isUnchangedFrom(last)) {
         return;
       }
       last = result;

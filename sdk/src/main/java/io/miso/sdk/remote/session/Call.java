@@ -27,6 +27,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
   private static final Duration LONGEST = Duration.ofDays(365);
 
   private final boolean changes;
+  private final int revision;
   private boolean isForsaken;
 
   /** The previously submitted call; used only while this call is in an {@link Inbox}. */
@@ -35,9 +36,10 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
   /** The time at which the call times out. */
   long deadlineNanos;
 
-  private Call(Guard guard, boolean changes) {
+  private Call(Guard guard, boolean changes, int revision) {
     super(guard);
     this.changes = changes;
+    this.revision = revision;
   }
 
   /**
@@ -51,6 +53,11 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
   /** Returns false for a read, which is always safe to retry. */
   final boolean changes() {
     return changes;
+  }
+
+  /** Returns the protocol revision that the node must support. */
+  final int revision() {
+    return revision;
   }
 
   final boolean isOverdue(long nowNanos) {
@@ -99,7 +106,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
         CrdtRef counter,
         long amount,
         Function<OpResult, T> answer) {
-      super(guard, true);
+      super(guard, true, 0);
       this.codec = codec;
       this.crdt = counter;
       this.amount = amount;
@@ -122,7 +129,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
         Operation operation,
         OpResult.@Nullable Stage<Delivered> report,
         Function<OpResult, T> answer) {
-      super(guard, !operation.hasRead() && !operation.hasReadRights() && !operation.hasReadEnd());
+      super(guard, !operation.hasRead() && !operation.hasReadRights() && !operation.hasReadEnd(), Math.max(Revisions.of(crdt.kind()), Revisions.of(operation)));
       this.codec = codec;
       this.crdt = crdt;
       this.amount = 0;
@@ -259,7 +266,7 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
         boolean changes,
         Duration timeout,
         Function<Response, T> answer) {
-      super(guard, changes);
+      super(guard, changes, Revisions.of(request));
       this.request = request;
       this.timeoutNanos = nanos(timeout);
       this.answer = answer;

@@ -62,6 +62,13 @@ public final class Endings {
         null);
   }
 
+  /** Returns the exception for a call or watch that needs a later protocol revision. */
+  MisoException nodeTooOld() {
+    return new MisoException.InvalidRequest(
+        "",
+        "not sent: the node at " + address + " runs an older release without this type or operation; upgrade the node");
+  }
+
   MisoException tooManyWatches(int most) {
     return new MisoException.LimitExceeded(
         "watch limit reached: the node at " + address + " allows " + most + " watches per session",

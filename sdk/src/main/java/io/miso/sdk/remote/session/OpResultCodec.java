@@ -1,8 +1,10 @@
 package io.miso.sdk.remote.session;
 
 import io.miso.grpc.session.v1.BatchResults;
+import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Field;
+import io.miso.grpc.session.v1.Items;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.Value;
@@ -47,9 +49,17 @@ public record OpResultCodec(Endings endings) {
         new OpResult.Range(
             elements(result.getRange().getElementsList()),
             result.getRange().hasNext() ? ElementCodec.decode(result.getRange().getNext()) : null);
+      case ITEMS -> items(result.getItems());
       case REFUSAL -> new OpResult.Refused(endings.refused(result.getRefusal(), false));
       case KIND_NOT_SET -> throw new ProtocolFault("an empty result");
     };
+  }
+
+  private static OpResult items(Items page) {
+    List<OpResult.Item> items = page.getItemsList().stream()
+        .map(item -> new OpResult.Item(ElementCodec.decode(item.getElement()), item.getScore(), item.getId(), item.getRank()))
+        .toList();
+    return new OpResult.Items(items, page.getMore(), page.getSize());
   }
 
   private static List<Element> elements(List<Value> values) {
@@ -79,6 +89,21 @@ public record OpResultCodec(Endings endings) {
       throw refusal(parts, told.getResultsList());
     }
     return told.getResultsList().stream().map(this::value).toList();
+  }
+
+  /**
+   * Returns the delivery report of a batch that was applied.
+   *
+   * @throws MisoException if the node has sent none
+   */
+  public Delivered report(BatchResults results) {
+    if (!results.hasDelivered()) {
+      throw endings.notReported();
+    }
+    if (results.getDelivered().hasRefusal()) {
+      throw endings.notWaitedFor(results.getDelivered().getRefusal());
+    }
+    return results.getDelivered();
   }
 
   /**

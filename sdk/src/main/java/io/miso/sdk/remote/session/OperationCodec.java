@@ -1,5 +1,6 @@
 package io.miso.sdk.remote.session;
 
+import io.miso.grpc.session.v1.Append;
 import io.miso.grpc.session.v1.Batch;
 import io.miso.grpc.session.v1.BatchOperation;
 import io.miso.grpc.session.v1.Count;
@@ -7,15 +8,24 @@ import io.miso.grpc.session.v1.CrdtType;
 import io.miso.grpc.session.v1.Delete;
 import io.miso.grpc.session.v1.Expire;
 import io.miso.grpc.session.v1.Field;
+import io.miso.grpc.session.v1.Item;
 import io.miso.grpc.session.v1.Lasting;
+import io.miso.grpc.session.v1.Member;
 import io.miso.grpc.session.v1.Operation;
+import io.miso.grpc.session.v1.Pop;
+import io.miso.grpc.session.v1.Push;
 import io.miso.grpc.session.v1.Range;
 import io.miso.grpc.session.v1.Read;
 import io.miso.grpc.session.v1.ReadEnd;
 import io.miso.grpc.session.v1.ReadRights;
+import io.miso.grpc.session.v1.Renewing;
 import io.miso.grpc.session.v1.Request;
+import io.miso.grpc.session.v1.Scored;
+import io.miso.grpc.session.v1.Slice;
+import io.miso.grpc.session.v1.Spread;
 import io.miso.grpc.session.v1.Transfer;
 import io.miso.grpc.session.v1.UpdateField;
+import io.miso.sdk.Element;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
@@ -58,6 +68,30 @@ public final class OperationCodec {
         yield operation.setLasting(
             Lasting.newBuilder().setOperation(encode(lasting.op())).setEnd(end(lasting.end())));
       }
+      case ADD_NEW_ELEMENT -> operation.setAddNewElement(ElementCodec.encode(((Op.AddNewElement) op).element()));
+      case ASSIGN_IF_ABSENT -> operation.setAssignIfAbsent(ElementCodec.encode(((Op.AssignIfAbsent) op).value()));
+      case READ_AND_RENEW -> {
+        Op.ReadAndRenew renewal = (Op.ReadAndRenew) op;
+        yield operation.setRenewing(Renewing.newBuilder().setRead(encode(renewal.read()).getRead()).setEnd(end(renewal.end())));
+      }
+      case POP -> operation.setPop(Pop.newBuilder().setLast(((Op.Pop) op).last()));
+      case SET_SCORE -> {
+        Op.SetScore set = (Op.SetScore) op;
+        yield operation.setSetScore(scored(set.member(), set.score()));
+      }
+      case ADD_SCORE -> {
+        Op.AddScore add = (Op.AddScore) op;
+        yield operation.setAddScore(scored(add.member(), add.amount()));
+      }
+      case PUSH -> {
+        Op.Push push = (Op.Push) op;
+        yield operation.setPush(Push.newBuilder().setElement(ElementCodec.encode(push.element())).setFront(push.front()));
+      }
+      case APPEND -> {
+        Op.Append append = (Op.Append) op;
+        yield operation.setAppend(Append.newBuilder().setElement(ElementCodec.encode(append.element())).setMaxLength(append.maxLength()));
+      }
+      case SPREAD -> operation.setSpread(Spread.newBuilder().setMode(Spread.Mode.valueOf(((Op.Spread) op).mode().name())));
     };
     return encoded.build();
   }
@@ -91,6 +125,10 @@ public final class OperationCodec {
         .build();
   }
 
+  private static Scored.Builder scored(Element member, double score) {
+    return Scored.newBuilder().setMember(ElementCodec.encode(member)).setScore(score);
+  }
+
   private static Expire.Builder end(Op.Expire end) {
     return Expire.newBuilder().setAfterMs(end.afterMs()).setAtMs(end.atMs());
   }
@@ -106,12 +144,17 @@ public final class OperationCodec {
             read.setContains(ElementCodec.encode(((Op.What.Contains) what).element())));
       case COUNT -> operation.setRead(read.setCount(Count.getDefaultInstance()));
       case RANGE -> operation.setRead(read.setRange(range((Op.What.Range) what)));
+      case SLICE -> operation.setRead(read.setSlice(slice((Op.What.Slice) what)));
+      case MEMBER -> {
+        Op.What.Member member = (Op.What.Member) what;
+        yield operation.setRead(read.setMember(Member.newBuilder().setMember(ElementCodec.encode(member.member())).setReverse(member.reverse())));
+      }
       case EXPIRY -> operation.setReadEnd(ReadEnd.newBuilder().addAllPath(read.getPathList()));
     };
   }
 
   private static Range.Builder range(Op.What.Range asked) {
-    Range.Builder range = Range.newBuilder().setPrefix(asked.prefix());
+    Range.Builder range = Range.newBuilder().setPrefix(asked.prefix()).setReverse(asked.reverse()).setLimit(asked.limit());
     if (asked.from() != null) {
       range.setFrom(ElementCodec.encode(asked.from()));
     }
@@ -119,5 +162,23 @@ public final class OperationCodec {
       range.setUntil(ElementCodec.encode(asked.until()));
     }
     return range;
+  }
+
+  private static Slice.Builder slice(Op.What.Slice asked) {
+    Slice.Builder slice = Slice.newBuilder().setReverse(asked.reverse()).setOffset(asked.offset()).setLimit(asked.limit());
+    if (asked.minScore() != null) {
+      slice.setMinScore(asked.minScore());
+    }
+    if (asked.maxScore() != null) {
+      slice.setMaxScore(asked.maxScore());
+    }
+    Op.What.Position after = asked.after();
+    if (after != null) {
+      Item.Builder item = slice.getAfterBuilder().setScore(after.score()).setId(after.id());
+      if (after.member() != null) {
+        item.setElement(ElementCodec.encode(after.member()));
+      }
+    }
+    return slice;
   }
 }

@@ -54,6 +54,17 @@ final class Requests implements Backlog {
     queue.add(call);
   }
 
+  /** Fails the unsent requests that need a later protocol revision. */
+  void refuseBeyond(int revision) {
+    for (Iterator<RequestCall<?>> each = queue.iterator(); each.hasNext(); ) {
+      RequestCall<?> call = each.next();
+      if (call.number == 0 && call.revision() > revision) {
+        each.remove();
+        call.failed(endings.nodeTooOld());
+      }
+    }
+  }
+
   /** Queues a request to unregister the instance, ahead of all others. */
   void unregister() {
     Request request =

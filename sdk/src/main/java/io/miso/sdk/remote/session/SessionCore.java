@@ -72,6 +72,12 @@ public final class SessionCore {
   /** The maximum number of operations and requests in flight. Each operation of a batch counts. */
   private int window;
 
+  /** The protocol revision of the node's last Welcome. */
+  private int revision;
+
+  /** The highest protocol revision that a queued call has needed. */
+  private int neededRevision;
+
   /** Which of the backlogs sent last. */
   private int turn;
 
@@ -100,10 +106,13 @@ public final class SessionCore {
   // Calls from the user.
 
   public void take(Call<?> call, long nowNanos) {
-    MisoException refusal = refusal();
+    MisoException refusal = isUp() && call.revision() > revision ? endings.nodeTooOld() : refusal();
     if (refusal != null) {
       call.failed(refusal);
-    } else if (call instanceof RequestCall<?> request) {
+      return;
+    }
+    neededRevision = Math.max(neededRevision, call.revision());
+    if (call instanceof RequestCall<?> request) {
       request.deadlineNanos = nowNanos + (isUp() ? request.timeoutNanos() : patienceWhileAway());
       requests().add(request);
     } else {
@@ -114,7 +123,11 @@ public final class SessionCore {
   }
 
   public void watch(WatchFeed feed) {
-    watches.add(feed);
+    if (isUp() && feed.revision() > revision) {
+      feed.ended(endings.nodeTooOld());
+    } else {
+      watches.add(feed);
+    }
   }
 
   public void unwatch(long number) {
@@ -144,6 +157,7 @@ public final class SessionCore {
             .setDifferences(true)
             .setMapDifferences(true)
             .setSequence(true)
+            .setCollections(true)
             .setRestoreMode(
                 switch (settings.restoreMode()) {
                   case NODE_DEFAULT -> RestoreMode.RESTORE_MODE_UNSPECIFIED;
@@ -294,18 +308,42 @@ public final class SessionCore {
     if (welcome.getToken().isEmpty() || (welcome.getResumed() && token.isEmpty())) {
       throw new ProtocolFault("the Welcome frame does not identify a valid session");
     }
+    if (welcome.getResumed() && welcome.getRevision() < Math.min(revision, neededRevision)) {
+      // A resumed session resends its unanswered calls, which this node might misread.
+      throw new ProtocolFault("the session was resumed by a node of an older release");
+    }
     if (!welcome.getResumed()) {
       restart("the node restarted, or the session expired");
     }
     if (welcome.getSequence() != operations instanceof Sequence) {
       switchNumbering(welcome);
     }
+    revision = bounded(welcome.getRevision());
+    refuseUnsupported();
     token = welcome.getToken();
     limits = allowed;
     window = Math.min(allowed.getUnanswered(), settings.session().unanswered());
     operations.begin(allowed, survivesRestart);
     watches.begin(allowed);
     newDeadlines(nowNanos);
+  }
+
+  /** Fails the calls and watches that were made without a stream and that the node does not support. */
+  private void refuseUnsupported() {
+    watches.refuseBeyond(revision);
+    if (neededRevision <= revision) {
+      return;
+    }
+    for (OperationCall<?> call : operations.removeUnsent()) {
+      if (call.revision() > revision) {
+        call.failed(endings.nodeTooOld());
+      } else {
+        operations.add(call);
+      }
+    }
+    if (requests != null) {
+      requests.refuseBeyond(revision);
+    }
   }
 
   private void switchNumbering(Welcome welcome) {

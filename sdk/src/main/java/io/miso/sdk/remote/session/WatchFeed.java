@@ -88,6 +88,11 @@ public final class WatchFeed implements Feed {
     return watch;
   }
 
+  /** Returns the protocol revision that the node must support. */
+  int revision() {
+    return watch.hasCrdt() ? Revisions.of(OperationCodec.kind(watch.getCrdt().getType())) : 0;
+  }
+
   /** Handles the loss of the stream. The next stream sends all values again. */
   void lost() {
     parts.clear();

@@ -48,6 +48,15 @@ final class Watches {
     }
   }
 
+  /** Ends the watches that need a later protocol revision. Called before {@link #begin}. */
+  void refuseBeyond(int revision) {
+    for (WatchFeed feed : List.copyOf(byNumber.values())) {
+      if (feed.revision() > revision) {
+        end(feed, endings.nodeTooOld());
+      }
+    }
+  }
+
   /** Registers all watches on a new stream. */
   void begin(Limits allowed) {
     limits = allowed;

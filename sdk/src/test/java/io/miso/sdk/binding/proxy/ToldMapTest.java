@@ -142,12 +142,13 @@ final class ToldMapTest {
   }
 
   @Test
-  void mapThatWasNeverWritten_isToldEmpty_andWithoutAChange() {
+  void mapThatWasNeverWritten_isReportedEmpty_andAsAnEmptyChange() {
     whole.tell(Feed.Complete.COMPLETE);
     changes.tell(Feed.Complete.COMPLETE);
 
-    assertThat(told).hasSize(1);
+    assertThat(told).hasSize(2);
     assertThat(((MapValue<?>) told.get(0)).keys()).isEmpty();
+    assertThat(((MapChange<?>) told.get(1)).changed().keys()).isEmpty();
   }
 
   private static Op.Field field(String key) {

@@ -28,7 +28,16 @@ final class OperationCodecTest {
         new Op.Transfer("node", 1),
         new Op.Delete(),
         TTL,
-        new Op.Lasting(new Op.Add(1), TTL));
+        new Op.Lasting(new Op.Add(1), TTL),
+        new Op.AddNewElement(X),
+        new Op.AssignIfAbsent(X),
+        new Op.ReadAndRenew(new Op.Read(List.of(), new Op.What.Whole()), TTL),
+        new Op.Pop(true),
+        new Op.SetScore(X, 1),
+        new Op.AddScore(X, 1),
+        new Op.Push(X, true),
+        new Op.Append(X, 1),
+        new Op.Spread(Op.Spread.Mode.ONCE));
 
     assertThat(all).hasExactlyElementsOfTypes(Op.class.getPermittedSubclasses());
     assertThat(all)
@@ -44,6 +53,8 @@ final class OperationCodecTest {
         new Op.What.Contains(X),
         new Op.What.End(),
         new Op.What.Count(),
+        new Op.What.Slice(false, 0, 0, null, null, null),
+        new Op.What.Member(X, false),
         new Op.What.Range(null, null, ""));
 
     assertThat(all).hasExactlyElementsOfTypes(Op.What.class.getPermittedSubclasses());

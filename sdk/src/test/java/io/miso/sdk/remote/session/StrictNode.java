@@ -47,6 +47,9 @@ public final class StrictNode {
   /** Whether new sessions have a sequence. */
   boolean hasSequences;
 
+  /** The protocol revision that new streams announce. */
+  int revision;
+
   /** For streams from now on. */
   void limits(Limits next) {
     limits = next;

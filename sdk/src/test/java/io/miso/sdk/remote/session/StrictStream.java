@@ -137,6 +137,7 @@ final class StrictStream {
             .setToken(session.token())
             .setResumed(known != null)
             .setSequence(session.hasSequence)
+            .setRevision(node.revision)
             .setLimits(limits)
             .setNode(NodeLabel.newBuilder().setName("strict")))
         .build());

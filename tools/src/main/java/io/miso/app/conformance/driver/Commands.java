@@ -2,6 +2,7 @@ package io.miso.app.conformance.driver;
 
 import io.miso.app.value.ValueLines;
 import io.miso.sdk.Batch;
+import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.Delivery;
 import io.miso.sdk.DeliveryReport;
 import io.miso.sdk.Miso;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the runner's commands as SDK calls, and turns their results into responses. */
@@ -85,24 +87,23 @@ final class Commands {
         id == null || id.isEmpty() ? miso.statefulObject() : miso.statefulObject(id);
     String verb = String.valueOf(command.get("do"));
     String name = String.valueOf(command.get("name"));
+    ObjectCrdts crdts = command.get("lasting") instanceof Number ms
+        ? object.withTtl(Duration.ofMillis(ms.longValue()))
+        : object;
     if (command.get("deliver") instanceof Map<?, ?> wanted) {
       Duration timeout = Duration.ofMillis(Elements.whole(wanted.get("timeoutMs")));
       Delivery delivery = wanted.get("nodes") instanceof Number nodes
-          ? object.delivery(nodes.intValue(), timeout)
-          : object.delivery(timeout);
+          ? crdts.delivery(nodes.intValue(), timeout)
+          : crdts.delivery(timeout);
       return perform(delivery, command)
           .thenCompose(done -> delivery.reportAsync())
           .thenApply(Commands::report);
     }
-    if (command.get("lasting") instanceof Number ms) {
-      return perform(object.lasting(Duration.ofMillis(ms.longValue())), command);
+    if (command.get("type") instanceof String || verb.equals("batch")) {
+      return perform(crdts, command);
     }
-    if (command.get("type") instanceof String) {
-      return perform(object, command);
-    }
+    String prefix = String.valueOf(command.get("value"));
     return switch (verb) {
-      case "batch" ->
-        batch(object.batch(), command.get("operations") instanceof List<?> all ? all : List.of());
       case "watch" -> new Watching(watches, lines, command).of(object);
       case "unwatch" -> new Watching(watches, lines, command).end();
       case "sync" ->
@@ -110,12 +111,9 @@ final class Commands {
             .syncAsync(Duration.ofMillis(Elements.whole(command.get("timeoutMs"))))
             .thenApply(
                 result -> nodes(result.acknowledged(), result.missing(), result.unreachable()));
-      case "list" ->
-        object
-            .listAsync()
-            .thenApply(entries -> entries.stream()
-                .map(entry -> Map.of("name", entry.name(), "type", ValueLines.label(entry.type())))
-                .toList());
+      case "list" -> object.listAsync().thenApply(entries -> entries(entries.stream()));
+      case "scanNames" -> CompletableFuture.completedFuture(entries(object.scanNames(prefix).stream()));
+      case "scanObjects" -> CompletableFuture.completedFuture(miso.scanObjects(prefix).stream().toList());
       case "delete" -> object.deleteCrdtAsync(name);
       case "deleteObject" -> object.deleteAsync();
       case "expireObject" ->
@@ -125,6 +123,9 @@ final class Commands {
   }
 
   private CompletionStage<?> perform(ObjectCrdts crdts, Map<String, @Nullable Object> command) {
+    if (command.get("operations") instanceof List<?> operations) {
+      return batch(crdts.batch(), operations);
+    }
     return Performer.perform(
         crdts,
         String.valueOf(command.get("type")),
@@ -134,6 +135,7 @@ final class Commands {
             String.valueOf(command.get("do")),
             command.get("value"),
             (String) command.get("to"),
+            command.get("maxLength") instanceof Number cap ? cap.intValue() : 0,
             new Watching(watches, lines, command)));
   }
 
@@ -148,6 +150,12 @@ final class Commands {
       results.forEach(result -> answers.add(result.join()));
       return answers;
     });
+  }
+
+  private static List<Map<String, String>> entries(Stream<CrdtEntry> entries) {
+    return entries
+        .map(entry -> Map.of("name", entry.name(), "type", ValueLines.label(entry.type())))
+        .toList();
   }
 
   private static Map<String, Object> report(DeliveryReport report) {

@@ -63,6 +63,7 @@ public final class DriverCommand implements Tool, Callable<Integer> {
           "batches",
           "scans",
           "expiry",
+          "revision1",
           "daemon",
           "session"));
       answers.println(Protocol.write(Map.of("driver", "Java SDK", "supports", supports)));
@@ -86,7 +87,7 @@ public final class DriverCommand implements Tool, Callable<Integer> {
       miso.statefulObject().registerServerlessFunction();
       List<String> supports = new ArrayList<>(Protocol.TYPES);
       supports.addAll(List.of(
-          "elements", "large", "errors", "watches", "deliveries", "batches", "scans", "expiry"));
+          "elements", "large", "errors", "watches", "deliveries", "batches", "scans", "expiry", "revision1"));
       answers.println(Protocol.write(Map.of(
           "driver",
           "Java SDK, embedded",

@@ -18,8 +18,10 @@ import io.miso.sdk.ORSet;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.PNCounter;
 import io.miso.sdk.RWSet;
+import io.miso.sdk.Renewable;
 import io.miso.sdk.Scan;
 import io.miso.sdk.SingleValueRegister;
+import io.miso.sdk.Watchable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -29,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +47,10 @@ final class Performer {
    * @param verb the command's {@code do}
    * @param value its argument
    * @param to the target node of a transfer
+   * @param maxLength the cap of a log; 0 for none
    * @param watching delivers the notifications of a watch
    */
-  record Deed(String verb, @Nullable Object value, @Nullable String to, Watching watching) {
+  record Deed(String verb, @Nullable Object value, @Nullable String to, int maxLength, Watching watching) {
     IllegalArgumentException unknown() {
       return new IllegalArgumentException("this type does not support '" + verb + "'");
     }
@@ -61,9 +65,14 @@ final class Performer {
    */
   static CompletionStage<?> perform(
       ObjectCrdts object, String type, String name, List<?> path, Deed deed) {
-    return type.equals("BoundedCounter")
-        ? bounded(object.getBoundedCounter(name), deed)
-        : inside(object, type, name, path, deed);
+    return switch (type) {
+      case "BoundedCounter" -> bounded(object.getBoundedCounter(name), deed);
+      case "SortedSet" -> CollectionPerformer.sortedSet(object.getSortedSet(name, ANY), deed);
+      case "List" -> CollectionPerformer.list(object.getList(name, ANY), deed);
+      case "Log" -> CollectionPerformer.log(object.getLog(name, deed.maxLength, ANY), deed);
+      case "HyperLogLog" -> CollectionPerformer.hyperLogLog(object.getHyperLogLog(name, ANY), deed);
+      default -> inside(object, type, name, path, deed);
+    };
   }
 
   private static <K> CompletionStage<?> inside(
@@ -98,8 +107,7 @@ final class Performer {
     return switch (deed.verb) {
       case "read" -> counter.getValueAsync().thenApply(Protocol::number);
       case "add" -> counter.addAsync(whole(deed.value)).thenApply(Protocol::number);
-      case "watch" -> deed.watching.of(counter, Protocol::number);
-      default -> end(counter, deed);
+      default -> common(counter, Protocol::number, deed);
     };
   }
 
@@ -107,9 +115,8 @@ final class Performer {
     return switch (deed.verb) {
       case "read" -> counter.getValueAsync().thenApply(Protocol::number);
       case "add" -> counter.addAsync(whole(deed.value)).thenApply(Protocol::number);
-      case "watch" -> deed.watching.of(counter, Protocol::number);
       case "subtract" -> counter.subtractAsync(whole(deed.value)).thenApply(Protocol::number);
-      default -> end(counter, deed);
+      default -> common(counter, Protocol::number, deed);
     };
   }
 
@@ -120,6 +127,10 @@ final class Performer {
       case "watch" -> deed.watching.of(counter, Protocol::number);
       case "subtract" -> counter.subtractAsync(whole(deed.value)).thenApply(Protocol::number);
       case "transfer" -> counter.transferAsync(String.valueOf(deed.to), whole(deed.value));
+      case "rights" -> counter.getRightsAsync().thenApply(Protocol::number);
+      case "spread" -> counter.spreadAsync().thenApply(Protocol::number);
+      case "spreadContinuously" -> counter.spreadContinuouslyAsync().thenApply(Protocol::number);
+      case "stopSpreading" -> counter.stopSpreadingAsync();
       default -> throw deed.unknown();
     };
   }
@@ -131,9 +142,10 @@ final class Performer {
       case "contains" -> set.containsAsync(element(deed.value));
       case "size" -> set.sizeAsync();
       case "scan" -> scan(set.scan(), deed);
-      case "watch" -> deed.watching.of(set, Performer::values);
+      case "addIfAbsent" -> set.addIfAbsentAsync(element(deed.value));
       case "remove" -> remove(set, deed);
-      default -> end(set, deed);
+      case "pop" -> pop(set, deed).thenApply(Performer::value);
+      default -> common(set, Performer::values, deed);
     };
   }
 
@@ -147,12 +159,22 @@ final class Performer {
     throw deed.unknown();
   }
 
+  private static CompletionStage<Optional<Element>> pop(CrdtSet<Element> set, Deed deed) {
+    if (set instanceof ORSet<Element> removing) {
+      return removing.popAsync();
+    }
+    if (set instanceof RWSet<Element> removing) {
+      return removing.popAsync();
+    }
+    throw deed.unknown();
+  }
+
   private static CompletionStage<?> register(MVRegister<Element> register, Deed deed) {
     return switch (deed.verb) {
       case "read" -> register.getValueAsync().thenApply(Performer::values);
       case "assign" -> register.assignAsync(element(deed.value));
-      case "watch" -> deed.watching.of(register, Performer::values);
-      default -> end(register, deed);
+      case "assignIfAbsent" -> register.assignIfAbsentAsync(element(deed.value));
+      default -> common(register, Performer::values, deed);
     };
   }
 
@@ -160,14 +182,22 @@ final class Performer {
     return switch (deed.verb) {
       case "read" -> register.getValueAsync().thenApply(Performer::value);
       case "assign" -> register.assignAsync(element(deed.value));
-      case "watch" -> deed.watching.of(register, Performer::value);
-      default -> end(register, deed);
+      case "assignIfAbsent" -> register.assignIfAbsentAsync(element(deed.value));
+      default -> common(register, Performer::value, deed);
     };
   }
 
-  /** Performs the actions on the expiry time. */
-  private static CompletionStage<?> end(Expiring crdt, Deed deed) {
+  /**
+   * Performs the actions of all types that can expire.
+   *
+   * @param plain converts the CRDT's value for the protocol
+   */
+  static <V, C extends Expiring & Renewable<V> & Watchable<V>> CompletionStage<?> common(
+      C crdt, Function<V, @Nullable Object> plain, Deed deed) {
     return switch (deed.verb) {
+      case "watch" -> deed.watching.of(crdt, plain);
+      case "getAndRenew" -> crdt.getAndRenewAsync(Duration.ofMillis(whole(deed.value))).thenApply(plain);
+      case "ttl" -> crdt.ttlAsync().thenApply(ttl -> ttl.map(Duration::toMillis).orElse(null));
       case "expireAfter" -> crdt.expireAfterAsync(Duration.ofMillis(whole(deed.value)));
       case "expireAt" -> crdt.expireAtAsync(Instant.ofEpochMilli(whole(deed.value)));
       case "persist" -> crdt.persistAsync();
@@ -181,20 +211,18 @@ final class Performer {
     return switch (deed.verb) {
       case "read" -> flag.getValueAsync();
       case "assign" -> flag.assignAsync(Boolean.TRUE.equals(deed.value));
-      case "watch" -> deed.watching.of(flag, value -> value);
-      default -> end(flag, deed);
+      default -> common(flag, value -> value, deed);
     };
   }
 
   private static CompletionStage<?> map(ORMap<Element> map, Deed deed) {
     return switch (deed.verb) {
       case "keys" -> map.keysAsync().thenApply(Performer::values);
-      case "watch" -> deed.watching.of(map, value -> values(value.keys()));
       case "contains" -> map.containsAsync(element(deed.value));
       case "size" -> map.sizeAsync();
       case "scan" -> scan(map.scanKeys(), deed);
       case "remove" -> map.removeAsync(element(deed.value));
-      default -> throw deed.unknown();
+      default -> common(map, value -> values(value.keys()), deed);
     };
   }
 
@@ -210,6 +238,12 @@ final class Performer {
     }
     if (range.get("startingWith") instanceof String prefix) {
       scan = scan.startingWith(prefix);
+    }
+    if (Boolean.TRUE.equals(range.get("reverse"))) {
+      scan = scan.reverse();
+    }
+    if (range.get("limit") instanceof Number limit) {
+      scan = scan.limit(limit.intValue());
     }
     return CompletableFuture.completedFuture(scan.stream().map(Elements::value).toList());
   }

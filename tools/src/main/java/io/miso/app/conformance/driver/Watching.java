@@ -113,6 +113,10 @@ record Watching(
       case "EWFlag" -> change.getEWFlag();
       case "DWFlag" -> change.getDWFlag();
       case "ORMap" -> Performer.values(change.getORMap(ANY).keys());
+      case "SortedSet" -> CollectionPerformer.pairs(change.getSortedSet(ANY).items());
+      case "List" -> Performer.values(change.getList(ANY).items());
+      case "Log" -> CollectionPerformer.elements(change.getLog(ANY).items());
+      case "HyperLogLog" -> Protocol.number(change.getHyperLogLog());
       default -> throw new IllegalArgumentException("unknown type: " + type);
     };
   }
