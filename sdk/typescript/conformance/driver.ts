@@ -4,19 +4,21 @@ import {
   BoundedCounter,
   type CrdtChange,
   type Crdts,
-  type Expiring,
   type Holders,
   Miso,
   type NodeInfo,
   ORSet,
   type ObjectCrdts,
+  type ObjectView,
   PNCounter,
+  type Renewable,
   type ScanRange,
   type StatefulObject,
   type TypeName,
   type Value,
   type Watch,
 } from "@miso/sdk";
+import { all, onHyperLogLog, onList, onLog, onSortedSet, wholeValue } from "./collections";
 import { say, serve } from "./serve";
 import { type Json, fromJson, toJson } from "./values";
 
@@ -28,6 +30,7 @@ interface Doing {
   readonly at?: { readonly type: TypeName; readonly key: Json }[];
   readonly value?: Json;
   readonly to?: string;
+  readonly maxLength?: number;
 }
 
 interface Command extends Doing {
@@ -59,6 +62,10 @@ const TYPES: TypeName[] = [
   "EWFlag",
   "DWFlag",
   "ORMap",
+  "SortedSet",
+  "List",
+  "Log",
+  "HyperLogLog",
 ];
 
 const watches = new Map<number, { close(): void }>();
@@ -69,25 +76,32 @@ async function main(): Promise<void> {
     callTimeoutMs: PATIENCE_MS,
     whileAway: { waitMs: PATIENCE_MS },
   });
-  const words = ["elements", "errors", "large", "daemon", "session", "watches", "deliveries", "batches", "scans", "expiry"];
+  const words = ["elements", "errors", "large", "daemon", "session", "watches", "deliveries", "batches", "scans", "expiry", "revision1"];
   await serve<Command>([...TYPES, ...words], (command) => {
     const object = command.object ? miso.statefulObject(command.object) : miso.statefulObject();
-    return Object.hasOwn(command, "type") && command.do !== "watch" ? change(object, command) : ask(object, command);
+    if (command.do === "scanObjects") {
+      return all(miso.scanObjects(command.value as string), toJson);
+    }
+    const isOperation = command.do === "batch" || (Object.hasOwn(command, "type") && command.do !== "watch");
+    return isOperation ? change(object, command) : ask(object, command);
   });
   await miso.close();
 }
 
 async function change(object: StatefulObject, command: Command): Promise<Json> {
-  if (command.lasting !== undefined) {
-    return operate(object.lasting(command.lasting), command);
-  }
+  const view = command.lasting === undefined ? object : object.withTtl(command.lasting);
   if (!command.deliver) {
-    return operate(object, command);
+    return perform(view, command);
   }
-  const delivery = object.delivery(command.deliver);
-  await operate(delivery, command);
+  const delivery = view.delivery(command.deliver);
+  await perform(delivery, command);
   const report = await delivery.report();
   return { enough: report.enough, ...nodes(report) };
+}
+
+function perform(view: ObjectView, command: Command): Promise<Json> {
+  const { operations } = command;
+  return operations ? view.batch((batch) => operations.map((doing) => operate(batch, doing))) : operate(view, command);
 }
 
 async function ask(object: StatefulObject, command: Command): Promise<Json> {
@@ -102,8 +116,8 @@ async function ask(object: StatefulObject, command: Command): Promise<Json> {
       return object.expireAfter(command.value as number);
     case "sync":
       return nodes(await object.sync(command.timeoutMs));
-    case "batch":
-      return object.batch((batch) => command.operations!.map((doing) => operate(batch, doing)));
+    case "scanNames":
+      return all(object.scanNames(command.value as string), ({ name, type }) => ({ name, type }));
     case "watch":
       void tell(object, command);
       return null;
@@ -149,10 +163,8 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
           return counter.add(amount()).then(toJson);
         case "subtract":
           return counter instanceof PNCounter ? counter.subtract(amount()).then(toJson) : unknown(type, doing);
-        case "transfer":
-          return counter instanceof BoundedCounter ? counter.transfer(doing.to!, amount()).then(done) : unknown(type, doing);
         default:
-          return counter instanceof BoundedCounter ? unknown(type, doing) : end(counter, type, doing);
+          return counter instanceof BoundedCounter ? onRights(counter, doing, amount) : end(counter, type, doing);
       }
     }
     case "GSet":
@@ -167,6 +179,10 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
           return set.getValue().then(toJson);
         case "add":
           return set.add(value).then(done);
+        case "addIfAbsent":
+          return set.addIfAbsent(value);
+        case "pop":
+          return set instanceof ORSet ? (set as ORSet<Value>).pop().then(toJson) : unknown(type, doing);
         case "remove":
           return set instanceof ORSet ? set.remove(value).then(done) : unknown(type, doing);
         case "contains":
@@ -174,7 +190,7 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
         case "size":
           return set.size();
         case "scan":
-          return all(set.scan(value as ScanRange<Value>));
+          return all(set.scan(value as ScanRange<Value>), toJson);
         default:
           return end(set, type, doing);
       }
@@ -187,6 +203,8 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
       switch (doing.do) {
         case "assign":
           return register.assign(value).then(done);
+        case "assignIfAbsent":
+          return register.assignIfAbsent(value);
         case "read":
           return register.getValue().then(toJson);
         default:
@@ -218,16 +236,48 @@ function operate(object: ObjectCrdts, doing: Doing): Promise<Json> {
         case "size":
           return map.size();
         case "scan":
-          return all(map.scanKeys(value as ScanRange<Value>));
+          return all(map.scanKeys(value as ScanRange<Value>), toJson);
         default:
           return end(map, type, doing);
       }
     }
+    case "SortedSet": {
+      const set = object.getSortedSet<Value>(doing.name);
+      return onSortedSet(set, doing.do, value) ?? end(set, type, doing);
+    }
+    case "List": {
+      const list = object.getList<Value>(doing.name);
+      return onList(list, doing.do, value) ?? end(list, type, doing);
+    }
+    case "Log": {
+      const log = object.getLog<Value>(doing.name, doing.maxLength);
+      return onLog(log, doing.do, value) ?? end(log, type, doing);
+    }
+    case "HyperLogLog": {
+      const counter = object.getHyperLogLog<Value>(doing.name);
+      return onHyperLogLog(counter, doing.do, value) ?? end(counter, type, doing);
+    }
+  }
+}
+
+function onRights(counter: BoundedCounter, doing: Doing, amount: () => bigint): Promise<Json> {
+  switch (doing.do) {
+    case "transfer":
+      return counter.transfer(doing.to!, amount()).then(done);
+    case "rights":
+      return counter.getRights({ bigint: true }).then(toJson);
+    case "spread":
+    case "spreadContinuously":
+      return counter[doing.do]({ bigint: true }).then(toJson);
+    case "stopSpreading":
+      return counter.stopSpreading().then(done);
+    default:
+      return unknown("BoundedCounter", doing);
   }
 }
 
 /** What can be done about the end of a CRDT. */
-function end(crdt: Expiring, type: TypeName, doing: Doing): Promise<Json> {
+function end(crdt: Renewable<unknown>, type: TypeName, doing: Doing): Promise<Json> {
   switch (doing.do) {
     case "expireAfter":
       return crdt.expireAfter(doing.value as number);
@@ -237,17 +287,13 @@ function end(crdt: Expiring, type: TypeName, doing: Doing): Promise<Json> {
       return crdt.persist();
     case "expiresAt":
       return crdt.expiresAt().then((moment) => moment?.getTime() ?? null);
+    case "ttl":
+      return crdt.ttl().then(toJson);
+    case "getAndRenew":
+      return crdt.getAndRenew(doing.value as number).then((value) => wholeValue(type, value));
     default:
       return unknown(type, doing);
   }
-}
-
-async function all(scan: AsyncIterable<Value>): Promise<Json> {
-  const told: Json[] = [];
-  for await (const element of scan) {
-    told.push(toJson(element));
-  }
-  return told;
 }
 
 function done(): null {
@@ -266,12 +312,12 @@ async function tell(object: StatefulObject, command: Command): Promise<void> {
   watches.set(number!, watch);
   void watch.completed().then(() => say({ watch: number!, complete: true }));
   for await (const change of watch) {
-    say({ watch: number!, ...(isOne ? { name, type, value: toJson(change as Value) } : told(change as CrdtChange)) });
+    say({ watch: number!, ...(isOne ? { name, type, value: wholeValue(command.at?.at(-1)?.type ?? type, change) } : told(change as CrdtChange)) });
   }
 }
 
 function told({ name, type, isDeleted, value }: CrdtChange): { [name: string]: Json } {
-  return isDeleted ? { name, type, deleted: true } : { name, type, value: toJson(value as Value) };
+  return isDeleted ? { name, type, deleted: true } : { name, type, value: wholeValue(type, value) };
 }
 
 function watchOne(object: ObjectCrdts, command: Command): Watch<unknown> {
@@ -279,6 +325,11 @@ function watchOne(object: ObjectCrdts, command: Command): Watch<unknown> {
   switch (type) {
     case "BoundedCounter":
       return object.getBoundedCounter(command.name).watch({ bigint: true });
+    case "SortedSet":
+    case "List":
+    case "Log":
+    case "HyperLogLog":
+      return object[`get${type}`](command.name).watch();
     case "GCounter":
     case "PNCounter":
       return crdts[`get${type}`](key).watch({ bigint: true });

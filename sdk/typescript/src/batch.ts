@@ -1,5 +1,5 @@
 import type { MisoError } from "./errors";
-import { type BatchOperation, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
+import { type BatchOperation, type Delivered, type Delivery, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
 import { unexpected } from "./reading";
 import { UnexpectedResult } from "./session/endings";
 import { type Asker, Question } from "./session/requests";
@@ -16,6 +16,7 @@ interface Gathered {
 
 /** Keeps operations until all are applied together. */
 export class Gathering implements Way {
+  readonly isBatch = true;
   private readonly gathered: Gathered[] = [];
   private isApplied = false;
   /** The errors of invalid operations. One of them fails the whole batch. */
@@ -31,9 +32,6 @@ export class Gathering implements Way {
     const promise = new Promise<T>((resolve, reject) => {
       if (this.isApplied) {
         throw new Error("this batch has already been sent. Add all operations before the callback returns, without awaiting them");
-      }
-      if (typeof doing === "object" && doing.$case === "read" && doing.value.what?.$case === "range") {
-        throw new Error("a batch cannot scan. Call scan() outside the batch"); // which takes several reads
       }
       const answered = (result: Result): void => {
         try {
@@ -65,17 +63,21 @@ export class Gathering implements Way {
     throw new Error("a batch cannot watch. Call watch() outside the batch");
   }
 
-  /** Sends what was gathered; the promises of the operations are settled first. */
-  apply(objectId: string, timeoutMs: number): Promise<void> {
+  get hasWrites(): boolean {
+    return this.gathered.some((each) => each.changes);
+  }
+
+  /** Sends what was gathered, and returns the delivery report if there is one. The promises of the operations are settled first. */
+  apply(objectId: string, timeoutMs: number, delivery?: Delivery): Promise<Delivered | undefined> {
     this.isApplied = true;
     if (this.invalid.length > 0) {
       this.gathered.forEach((each) => each.failed(this.invalid[0]));
       return Promise.reject(this.invalid[0]);
     }
-    const doesChange = this.gathered.some((each) => each.changes);
+    const doesChange = this.hasWrites;
     const operations = this.gathered.map(({ operation }) => operation);
     return operations.length === 0
-      ? Promise.resolve()
+      ? Promise.resolve(undefined)
       : new Promise((resolve, reject) => {
           this.direct.session.requireOpen();
           const failed = (error: unknown): void => {
@@ -88,16 +90,17 @@ export class Gathering implements Way {
                 if (kind?.$case === "refusal") {
                   throw this.endings.refused(kind.value, true);
                 }
-                this.answer(kind?.$case === "batch" ? kind.value.results : unexpected("batch", kind));
-                resolve();
+                const { results, delivered } = kind?.$case === "batch" ? kind.value : unexpected("batch", kind);
+                this.answer(results);
+                resolve(delivered);
               } catch (error) {
                 failed(this.endings.unreadable(error, doesChange));
               }
             },
             failed,
           };
-          const batch = { $case: "batch", value: { objectId, operations } } as const;
-          this.direct.session.ask(new Question(batch, doesChange, timeoutMs, asker));
+          const batch = { $case: "batch", value: { objectId, operations, delivery } } as const;
+          this.direct.session.ask(new Question(batch, doesChange, timeoutMs + (delivery?.timeoutMs ?? 0), asker));
         });
   }
 

@@ -5,10 +5,10 @@ import { countOf, elementsOf, flagOf } from "./reading";
 import type { Result, Value } from "./generated/miso/session/v1/session";
 import { type ScanRange, scan } from "./scan";
 import { type SetChange, ToldSet } from "./sets";
-import { NOTHING, type Watch } from "./watch";
+import type { Watch } from "./watch";
 
 /** Base class of sets and registers. */
-abstract class Holder<E> extends Placed {
+abstract class Holder<E, V> extends Placed<V> {
   /** @internal */
   constructor(
     place: Place,
@@ -29,10 +29,15 @@ abstract class Holder<E> extends Placed {
 }
 
 /** A grow-only set. Elements are compared by value. */
-export class GSet<E> extends Holder<E> {
+export class GSet<E> extends Holder<E, E[]> {
   /** Adds an element. Does nothing if the set already contains it. */
   add(element: E): Promise<void> {
     return this.place.apply(() => ({ $case: "addElement", value: toWire(this.type.encode(element)) }));
+  }
+
+  /** Adds an element, and returns true if this node did not have it. Concurrent calls on different nodes can both return true. */
+  addIfAbsent(element: E): Promise<boolean> {
+    return this.place.change(() => ({ $case: "addNewElement", value: toWire(this.type.encode(element)) }), flagOf);
   }
 
   /** Returns whether the set contains the element on this node. */
@@ -70,11 +75,14 @@ export class GSet<E> extends Holder<E> {
     return this.place.watchContent(new ToldSet(), (_change, { all }) => this.each(all));
   }
 
-  /** Yields the elements that were added and removed. The first change lists all existing elements as added. */
+  /** Yields the elements that were added and removed. The first change adds all existing elements, and is empty if there are none. */
   watchChanges(): Watch<SetChange<E>> {
-    return this.place.watchContent(new ToldSet(), ({ added, removed }) =>
-      added.length + removed.length === 0 ? NOTHING : { added: this.each(added), removed: this.each(removed) },
-    );
+    return this.place.watchContent(new ToldSet(), ({ added, removed }) => ({ added: this.each(added), removed: this.each(removed) }));
+  }
+
+  /** @internal */
+  protected valueIn(result: Result): E[] {
+    return this.all(result);
   }
 }
 
@@ -84,20 +92,33 @@ export class ORSet<E> extends GSet<E> {
   remove(element: E): Promise<void> {
     return this.place.apply(() => ({ $case: "removeElement", value: toWire(this.type.encode(element)) }));
   }
+
+  /** Removes and returns the first element in scan order, if any. Nodes that pop concurrently can return the same element. */
+  pop(): Promise<E | undefined> {
+    return this.place.pop(this.type, false);
+  }
 }
 
 /** A remove-wins set. If an element is added and removed concurrently, the removal wins. */
 export class RWSet<E> extends ORSet<E> {}
 
-abstract class Register<E> extends Holder<E> {
+abstract class Register<E, V> extends Holder<E, V> {
   /** Assigns a value. The type of the register determines which value wins a conflict. */
   assign(value: E): Promise<void> {
     return this.place.apply(() => ({ $case: "assign", value: toWire(this.type.encode(value)) }));
   }
+
+  /**
+   * Assigns a value if the register has none on this node, and returns true if it did. This is not a distributed lock: concurrent
+   * calls on different nodes can both return true.
+   */
+  assignIfAbsent(value: E): Promise<boolean> {
+    return this.place.change(() => ({ $case: "assignIfAbsent", value: toWire(this.type.encode(value)) }), flagOf);
+  }
 }
 
 /** A multi-value register. It keeps all values that were assigned concurrently. */
-export class MVRegister<E> extends Register<E> {
+export class MVRegister<E> extends Register<E, E[]> {
   /** Returns the values on this node: usually one, several after concurrent assignments, or none if it was never assigned. */
   getValue(): Promise<E[]> {
     return this.place.read((result) => this.all(result));
@@ -107,10 +128,15 @@ export class MVRegister<E> extends Register<E> {
   watch(): Watch<E[]> {
     return this.place.watch((result) => this.all(result));
   }
+
+  /** @internal */
+  protected valueIn(result: Result): E[] {
+    return this.all(result);
+  }
 }
 
 /** A last-writer-wins register. The assignment with the latest timestamp, by the nodes' clocks, wins. */
-export class LWWRegister<E> extends Register<E> {
+export class LWWRegister<E> extends Register<E, E | undefined> {
   /** Returns the value on this node, or `undefined` if there is none. */
   getValue(): Promise<E | undefined> {
     return this.place.read((result) => this.all(result)[0]);
@@ -119,6 +145,11 @@ export class LWWRegister<E> extends Register<E> {
   /** Yields the value now, and again after each change. */
   watch(): Watch<E | undefined> {
     return this.place.watch((result) => this.all(result)[0]);
+  }
+
+  /** @internal */
+  protected valueIn(result: Result): E | undefined {
+    return this.all(result)[0];
   }
 }
 
@@ -129,7 +160,7 @@ export class MaxRegister<E> extends LWWRegister<E> {}
 export class MinRegister<E> extends LWWRegister<E> {}
 
 /** An enable-wins flag. If it is enabled and disabled concurrently, it ends up enabled. */
-export class EWFlag extends Placed {
+export class EWFlag extends Placed<boolean> {
   /** Enables or disables the flag. */
   assign(isEnabled: boolean): Promise<void> {
     return this.place.apply(() => ({ $case: "enable", value: elements.boolean.encode(isEnabled) as boolean }));
@@ -143,6 +174,11 @@ export class EWFlag extends Placed {
   /** Yields the flag now, and again after each change. */
   watch(): Watch<boolean> {
     return this.place.watch(flagOf);
+  }
+
+  /** @internal */
+  protected valueIn(result: Result): boolean {
+    return flagOf(result);
   }
 }
 

@@ -1,7 +1,7 @@
 import { InvalidRequest } from "./errors";
-import { Placed } from "./expiry";
-import type { Result } from "./generated/miso/session/v1/session";
-import { describe } from "./names";
+import { Placed, after } from "./expiry";
+import { type Result, Spread_Mode as Mode } from "./generated/miso/session/v1/session";
+import { describe, requireName } from "./names";
 import { countOf, numberOf } from "./reading";
 import type { Watch } from "./watch";
 import type { Doing } from "./way";
@@ -15,10 +15,9 @@ export interface Exact {
 export type Count<N> = N extends bigint ? bigint : number;
 
 const GREATEST_AMOUNT = 2n ** 63n - 1n;
-const NODE_ID = /^[0-9a-f]{32}$/;
 
 /** A grow-only 64-bit counter. */
-export class GCounter extends Placed {
+export class GCounter extends Placed<number> {
   /** Adds a positive integer, and returns the new value on this node. */
   add<N extends number | bigint>(amount: N): Promise<Count<N>> {
     return this.count(amount, () => positive("value", amount));
@@ -36,6 +35,17 @@ export class GCounter extends Placed {
   watch(exact: Exact): Watch<bigint>;
   watch(exact?: Exact): Watch<number> | Watch<bigint> {
     return exact ? this.place.watch(countOf) : this.place.watch(toNumber);
+  }
+
+  override getAndRenew(ttlMs: number): Promise<number>;
+  override getAndRenew(ttlMs: number, exact: Exact): Promise<bigint>;
+  override getAndRenew(ttlMs: number, exact?: Exact): Promise<number | bigint> {
+    return exact ? this.place.renew(() => after(ttlMs), countOf) : super.getAndRenew(ttlMs);
+  }
+
+  /** @internal */
+  protected valueIn(result: Result): number {
+    return toNumber(result);
   }
 
   /** @internal */
@@ -63,19 +73,38 @@ export class PNCounter extends GCounter {
  */
 export class BoundedCounter extends PNCounter {
   /**
-   * Transfers rights from this node to another node, which can spend them once it has received the transfer. The other node must
-   * already have added to the counter or received rights.
+   * Transfers rights from this node to another node, which can spend them once it has received the transfer.
    *
-   * @param nodeId 32 hex digits, as returned by `sync`
+   * @param node the name of the node, or its id of 32 hex digits; `sync` returns both
    */
-  transfer(nodeId: string, amount: number | bigint): Promise<void> {
+  transfer(node: string, amount: number | bigint): Promise<void> {
     const transfer = (): Doing => {
-      if (!NODE_ID.test(nodeId)) {
-        throw new InvalidRequest("to_node_id", `to_node_id: must be a node id of 32 lowercase hex digits, not '${nodeId}'`);
-      }
-      return { $case: "transfer", value: { toNodeId: nodeId, amount: BigInt(positive("amount", amount)) } };
+      const toNodeId = requireName("to_node_id", node);
+      return { $case: "transfer", value: { toNodeId, amount: BigInt(positive("amount", amount)) } };
     };
     return this.place.change(transfer, (result) => void countOf(result)); // the node returns the counter's value
+  }
+
+  /**
+   * Divides the rights evenly among the nodes that run the function, so that each can subtract during a network partition. Returns
+   * this node's rights afterwards.
+   */
+  spread(): Promise<number>;
+  spread(exact: Exact): Promise<bigint>;
+  spread(exact?: Exact): Promise<number | bigint> {
+    return this.setSpread(Mode.ONCE, exact);
+  }
+
+  /** Like {@link spread}, and from then on the nodes restore the balance as rights are added and spent. */
+  spreadContinuously(): Promise<number>;
+  spreadContinuously(exact: Exact): Promise<bigint>;
+  spreadContinuously(exact?: Exact): Promise<number | bigint> {
+    return this.setSpread(Mode.CONTINUOUSLY, exact);
+  }
+
+  /** Ends {@link spreadContinuously} on all nodes. Each node keeps its rights. */
+  stopSpreading(): Promise<void> {
+    return this.place.change(() => ({ $case: "spread", value: { mode: Mode.STOP } }), (result) => void countOf(result));
   }
 
   /** Returns how much this node can subtract without requesting rights from other nodes. */
@@ -83,6 +112,10 @@ export class BoundedCounter extends PNCounter {
   getRights(exact: Exact): Promise<bigint>;
   getRights(exact?: Exact): Promise<number | bigint> {
     return this.place.change<number | bigint>(() => ({ $case: "readRights", value: {} }), exact ? countOf : toNumber);
+  }
+
+  private setSpread(mode: Mode, exact: Exact | undefined): Promise<number | bigint> {
+    return this.place.change<number | bigint>(() => ({ $case: "spread", value: { mode } }), exact ? countOf : toNumberAfterChange);
   }
 }
 

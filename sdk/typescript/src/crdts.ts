@@ -1,15 +1,20 @@
 import { EWFlag, DWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister, ORSet, RWSet } from "./collections";
 import { BoundedCounter, GCounter, PNCounter } from "./counters";
 import { type ElementType, fromWire, toWire, untyped } from "./element";
-import { type Expiring, after, at, endOf, expire, never } from "./expiry";
+import { type Renewable, after, at, endOf, expire, never, ttlOf } from "./expiry";
 import { type CrdtType, type Result, CrdtType as Type } from "./generated/miso/session/v1/session";
+import { HyperLogLog } from "./hyper-log-log";
+import { Renewing } from "./lasting";
+import { List } from "./list";
+import { Log } from "./log";
 import { type MapChange, ToldMap } from "./maps";
 import { requireName } from "./names";
 import { Place } from "./place";
 import { type MapEntry, countOf, flagOf, mapEntries, mapKeys } from "./reading";
 import { type ScanRange, scan } from "./scan";
+import { SortedSet } from "./sorted-set";
 import type { TypeName } from "./types";
-import { NOTHING, type Watch } from "./watch";
+import type { Watch } from "./watch";
 import type { Way } from "./way";
 
 /**
@@ -89,7 +94,7 @@ function typed<E>(type: ElementType<E> | undefined): ElementType<E> {
   return type ?? (untyped as ElementType<E>);
 }
 
-/** The CRDTs of an object: all types that a map can hold, and bounded counters. */
+/** The CRDTs of an object: all types that a map can hold, bounded counters, sorted sets, lists, logs and HyperLogLogs. */
 export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}`, unknown> {
   /** @internal */
   constructor(
@@ -105,19 +110,57 @@ export class ObjectCrdts extends Crdts<string> implements Record<`get${TypeName}
     return new BoundedCounter(this.place(name, Type.BOUNDED_COUNTER));
   }
 
+  /** Returns a set of strings or bytes that are ordered by a score. */
+  getSortedSet<M = string>(name: string, type?: ElementType<M>): SortedSet<M> {
+    return new SortedSet(this.place(name, Type.SORTED_SET), typed(type));
+  }
+
+  /** Returns a double-ended queue. */
+  getList<E = string>(name: string, type?: ElementType<E>): List<E> {
+    return new List(this.place(name, Type.LIST), typed(type));
+  }
+
+  /**
+   * Returns a log.
+   *
+   * @param maxLength each append through this handle removes the oldest entries beyond this number; 0 for no cap
+   */
+  getLog<E = string>(name: string, maxLength: number = 0, type?: ElementType<E>): Log<E> {
+    return new Log(this.place(name, Type.APPEND_LOG), typed(type), maxLength);
+  }
+
+  /** Returns an estimator of the number of distinct elements. */
+  getHyperLogLog<E = string>(name: string, type?: ElementType<E>): HyperLogLog<E> {
+    return new HyperLogLog(this.place(name, Type.HYPER_LOG_LOG), typed(type));
+  }
+
+  /**
+   * Returns a view in which every write also sets the TTL of the CRDT that it changes.
+   *
+   * ```ts
+   * const requests = await object.withTtl(60_000).getPNCounter("12:05").add(1);
+   * ```
+   *
+   * The write and the TTL are atomic: no node has one without the other. A `BoundedCounter` cannot expire, so writing to one
+   * through this view fails with `InvalidRequest`.
+   */
+  withTtl(ttlMs: number): ObjectCrdts {
+    return new ObjectCrdts(new Renewing(this.way, after(ttlMs)), this.objectId);
+  }
+
   protected place(name: string, type: CrdtType): Place {
     return Place.of(this.way, this.objectId, requireName("name", name), type);
   }
 }
 
 /**
- * A map from keys to CRDTs of any type except `BoundedCounter`. Maps can be nested. A map has the same getters as an object:
- * `cart.getPNCounter("milk").add(2)`.
+ * A map from keys to counters (except bounded ones), sets, registers, flags and maps. It has the same getters for them as an
+ * object: `cart.getPNCounter("milk").add(2)`.
  *
  * A key exists as long as a CRDT under it has content. CRDTs of different types under the same key are independent. Removing a
  * key removes the writes that this node has seen; concurrent writes on other nodes survive.
  */
-export class ORMap<K> extends Crdts<K> implements Expiring {
+export class ORMap<K> extends Crdts<K> implements Renewable<MapEntry<K>[]> {
   /** @internal */
   constructor(
     private readonly map: Place,
@@ -182,16 +225,14 @@ export class ORMap<K> extends Crdts<K> implements Expiring {
     return this.map.watchContent(new ToldMap(), (_change, map) => this.entries(map.answer()));
   }
 
-  /** Yields the entries under the keys that changed, and the removed keys. The first change lists the whole map. */
+  /** Yields the entries under the keys that changed, and the removed keys. The first change lists the whole map, even if it is empty. */
   watchChanges(): Watch<MapChange<K>> {
     return this.map.watchContent(new ToldMap(), ({ added, removed }, map) => {
       const { entries, gone } = map.under([...added, ...removed]);
-      return entries.length + gone.length === 0
-        ? NOTHING
-        : {
-            changed: this.entries({ kind: { $case: "map", value: { entries } } }),
-            removed: gone.map((key) => this.map.decode(this.keyType, fromWire(key))),
-          };
+      return {
+        changed: this.entries({ kind: { $case: "map", value: { entries } } }),
+        removed: gone.map((key) => this.map.decode(this.keyType, fromWire(key))),
+      };
     });
   }
 
@@ -213,5 +254,13 @@ export class ORMap<K> extends Crdts<K> implements Expiring {
 
   expiresAt(): Promise<Date | undefined> {
     return endOf(this.map);
+  }
+
+  ttl(): Promise<number | undefined> {
+    return ttlOf(this.map);
+  }
+
+  getAndRenew(ttlMs: number): Promise<MapEntry<K>[]> {
+    return this.map.renew(() => after(ttlMs), (result) => this.entries(result));
   }
 }

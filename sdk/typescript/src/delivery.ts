@@ -1,36 +1,16 @@
-import { ObjectCrdts } from "./crdts";
-import type { Watch as WatchRequest } from "./generated/miso/session/v1/session";
+import type { Gathering } from "./batch";
+import type { Delivered, Watch as WatchRequest } from "./generated/miso/session/v1/session";
 import { type Holders, type NodeInfo, holdersOf } from "./nodes";
 import type { CrdtRef } from "./types";
 import type { Lens, Watch } from "./watch";
 import { type Direct, type Doing, type Reader, type Way, changes } from "./way";
 
-/** Lists the nodes that have received the writes made through a {@link Delivery}. */
+/** Lists the nodes that have received the writes made through a `Delivery`. */
 export interface DeliveryReport extends Holders {
   /**
    * True if the requested number of nodes has each write. If no number was requested, true if no node is missing or unreachable.
    */
   readonly enough: boolean;
-}
-
-/**
- * The CRDTs of an object, for writes that must reach other nodes. A call still returns as soon as this node has applied it, but
- * the write is replicated immediately, and {@link report} waits for other nodes to acknowledge it. A report covers all earlier
- * writes through this delivery.
- */
-export class Delivery extends ObjectCrdts {
-  /** @internal */
-  constructor(
-    private readonly delivering: Delivering,
-    objectId: string,
-  ) {
-    super(delivering, objectId);
-  }
-
-  /** Waits for the acknowledgements. A node that does not respond in time causes no error: the report lists it as `missing`. */
-  report(): Promise<DeliveryReport> {
-    return this.delivering.report();
-  }
 }
 
 /** Has changes delivered to other nodes, and gathers who has all of them. */
@@ -53,10 +33,25 @@ export class Delivering implements Way {
       return this.direct.perform(crdt, doing, read);
     }
     const { answer, report } = this.direct.deliver(crdt, doing, read, this.nodes, this.timeoutMs);
-    const told = report.then((delivered) => this.reportOf(holdersOf(delivered)));
-    told.catch(() => {}); // for who asks for the report
-    this.reports.push(told);
+    this.expect(report);
     return answer;
+  }
+
+  /** Applies a batch. If it has writes, the node responds when the peers have acknowledged them, or the timeout has passed. */
+  applyBatch(batch: Gathering, objectId: string, callTimeoutMs: number): Promise<unknown> {
+    if (!batch.hasWrites) {
+      return batch.apply(objectId, callTimeoutMs);
+    }
+    const applied = batch.apply(objectId, callTimeoutMs, { nodes: this.nodes, timeoutMs: this.timeoutMs });
+    this.expect(
+      applied.then((delivered) => {
+        if (!delivered || delivered.refusal) {
+          throw delivered?.refusal ? this.endings.notWaitedFor(delivered.refusal) : this.endings.notReported();
+        }
+        return delivered;
+      }),
+    );
+    return applied;
   }
 
   reject(error: unknown): Promise<never> {
@@ -72,6 +67,12 @@ export class Delivering implements Way {
       throw new Error("there is nothing to report: no write was made through this delivery");
     }
     return (await Promise.all(this.reports)).reduce(both);
+  }
+
+  private expect(delivered: Promise<Delivered>): void {
+    const report = delivered.then((each) => this.reportOf(holdersOf(each)));
+    report.catch(() => {}); // report() returns the error
+    this.reports.push(report);
   }
 
   private reportOf(holders: Holders): DeliveryReport {

@@ -4,6 +4,7 @@ import type { Expire, Result } from "./generated/miso/session/v1/session";
 import { describe, requirePositive } from "./names";
 import type { Place } from "./place";
 import { countOf, flagOf } from "./reading";
+import { unixTimeMs } from "./session/timers";
 
 /**
  * A CRDT that can expire. After its expiry time, every node treats it as if it had never been written. The next write creates it
@@ -25,8 +26,16 @@ export interface Expiring {
   expiresAt(): Promise<Date | undefined>;
 }
 
-/** Base class of the CRDT handles. */
-export abstract class Placed implements Expiring {
+/** A CRDT that can expire, with a value of type `V`. */
+export interface Renewable<V> extends Expiring {
+  /** Returns the milliseconds until the expiry time by this machine's clock, or `undefined` if the CRDT has none or is absent. */
+  ttl(): Promise<number | undefined>;
+  /** Returns the value, and sets the TTL in the same operation. An absent CRDT returns its empty value, and is not created. */
+  getAndRenew(ttlMs: number): Promise<V>;
+}
+
+/** Base class of the CRDT handles. `V` is the type of the whole value. */
+export abstract class Placed<V> implements Renewable<V> {
   /** @internal */
   constructor(protected readonly place: Place) {}
 
@@ -45,6 +54,21 @@ export abstract class Placed implements Expiring {
   expiresAt(): Promise<Date | undefined> {
     return endOf(this.place);
   }
+
+  ttl(): Promise<number | undefined> {
+    return ttlOf(this.place);
+  }
+
+  getAndRenew(ttlMs: number): Promise<V> {
+    return this.place.renew(() => after(ttlMs), (result) => this.valueIn(result));
+  }
+
+  /**
+   * Decodes the result of reading the whole value.
+   *
+   * @internal
+   */
+  protected abstract valueIn(result: Result): V;
 }
 
 /** The latest moment that a `Date` can tell; nodes have later ones. */
@@ -57,6 +81,13 @@ export function expire(place: Place, end: () => Expire): Promise<boolean> {
 
 export function endOf(place: Place): Promise<Date | undefined> {
   return place.end(momentOf);
+}
+
+export function ttlOf(place: Place): Promise<number | undefined> {
+  return place.end((result) => {
+    const atMs = Number(countOf(result));
+    return atMs === 0 ? undefined : Math.max(0, atMs - unixTimeMs());
+  });
 }
 
 export function after(timeMs: number): Expire {

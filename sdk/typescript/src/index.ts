@@ -2,7 +2,7 @@
 export { DWFlag, EWFlag, GSet, LWWRegister, MVRegister, MaxRegister, MinRegister, ORSet, RWSet } from "./collections";
 export { BoundedCounter, type Count, type Exact, GCounter, PNCounter } from "./counters";
 export { Crdts, ORMap, ObjectCrdts } from "./crdts";
-export { Delivery, type DeliveryReport } from "./delivery";
+export type { DeliveryReport } from "./delivery";
 export { type ElementType, type Value, elements } from "./element";
 export {
   type ErrorName,
@@ -16,15 +16,21 @@ export {
   Unconfirmed,
   WrongType,
 } from "./errors";
-export type { Expiring } from "./expiry";
+export type { Expiring, Renewable } from "./expiry";
+export { HyperLogLog } from "./hyper-log-log";
+export { List } from "./list";
+export type { CrdtEntry } from "./listing";
+export { Log, type LogRange } from "./log";
 export type { MapChange } from "./maps";
 export { Miso } from "./miso";
 export type { Holders, NodeInfo } from "./nodes";
-export { type Answers, type CrdtEntry, StatefulObject } from "./object";
-export type { CrdtChange, MapEntry, Reading } from "./reading";
-export type { ScanRange } from "./scan";
+export { StatefulObject } from "./object";
+export type { CrdtChange, LogEntry, MapEntry, Page, Reading, ScoredMember } from "./reading";
+export type { ScanOrder, ScanRange } from "./scan";
 export type { SetChange } from "./sets";
 export type { MisoOptions } from "./settings";
+export { type ScoreRange, SortedSet } from "./sorted-set";
 export type { TypeName } from "./types";
+export { type Answers, Delivery, ObjectView } from "./views";
 export { Watch } from "./watch";
 export * from "./prototype";

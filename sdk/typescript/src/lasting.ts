@@ -14,6 +14,10 @@ export class Renewing implements Way {
     return this.direct.endings;
   }
 
+  get isBatch(): Way["isBatch"] {
+    return this.direct.isBatch;
+  }
+
   perform<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T> {
     return this.direct.perform(crdt, lasting(doing, this.end), read);
   }
@@ -27,7 +31,7 @@ export class Renewing implements Way {
   }
 }
 
-const OTHERS: ReadonlySet<string> = new Set(["expire", "lasting", "transfer"]);
+const OTHERS: ReadonlySet<string> = new Set(["expire", "lasting", "renewing", "spread", "transfer"]);
 
 /** With an end, where it is a change of content. */
 export function lasting(doing: Doing, end: Expire): Doing {

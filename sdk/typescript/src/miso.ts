@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { scanObjects } from "./listing";
 import { requireName } from "./names";
 import { StatefulObject } from "./object";
 import { Session } from "./session/session";
@@ -41,6 +42,15 @@ export class Miso implements AsyncDisposable {
   statefulObject(id?: string): StatefulObject {
     const objectId = id === undefined ? (this.defaultObjectId ??= defaultObjectIdOf(this.functionName)) : requireName("object_id", id);
     return new StatefulObject(this.direct, this.callTimeoutMs, this.functionName, objectId);
+  }
+
+  /**
+   * Iterates over the ids of the function's objects that have content on this node. They are fetched page by page.
+   *
+   * @param prefix selects the ids that start with it
+   */
+  scanObjects(prefix: string = ""): AsyncIterableIterator<string> {
+    return scanObjects(this.direct, this.callTimeoutMs, prefix);
   }
 
   /**

@@ -1,5 +1,7 @@
 import { InvalidRequest } from "./errors";
 
+const MAX_COUNT = 2 ** 31 - 1;
+
 /** Returns the name if it is valid. The empty name has a special meaning for the node. */
 export function requireName(field: string, name: string): string {
   if (requireText(field, name) === "") {
@@ -26,6 +28,11 @@ export function requirePositive(field: string, number: number): number {
     throw new InvalidRequest(field, `${field}: must be a positive integer, not ${given}`);
   }
   return number;
+}
+
+/** Returns the number if it is a positive integer. A number beyond the protocol's range is reduced, because nothing is that long. */
+export function requireCount(field: string, count: number): number {
+  return Math.min(requirePositive(field, count), MAX_COUNT);
 }
 
 /** Names the type of a value for a message, without quoting the value. */

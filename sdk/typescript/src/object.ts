@@ -1,49 +1,44 @@
-import { Gathering } from "./batch";
-import { ObjectCrdts } from "./crdts";
-import { Delivering, Delivery } from "./delivery";
-import { InvalidRequest } from "./errors";
 import { after, at, endOf, expire, never } from "./expiry";
 import type { Expire, ListedCrdt, Response } from "./generated/miso/session/v1/session";
-import { Renewing } from "./lasting";
-import { requireName, requirePositive, requireText } from "./names";
+import { type CrdtEntry, scanNames } from "./listing";
+import { requireName, requireText } from "./names";
 import { type Holders, holdersOf } from "./nodes";
 import { Place } from "./place";
 import { type CrdtChange, changeOf, unexpected } from "./reading";
-import { Question, type RequestKind } from "./session/requests";
-import { type TypeName, dataType, typeName } from "./types";
+import type { RequestKind } from "./session/requests";
+import { dataType, typeName } from "./types";
+import { ObjectView, waitMs } from "./views";
 import { ObjectLens, type Watch } from "./watch";
 import type { Direct } from "./way";
-
-/** The name and type of a CRDT. The type is `"unknown"` if a newer node has a type that this SDK does not know. */
-export interface CrdtEntry {
-  readonly name: string;
-  readonly type: TypeName | "unknown";
-}
-
-/** The results of the operations of a batch. */
-export type Answers<T extends readonly unknown[]> = { -readonly [I in keyof T]: Awaited<T[I]> };
-
-const LONGEST_WAIT_MS = 600_000;
 
 /**
  * A named group of CRDTs that belongs to one function. A CRDT name is any non-empty string. Each name has one type at a time, and
  * operations of another type fail with `WrongType`.
  */
-export class StatefulObject extends ObjectCrdts {
+export class StatefulObject extends ObjectView {
   /** @internal */
   constructor(
-    private readonly direct: Direct,
-    private readonly callTimeoutMs: number,
+    direct: Direct,
+    callTimeoutMs: number,
     /** The function that owns this object. */
     readonly functionName: string,
     readonly id: string,
   ) {
-    super(direct, id);
+    super(direct, callTimeoutMs, id);
   }
 
   /** Returns the CRDTs that have content on this node, sorted by name. */
   async list(): Promise<CrdtEntry[]> {
     return (await this.listed()).map(({ name, type }) => ({ name, type: typeName(type) ?? "unknown" }));
+  }
+
+  /**
+   * Iterates over the CRDTs that have content on this node, sorted by name. They are fetched page by page, so there may be many.
+   *
+   * @param prefix selects the names that start with it
+   */
+  scanNames(prefix: string = ""): AsyncIterableIterator<CrdtEntry> {
+    return scanNames(this.direct, this.callTimeoutMs, this.id, prefix);
   }
 
   /**
@@ -64,22 +59,8 @@ export class StatefulObject extends ObjectCrdts {
     );
   }
 
-  /**
-   * Returns a view of this object in which every write also sets the TTL of the CRDT that it changes.
-   *
-   * ```ts
-   * const requests = await object.withTtl(60_000).getPNCounter("12:05").add(1);
-   * ```
-   *
-   * The write and the TTL are atomic: no node has one without the other. A `BoundedCounter` cannot expire, so writing to one
-   * through this view fails with `InvalidRequest`.
-   */
-  withTtl(ttlMs: number): ObjectCrdts {
-    return new ObjectCrdts(new Renewing(this.direct, after(ttlMs)), this.id);
-  }
-
   /** Alias of {@link withTtl}. */
-  lasting(timeMs: number): ObjectCrdts {
+  lasting(timeMs: number): ObjectView {
     return this.withTtl(timeMs);
   }
 
@@ -146,40 +127,6 @@ export class StatefulObject extends ObjectCrdts {
   }
 
   /**
-   * Applies several operations on this object atomically. If one is invalid or rejected, none is applied.
-   *
-   * ```ts
-   * const [left] = await object.batch((batch) => [
-   *   batch.getBoundedCounter("seats").subtract(2),
-   *   batch.getORSet("bookings").add("b-17"),
-   * ]);
-   * ```
-   *
-   * @param gather adds the operations, and must not await them: the batch is sent when it returns
-   */
-  batch<T extends readonly unknown[] | []>(gather: (batch: ObjectCrdts) => T): Promise<Answers<T>>;
-  batch(gather: (batch: ObjectCrdts) => void): Promise<void>;
-  async batch(gather: (batch: ObjectCrdts) => unknown): Promise<unknown> {
-    const gathering = new Gathering(this.direct);
-    const asked = gather(new ObjectCrdts(gathering, this.id));
-    const answers = Array.isArray(asked) ? Promise.all(asked) : undefined;
-    answers?.catch(() => {}); // where the batch is refused, that is told below
-    await gathering.apply(this.id, this.callTimeoutMs);
-    return answers;
-  }
-
-  /**
-   * Returns a view of this object whose writes are replicated immediately, with a report of the nodes that received them.
-   *
-   * @param options `nodes` is the number of other nodes to wait for (default: all that run the function). `timeoutMs` is how long
-   *   to wait after each write.
-   */
-  delivery(options: { nodes?: number; timeoutMs: number }): Delivery {
-    const nodes = options.nodes === undefined ? 0 : requirePositive("nodes", options.nodes);
-    return new Delivery(new Delivering(this.direct, nodes, waitMs(options.timeoutMs)), this.id);
-  }
-
-  /**
    * Yields the value of every CRDT of this object on this node, and then each change: `for await (const change of
    * object.watch())`. A CRDT that loses its content is yielded with `isDeleted` set.
    *
@@ -199,7 +146,7 @@ export class StatefulObject extends ObjectCrdts {
   }
 
   private listed(): Promise<ListedCrdt[]> {
-    return this.ask({ $case: "list", value: { objectId: this.id } }, false, ({ kind }) =>
+    return this.ask({ $case: "list", value: { objectId: this.id, page: undefined } }, false, ({ kind }) =>
       kind?.$case === "list" ? kind.value.crdts : unexpected("list", kind),
     );
   }
@@ -213,27 +160,6 @@ export class StatefulObject extends ObjectCrdts {
 
   /** @param moreMs how long it may take beyond what calls may */
   private ask<T>(kind: RequestKind, changes: boolean, read: (response: Response) => T, moreMs: number = 0): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.direct.session.requireOpen();
-      const response = (told: Response): void => {
-        if (told.kind?.$case === "refusal") {
-          reject(this.direct.endings.refused(told.kind.value, changes));
-          return;
-        }
-        try {
-          resolve(read(told));
-        } catch (unread) {
-          reject(this.direct.endings.unreadable(unread, changes));
-        }
-      };
-      this.direct.session.ask(new Question(kind, changes, this.callTimeoutMs + moreMs, { response, failed: reject }));
-    });
+    return this.direct.request(kind, changes, this.callTimeoutMs + moreMs, read);
   }
-}
-
-function waitMs(timeoutMs: number): number {
-  if (requirePositive("timeoutMs", timeoutMs) > LONGEST_WAIT_MS) {
-    throw new InvalidRequest("timeoutMs", `timeoutMs: must be from 1 to ${LONGEST_WAIT_MS}, not ${timeoutMs}`);
-  }
-  return timeoutMs;
 }

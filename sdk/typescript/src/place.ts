@@ -3,7 +3,7 @@ import { type ElementType, type Value, fromWire } from "./element";
 import { WrongType } from "./errors";
 import type { CrdtType, Expire, Field, Read, Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
-import { absent, requireDone } from "./reading";
+import { absent, elementsOf, requireDone } from "./reading";
 import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
 import { ContentLens, type ContentReader, type Lens, ValueLens, type Watch } from "./watch";
@@ -36,6 +36,22 @@ export class Place {
 
   get endings(): Way["endings"] {
     return this.way.endings;
+  }
+
+  /** The type of the value that is here. */
+  get type(): CrdtType {
+    return this.path.at(-1)?.type ?? this.root.type;
+  }
+
+  get isInBatch(): boolean {
+    return this.way.isBatch === true;
+  }
+
+  /** Throws in a batch, because a scan takes several reads. */
+  requireScannable(): void {
+    if (this.isInBatch) {
+      throw new Error("a batch cannot scan. Call scan() outside the batch");
+    }
   }
 
   /**
@@ -71,6 +87,11 @@ export class Place {
     return this.perform(() => ({ $case: "readEnd", value: { path: [...this.path] } }), read);
   }
 
+  /** Reads the whole value, and sets its expiry time. */
+  renew<T>(end: () => Expire, read: Reader<T>): Promise<T> {
+    return this.perform(() => ({ $case: "renewing", value: { read: { path: [...this.path], what: undefined }, end: end() } }), read);
+  }
+
   /** Reads all of it. */
   read<T>(read: Reader<T>): Promise<T> {
     return this.ask(() => undefined, read);
@@ -78,7 +99,7 @@ export class Place {
 
   /** @param read makes a value of what reading would answer */
   watch<T>(read: Reader<T>): Watch<T> {
-    return this.watchBy(new ValueLens(this.path, absent(this.path.at(-1)?.type ?? this.root.type), read));
+    return this.watchBy(new ValueLens(this.path, absent(this.type), read));
   }
 
   /** Watches the set or map that is here, of which nothing was told yet. */
@@ -100,6 +121,26 @@ export class Place {
     }
   }
 
+  /** Decodes an element that a write has removed. An error names the element, which is no longer stored. */
+  decodeRemoved<E>(type: ElementType<E>, element: WireValue): E {
+    const value = fromWire(element);
+    try {
+      return type.decode(value);
+    } catch (cause) {
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      const error = new WrongType(`${String(this)}: the element ${inspect(value)} was removed, but: ${reason}`, { cause });
+      throw Object.assign(error, { applied: true });
+    }
+  }
+
+  /** Removes the first or last element of a set or list. */
+  pop<E>(type: ElementType<E>, last: boolean): Promise<E | undefined> {
+    return this.change(
+      () => ({ $case: "pop", value: { last } }),
+      (result) => elementsOf(result).map((element) => this.decodeRemoved(type, element))[0],
+    );
+  }
+
   private perform<T>(make: () => Doing, read: Reader<T>): Promise<T> {
     let doing: Doing;
     try {
@@ -112,7 +153,7 @@ export class Place {
 
   /** For messages: `ORSet 'name'`, with the keys that lead into it. */
   toString(): string {
-    const type = typeName(this.path.at(-1)?.type ?? this.root.type);
+    const type = typeName(this.type);
     return [`${type} '${this.root.name}'`, ...this.path.map(({ key }) => inspect(fromWire(key!)))].join(" / ");
   }
 }

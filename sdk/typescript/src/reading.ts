@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Value, fromWire, shortest } from "./element";
 import { OutOfRange, WrongType } from "./errors";
-import type { Change, CrdtType, Entry, Result, Value as WireValue } from "./generated/miso/session/v1/session";
+import type { Change, CrdtType, Entry, Item, Items, Result, Value as WireValue } from "./generated/miso/session/v1/session";
 import { type Endings, UnexpectedResult } from "./session/endings";
 import { type Form, type KnownType, dataType, typeName } from "./types";
 
@@ -11,7 +11,31 @@ export type Reading =
   | { readonly type: NamesOf<"elements">; readonly value: Value[] }
   | { readonly type: NamesOf<"single">; readonly value: Value | undefined }
   | { readonly type: NamesOf<"flag">; readonly value: boolean }
-  | { readonly type: NamesOf<"entries">; readonly value: MapEntry<Value>[] };
+  | { readonly type: NamesOf<"entries">; readonly value: MapEntry<Value>[] }
+  | { readonly type: NamesOf<"members">; readonly value: Page<ScoredMember<Value>> }
+  | { readonly type: NamesOf<"list">; readonly value: Page<Value> }
+  | { readonly type: NamesOf<"log">; readonly value: Page<LogEntry<Value>> };
+
+/** The value of a sorted set, list or log in a read or a watch. It is incomplete if it has fewer items than `size`. */
+export interface Page<I> {
+  /** As many items as fit in 64 KiB, in ascending order: the first ones of a sorted set or list, and the newest ones of a log. */
+  readonly items: I[];
+  /** The number of items in the whole collection. */
+  readonly size: number;
+}
+
+/** A member of a sorted set, with its score. */
+export interface ScoredMember<M> {
+  readonly member: M;
+  readonly score: number;
+}
+
+/** An entry of a log. */
+export interface LogEntry<E> {
+  /** Has the form of a Redis stream id. */
+  readonly id: string;
+  readonly value: E;
+}
 
 type NamesOf<F extends Form> = Extract<KnownType, { form: F }>["name"];
 
@@ -27,7 +51,20 @@ const FORMS: { [F in Form]: { empty(): Result["kind"]; decode(result: Result, en
     empty: () => ({ $case: "map", value: { entries: [] } }),
     decode: (result, endings) => mapEntries(result, endings, (key) => key),
   },
+  members: paged(({ element, score }) => ({ member: fromWire(element!), score })),
+  list: paged(({ element }) => fromWire(element!)),
+  log: paged(({ element, id }) => ({ id, value: fromWire(element!) })),
 };
+
+function paged<I>(decodeItem: (item: Item) => I): { empty(): Result["kind"]; decode(result: Result): Page<I> } {
+  return {
+    empty: () => ({ $case: "items", value: { items: [], more: false, size: 0 } }),
+    decode: (result) => {
+      const { items, size } = itemsOf(result);
+      return { items: items.map(decodeItem), size };
+    },
+  };
+}
 
 /** An entry of a map. One key can have several entries of different types. */
 export type MapEntry<K> = { readonly key: K } & Reading;
@@ -72,6 +109,10 @@ export function valuesOf(result: Result): Value[] {
 /** As they came from the node. */
 export function elementsOf({ kind }: Result): WireValue[] {
   return kind?.$case === "values" ? kind.value.elements : unexpected("values", kind);
+}
+
+export function itemsOf({ kind }: Result): Items {
+  return kind?.$case === "items" ? kind.value : unexpected("items", kind);
 }
 
 export function entriesOf({ kind }: Result): Entry[] {

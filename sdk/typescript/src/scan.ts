@@ -1,12 +1,21 @@
 import { type ElementType, type Value, fromWire, toWire } from "./element";
+import { InvalidRequest } from "./errors";
 import type { Range, Result, Value as WireValue } from "./generated/miso/session/v1/session";
-import { requireText } from "./names";
+import { describe, requireCount, requireText } from "./names";
 import { compare } from "./order";
 import type { Place } from "./place";
 import { mapKeys, valuesOf } from "./reading";
 
+/** The direction and length of a scan. */
+export interface ScanOrder {
+  /** True to iterate in descending order. The bounds keep their meaning. */
+  readonly reverse?: boolean | undefined;
+  /** The maximum number of elements; a positive integer. */
+  readonly limit?: number | undefined;
+}
+
 /** Restricts a scan of set elements or map keys. By default a scan returns all of them. */
-export interface ScanRange<E> {
+export interface ScanRange<E> extends ScanOrder {
   /** The inclusive lower bound. It does not have to exist. */
   readonly from?: E | undefined;
   /** The exclusive upper bound. */
@@ -19,10 +28,19 @@ export interface ScanRange<E> {
 export function scan<E>(place: Place, type: ElementType<E>, range: ScanRange<E>): AsyncIterableIterator<E> {
   const bound = (element: E | undefined): WireValue | undefined => (element === undefined ? undefined : toWire(type.encode(element)));
   const prefix = requireText("startingWith", range.startingWith ?? "");
-  return elementsOf(place, type, { from: bound(range.from), until: bound(range.until), prefix });
+  return elementsOf(place, type, { from: bound(range.from), until: bound(range.until), prefix, ...orderOf(range) });
+}
+
+/** Validates the options, and returns them as the protocol has them. */
+export function orderOf({ reverse = false, limit }: ScanOrder): Pick<Range, "reverse" | "limit"> {
+  if (typeof reverse !== "boolean") {
+    throw new InvalidRequest("reverse", `reverse: must be a boolean, not ${describe(reverse)}`);
+  }
+  return { reverse, limit: limit === undefined ? 0 : requireCount("limit", limit) };
 }
 
 async function* elementsOf<E>(place: Place, type: ElementType<E>, range: Range): AsyncGenerator<E, void, undefined> {
+  place.requireScannable();
   let rest: Range | undefined = range;
   while (rest) {
     const value: Range = rest;
@@ -30,8 +48,17 @@ async function* elementsOf<E>(place: Place, type: ElementType<E>, range: Range):
     for (const element of part.elements) {
       yield place.decode(type, element);
     }
-    rest = part.next && { ...range, from: part.next };
+    rest = following(value, part);
   }
+}
+
+/** Returns the rest of a range after one page, or `undefined` if there is none. */
+function following(range: Range, { elements, next }: Part): Range | undefined {
+  if (!next || (range.limit > 0 && elements.length >= range.limit)) {
+    return undefined;
+  }
+  const limit = range.limit && range.limit - elements.length;
+  return range.reverse ? { ...range, limit, until: next } : { ...range, limit, from: next };
 }
 
 interface Part {

@@ -1,7 +1,7 @@
 import { CrdtType } from "./generated/miso/session/v1/session";
 
 /** The forms that the value of a data type can have. `reading.ts` has the empty value and the decoder of each. */
-export type Form = "count" | "flag" | "elements" | "single" | "entries";
+export type Form = "count" | "flag" | "elements" | "single" | "entries" | "members" | "list" | "log";
 
 interface DataType {
   /** The name of the class, and of its getter after `get`. */
@@ -27,6 +27,10 @@ const DATA_TYPES = {
   EW_FLAG: { name: "EWFlag", form: "flag", canExpire: true },
   DW_FLAG: { name: "DWFlag", form: "flag", canExpire: true },
   OR_MAP: { name: "ORMap", form: "entries", canExpire: true },
+  SORTED_SET: { name: "SortedSet", form: "members", canExpire: true },
+  LIST: { name: "List", form: "list", canExpire: true },
+  APPEND_LOG: { name: "Log", form: "log", canExpire: true },
+  HYPER_LOG_LOG: { name: "HyperLogLog", form: "count", canExpire: true },
 } as const satisfies Record<WireName, DataType>;
 
 export type KnownType = (typeof DATA_TYPES)[WireName];

@@ -212,7 +212,7 @@ export class ValueLens<T> implements Lens<T> {
 }
 
 /** Makes a value of what changed in a set or map, or of all there is. */
-export type ContentReader<I, C extends Told<I>, T> = (change: TellableChange<I>, content: C) => T | typeof NOTHING;
+export type ContentReader<I, C extends Told<I>, T> = (change: TellableChange<I>, content: C) => T;
 
 /** One set or map: that of a CRDT, or of a field of maps in it. Of a large one the node tells what changed. */
 export class ContentLens<I, C extends Told<I>, T> implements Lens<T> {

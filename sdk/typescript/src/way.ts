@@ -1,8 +1,10 @@
 import type { MisoError } from "./errors";
-import type { Delivered, Operation, Result, Watch as WatchRequest } from "./generated/miso/session/v1/session";
+import type { Delivered, Operation, Response, Result, Watch as WatchRequest } from "./generated/miso/session/v1/session";
 import { type Asked, Call, type Reply } from "./session/call";
 import type { Endings } from "./session/endings";
 import { encodeOperation } from "./session/frames";
+import { Question, type RequestKind } from "./session/requests";
+import { revisionOfOperation } from "./session/revisions";
 import type { Session } from "./session/session";
 import type { CrdtRef } from "./types";
 import { type Lens, Watch } from "./watch";
@@ -16,6 +18,8 @@ export type Reader<T> = (result: Result) => T;
 /** How what is asked of CRDTs gets to the node. */
 export interface Way {
   readonly endings: Endings;
+  /** True if the operations are sent together later, so that none can depend on the result of another. */
+  readonly isBatch?: boolean | undefined;
   /** Does one operation. Those on one CRDT are applied in the order in which they are asked for. */
   perform<T>(crdt: CrdtRef, doing: Doing, read: Reader<T>): Promise<T>;
   /** Fails an operation that is invalid and will not be sent. */
@@ -77,7 +81,7 @@ export class Direct implements Way {
       this.session.requireOpen();
       const asked: Asked =
         typeof doing === "object"
-          ? { encoded: encodeOperation(operationOf(doing)), changes: changes(doing) }
+          ? { encoded: encodeOperation(operationOf(doing)), changes: changes(doing), revision: revisionOfOperation(crdt.type, doing) }
           : { amount: doing, changes: true };
       this.session.submit(new Call(crdt, asked, new Answer(this.endings, asked.changes, read, resolve, reject)));
     });
@@ -108,13 +112,33 @@ export class Direct implements Way {
     });
     const answer = new Promise<T>((resolve, reject) => {
       this.session.requireOpen();
-      const asked: Asked = { encoded: encodeOperation(operation), changes: true, deliveryMs: timeoutMs };
+      const revision = revisionOfOperation(crdt.type, operation.kind);
+      const asked: Asked = { encoded: encodeOperation(operation), changes: true, revision, deliveryMs: timeoutMs };
       const waiting = new Answer(this.endings, true, read, resolve, reject);
       this.session.submit(new Call(crdt, asked, Object.assign(waiting, told)));
     });
     // A change that fails, and one that was applied and has no answer, has no report either, unless one comes.
     answer.catch((error: unknown) => (error as MisoError).applied || told.notDelivered?.(error as MisoError));
     return { answer, report };
+  }
+
+  /** Sends a request that is not limited to one CRDT. */
+  request<T>(kind: RequestKind, isWrite: boolean, timeoutMs: number, read: (response: Response) => T): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.session.requireOpen();
+      const response = (told: Response): void => {
+        if (told.kind?.$case === "refusal") {
+          reject(this.endings.refused(told.kind.value, isWrite));
+          return;
+        }
+        try {
+          resolve(read(told));
+        } catch (unread) {
+          reject(this.endings.unreadable(unread, isWrite));
+        }
+      };
+      this.session.ask(new Question(kind, isWrite, timeoutMs, { response, failed: reject }));
+    });
   }
 
   watch<T>(request: Omit<WatchRequest, "watch">, lens: Lens<T>): Watch<T> {

@@ -42,7 +42,7 @@ interface Fixture {
 /** Runs a test with both numberings. */
 function testBoth(title: string, body: (fixture: Fixture) => void): void {
   for (const sequence of [true, false]) {
-    const value = { token: new Uint8Array([1]), resumed: false, node: undefined, limits: LIMITS, sequence };
+    const value = { token: new Uint8Array([1]), resumed: false, node: undefined, limits: LIMITS, sequence, revision: 1 };
     const welcome: ServerFrame = { commit: 0n, frame: { $case: "welcome", value } };
     const connected = (options: Partial<CoreOptions> = {}): SessionCore => {
       const core = coreWith(options);
@@ -344,7 +344,7 @@ test("a CRDT that gave its reference away is forgotten, and goes on above all nu
   const core = coreWith();
   core.hello(0);
   const limits = { ...LIMITS, references: 1 };
-  core.received({ commit: 0n, frame: { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits, sequence: false } } }, 0);
+  core.received({ commit: 0n, frame: { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits, sequence: false, revision: 0 } } }, 0);
   const groups = ["often", "often", "often", "once", "other", "once"].map((name, i) => {
     const reply = { result: () => 0, failed: (error: MisoError) => assert.fail(error) };
     core.submit(new Call({ objectId: "", name, type: TYPES.PNCounter }, { amount: 1, changes: true }, reply), i * 1_000);

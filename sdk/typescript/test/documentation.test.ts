@@ -93,7 +93,7 @@ before(async () => {
 after(() => restoreEnvironment());
 
 test("the page has an example for each data type", () => {
-  const types = ["GCounter", "PNCounter", "BoundedCounter", "GSet", "ORSet", "RWSet", "ORMap", "EWFlag", "DWFlag"];
+  const types = ["GCounter", "PNCounter", "BoundedCounter", "GSet", "ORSet", "RWSet", "ORMap", "EWFlag", "DWFlag", "SortedSet", "List", "Log", "HyperLogLog"];
   const registers = ["MVRegister", "LWWRegister", "MaxRegister", "MinRegister"];
   const missing = [...types, ...registers].filter((type) => !examples.some(({ code }) => code.includes(`get${type}(`)));
   assert.deepEqual(missing, []);

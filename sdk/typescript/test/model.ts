@@ -101,7 +101,7 @@ export class ModelStream {
       case "hello": {
         const { token, record, resumed } = this.node.session(new TextDecoder().decode(frame.value.resume));
         this.record = record;
-        const value = { token: new TextEncoder().encode(token), resumed, node: undefined, limits: LIMITS, sequence: record.sequence !== undefined };
+        const value = { token: new TextEncoder().encode(token), resumed, node: undefined, limits: LIMITS, sequence: record.sequence !== undefined, revision: 1 };
         return [this.encode({ $case: "welcome", value })];
       }
       case "operations": {

@@ -313,13 +313,12 @@ test("of a watched map with many keys is told what changed, to each watch in its
   watches.forEach((watch) => watch.close());
 });
 
-test("a set in a map tells its changes as well, and at first nothing where nothing is", async () => {
+test("a set in a map tells its changes as well, and starts with an empty change if it is absent", async () => {
   const set = miso.statefulObject("followed").getORMap("map").getORSet("inside");
   const watch = set.watchChanges();
-  const next = watch.next();
-  await watch.completed();
+  assert.deepEqual((await watch.next()).value, { added: [], removed: [] });
   await set.add("a");
-  assert.deepEqual((await next).value, { added: ["a"], removed: [] });
+  assert.deepEqual((await watch.next()).value, { added: ["a"], removed: [] });
   watch.close();
 });
 

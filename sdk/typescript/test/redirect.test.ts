@@ -18,7 +18,7 @@ import { GRPC, listen, serve } from "./servers";
 const GREETING = Buffer.from("MISO greeting");
 const TICKET = Buffer.from("the ticket");
 const LIMITS = { unanswered: 8, frameBytes: 64 << 20, references: 1, watches: 1, resumeMs: 1 };
-const WELCOME = { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits: LIMITS, sequence: true } } as const;
+const WELCOME = { $case: "welcome", value: { token: new Uint8Array([1]), resumed: false, node: undefined, limits: LIMITS, sequence: true, revision: 1 } } as const;
 
 /** The test machine may be slow. */
 const PATIENT: DirectTimes = { ...DIRECT_TIMES, connectMs: 30_000, greetingMs: 30_000 };

@@ -26,7 +26,7 @@ class Client {
   connect({ resumed = false, sequence = true, limits = LIMITS }): void {
     this.core.lost("cut", 0);
     this.core.hello(0);
-    this.receive({ $case: "welcome", value: { token: new Uint8Array([1]), resumed, node: undefined, limits, sequence } });
+    this.receive({ $case: "welcome", value: { token: new Uint8Array([1]), resumed, node: undefined, limits, sequence, revision: 1 } });
   }
 
   submit(name: string, asked = ADD, objectId = "o"): void {

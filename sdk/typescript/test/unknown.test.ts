@@ -31,7 +31,7 @@ function objectWith(result: Result, response?: Response["kind"], type: CrdtType 
 }
 
 function batchOf(...results: Result[]): Promise<void> {
-  return objectWith(UNKNOWN, { $case: "batch", value: { results } }).batch((batch) => {
+  return objectWith(UNKNOWN, { $case: "batch", value: { results, delivered: undefined } }).batch((batch) => {
     void batch.getORSet("a").add("x");
     void batch.getORSet("b").add("x");
   });
@@ -87,7 +87,7 @@ test("an unknown part of a large value is not skipped", () => {
 });
 
 test("a CRDT of an unknown type is listed and expires with its object, but has no readable value", async () => {
-  const list = { $case: "list" as const, value: { crdts: [{ name: "n", type: CrdtType.UNRECOGNIZED }] } };
+  const list = { $case: "list" as const, value: { crdts: [{ name: "n", type: CrdtType.UNRECOGNIZED }], next: "" } };
   const object = objectWith({ kind: { $case: "flag", value: true } }, list, CrdtType.UNRECOGNIZED);
   assert.deepEqual(await object.list(), [{ name: "n", type: "unknown" }]);
   assert.equal(await object.expireAfter(1), 1);

@@ -22,6 +22,8 @@ export interface Asked {
   readonly encoded?: Uint8Array;
   /** True for a write. A read can be repeated in a new session. */
   readonly changes: boolean;
+  /** The revision of the protocol that the node must support; omitted for 0. */
+  readonly revision?: number;
   /** How long the delivery report may take after the result; omitted if none is requested. */
   readonly deliveryMs?: number;
 }

@@ -9,6 +9,7 @@ import { type Limits, Window, limitsFrom } from "./limits";
 import { Link, type Patience } from "./link";
 import type { Numbering } from "./numbering";
 import { type Question, Requests } from "./requests";
+import { LATEST_REVISION, revisionOfRequest } from "./revisions";
 import { Sequence } from "./sequence";
 import { type Watcher, Watches } from "./watching";
 
@@ -53,6 +54,8 @@ export class SessionCore {
   /** Of the node's disk, which has all that was told in this session; 0 where that is not known. */
   private commit = 0n;
   private limits: Limits | undefined;
+  /** The revision of the node in the latest welcome. */
+  private revision = LATEST_REVISION;
   private isTurnOfRequests = false;
   private isMoving = false;
   private hasLeft = false;
@@ -72,7 +75,7 @@ export class SessionCore {
   // What callers want.
 
   submit(call: Call, now: number): void {
-    const refusal = this.link.refusal(this.waiting);
+    const refusal = this.lacks(call.asked.revision) ? this.endings.unsupported() : this.link.refusal(this.waiting);
     if (refusal) {
       call.failed(refusal);
       return;
@@ -83,7 +86,7 @@ export class SessionCore {
   }
 
   ask(question: Question, now: number): void {
-    const refusal = this.link.refusal(this.waiting);
+    const refusal = this.isUnsupported(question) ? this.endings.unsupported() : this.link.refusal(this.waiting);
     if (refusal) {
       question.failed(refusal);
     } else {
@@ -123,7 +126,7 @@ export class SessionCore {
   hello(now: number, dialledPort: number = 0): Uint8Array {
     this.link.opened(now);
     const { function: name, replica, nodeName, restoreMode = RestoreMode.RESTORE_MODE_UNSPECIFIED } = this.options;
-    const knows = { messageDepth: MESSAGE_DEPTH, parts: true, moving: true, differences: true, mapDifferences: true, sequence: true };
+    const knows = { messageDepth: MESSAGE_DEPTH, parts: true, moving: true, differences: true, mapDifferences: true, sequence: true, collections: true };
     const session = { resume: this.token, commit: this.commit };
     const value = { protocolVersion: PROTOCOL_VERSION, function: name, replica, nodeName, restoreMode, dialledPort, ...session, ...knows };
     return encodeFrame({ $case: "hello", value });
@@ -281,7 +284,7 @@ export class SessionCore {
     // In turns, so that neither takes the whole window for ever.
     this.isTurnOfRequests = !this.isTurnOfRequests;
     const [first, second] = this.isTurnOfRequests ? [this.requests, this.operations] : [this.operations, this.requests];
-    const frame = first.nextFrame(limits) ?? second.nextFrame(limits) ?? this.watches.nextFrame(limits);
+    const frame = first.nextFrame(limits) ?? second.nextFrame(limits) ?? this.watches.nextFrame(limits, this.revision);
     if (frame || this.leaveBy === Infinity || this.operations.isBusy || this.requests.isBusy) {
       return frame;
     }
@@ -289,13 +292,16 @@ export class SessionCore {
     return encodeFrame({ $case: "farewell", value: {} });
   }
 
-  private welcome({ token, resumed, limits, sequence }: Welcome, now: number): void {
+  private welcome({ token, resumed, limits, sequence, revision }: Welcome, now: number): void {
     const told = limitsFrom(limits);
     if (token.length === 0 || (resumed && this.token.length === 0)) {
       throw new ProtocolFault("the handshake does not identify a session");
     }
     if (!resumed) {
       this.restart("the node restarted, or the session expired");
+    }
+    if (resumed && revision < this.revision && this.hasUnanswered()) {
+      throw new ProtocolFault("the node was downgraded, so the operations in flight cannot be resent");
     }
     if (sequence !== (this.operations instanceof Sequence)) {
       if (resumed) {
@@ -307,11 +313,39 @@ export class SessionCore {
     }
     this.token = token.slice();
     this.limits = told;
+    this.revision = revision;
     this.link.welcomed();
+    this.dropUnsupported();
     this.window.open(Math.min(told.unanswered, this.options.unanswered));
     this.operations.begin(told);
     this.newDeadlines(now);
     this.greeters.welcomed();
+  }
+
+  /** Returns whether the node lacks a revision. Without a connection, the next welcome decides. */
+  private lacks(revision: number = 0): boolean {
+    return revision > this.revision && this.isUp;
+  }
+
+  private isUnsupported({ kind }: Question): boolean {
+    return this.revision < LATEST_REVISION && this.lacks(revisionOfRequest(kind));
+  }
+
+  /** Fails the queued calls and requests that the node does not support. */
+  private dropUnsupported(): void {
+    if (this.revision < LATEST_REVISION) {
+      const why = (): MisoError => this.endings.unsupported();
+      this.operations.takeUnsent().forEach((call) => (this.lacks(call.asked.revision) ? call.failed(why()) : this.operations.add(call)));
+      this.requests.drop((question) => this.isUnsupported(question), why);
+    }
+  }
+
+  /** Returns whether an operation or request was sent, and still waits for its result. */
+  private hasUnanswered(): boolean {
+    const unsent = this.operations.takeUnsent();
+    const { isBusy } = this.operations;
+    unsent.forEach((call) => this.operations.add(call));
+    return isBusy || this.requests.hasUnanswered;
   }
 
   private newNumbering(isSequence: boolean): Numbering {

@@ -75,6 +75,11 @@ export class Endings {
     );
   }
 
+  /** Never sent, because the node is of an earlier release. */
+  unsupported(): MisoError {
+    return new InvalidRequest("", `the node at ${this.address} is of an earlier release and does not support this operation. Upgrade the node`);
+  }
+
   tooManyWatches(max: number): MisoError {
     return new LimitExceeded(
       `too many watches: the node at ${this.address} allows ${max} per session. Close a watch, or watch several CRDTs by prefix`,

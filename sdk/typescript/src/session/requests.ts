@@ -84,6 +84,10 @@ export class Requests {
     return this.numbered.size > 0 || this.queue.length > 0;
   }
 
+  get hasUnanswered(): boolean {
+    return this.numbered.size > 0;
+  }
+
   add(question: Question, deadline: number): void {
     question.deadline = deadline;
     this.queue.push(question);
@@ -212,7 +216,8 @@ export class Requests {
     this.drop(() => true, why);
   }
 
-  private drop(isOver: (question: Question) => boolean, why: () => MisoError): void {
+  /** Fails the unsent requests that match. */
+  drop(isOver: (question: Question) => boolean, why: () => MisoError): void {
     const dropped = this.queue.filter((question) => question.number === 0 && !question.isForsaken && isOver(question));
     if (dropped.length > 0) {
       this.queue = this.queue.filter((question) => !dropped.includes(question));

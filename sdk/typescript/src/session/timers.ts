@@ -4,3 +4,7 @@
 import * as timers from "node:timers";
 
 export const { setTimeout, clearTimeout, setInterval, clearInterval, setImmediate } = timers;
+
+/** Returns the Unix time in milliseconds. */
+// eslint-disable-next-line no-restricted-properties -- copied before fake timers replace it
+export const unixTimeMs = Date.now;

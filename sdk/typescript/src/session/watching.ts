@@ -5,6 +5,7 @@ import type { Endings } from "./endings";
 import { FRAME_BYTES, encodeFrame } from "./frames";
 import type { Limits } from "./limits";
 import { Parts } from "./parts";
+import { LATEST_REVISION, revisionOfWatch } from "./revisions";
 
 /** Who watches; none of these may throw. */
 export interface Watcher {
@@ -137,7 +138,8 @@ export class Watches {
     this.toBegin = new Set(this.byNumber.values());
   }
 
-  nextFrame(limits: Limits): Uint8Array | undefined {
+  /** @param revision that of the node */
+  nextFrame(limits: Limits, revision: number = LATEST_REVISION): Uint8Array | undefined {
     const ended = this.toEnd.shift();
     if (ended !== undefined) {
       this.sent--;
@@ -146,7 +148,7 @@ export class Watches {
     for (const watching of this.toBegin) {
       this.toBegin.delete(watching);
       const frame = encodeFrame({ $case: "watch", value: watching.watch });
-      const refusal = this.refusal(frame, limits);
+      const refusal = revisionOfWatch(watching.watch) > revision ? this.endings.unsupported() : this.refusal(frame, limits);
       if (!refusal) {
         this.sent++;
         watching.isSent = true;

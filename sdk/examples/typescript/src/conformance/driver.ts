@@ -37,7 +37,7 @@ function requestOf(command: Command): RequestKind {
     case "sync":
       return { $case: "sync", value: { objectId, timeoutMs: command.timeoutMs ?? 5_000 } };
     case "list":
-      return { $case: "list", value: { objectId } };
+      return { $case: "list", value: { objectId, page: undefined } };
     case "delete":
       return { $case: "deleteName", value: { objectId, name: command.name ?? "" } };
     case "deleteObject":

@@ -1,0 +1,50 @@
+// Finds the revision of the protocol that a message needs. An older node would ignore some fields of a later revision and return
+// a wrong result, so the session does not send such a message.
+import { CrdtType, type Operation, type Read, type Request, type Watch } from "../generated/miso/session/v1/session";
+
+/** The highest revision that this SDK uses. */
+export const LATEST_REVISION = 1;
+
+const NODE_ID = /^[0-9a-f]{32}$/;
+
+const KINDS_OF_REVISION_1: ReadonlySet<string> = new Set<NonNullable<Operation["kind"]>["$case"]>([
+  "addNewElement",
+  "assignIfAbsent",
+  "renewing",
+  "pop",
+  "spread",
+]);
+
+export function revisionOfOperation(type: CrdtType, kind: Operation["kind"]): number {
+  return Number(isCollection(type) || isOfRevision1(kind));
+}
+
+export function revisionOfRequest(kind: NonNullable<Request["kind"]>): number {
+  if (kind.$case === "batch") {
+    const { delivery, operations } = kind.value;
+    return Number(delivery !== undefined || operations.some(({ type, operation }) => revisionOfOperation(type, operation?.kind) > 0));
+  }
+  return Number(kind.$case === "listObjects" || (kind.$case === "list" && kind.value.page !== undefined));
+}
+
+export function revisionOfWatch({ what }: Watch): number {
+  return Number(what?.$case === "crdt" && isCollection(what.value.type));
+}
+
+function isCollection(type: CrdtType): boolean {
+  return type >= CrdtType.SORTED_SET;
+}
+
+function isOfRevision1(kind: Operation["kind"]): boolean {
+  if (kind?.$case === "updateField" || kind?.$case === "lasting") {
+    return isOfRevision1(kind.value.operation?.kind);
+  }
+  if (kind?.$case === "read") {
+    return isReversedOrLimited(kind.value);
+  }
+  return kind?.$case === "transfer" ? !NODE_ID.test(kind.value.toNodeId) : KINDS_OF_REVISION_1.has(kind?.$case ?? "");
+}
+
+function isReversedOrLimited({ what }: Read): boolean {
+  return what?.$case === "range" && (what.value.reverse || what.value.limit > 0);
+}

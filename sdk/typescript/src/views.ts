@@ -1,0 +1,98 @@
+import { Gathering } from "./batch";
+import { ObjectCrdts } from "./crdts";
+import { Delivering, type DeliveryReport } from "./delivery";
+import { InvalidRequest } from "./errors";
+import { after } from "./expiry";
+import type { Expire } from "./generated/miso/session/v1/session";
+import { Renewing } from "./lasting";
+import { requirePositive } from "./names";
+import type { Direct, Way } from "./way";
+
+/** The results of the operations of a batch. */
+export type Answers<T extends readonly unknown[]> = { -readonly [I in keyof T]: Awaited<T[I]> };
+
+const LONGEST_WAIT_MS = 600_000;
+
+/** The CRDTs of an object, with a TTL or a delivery that applies to every write. `withTtl`, `delivery` and `batch` can be combined. */
+export class ObjectView extends ObjectCrdts {
+  /** @internal */
+  constructor(
+    protected readonly direct: Direct,
+    protected readonly callTimeoutMs: number,
+    objectId: string,
+    private readonly end?: Expire,
+    protected readonly delivering?: Delivering,
+  ) {
+    super(withEnd(delivering ?? direct, end), objectId);
+  }
+
+  override withTtl(ttlMs: number): ObjectView {
+    return new ObjectView(this.direct, this.callTimeoutMs, this.objectId, after(ttlMs));
+  }
+
+  /**
+   * Applies several operations on this object atomically. If one is invalid or rejected, none is applied.
+   *
+   * ```ts
+   * const [left] = await object.batch((batch) => [
+   *   batch.getBoundedCounter("seats").subtract(2),
+   *   batch.getORSet("bookings").add("b-17"),
+   * ]);
+   * ```
+   *
+   * @param gather adds the operations, and must not await them: the batch is sent when it returns
+   */
+  batch<T extends readonly unknown[] | []>(gather: (batch: ObjectCrdts) => T): Promise<Answers<T>>;
+  batch(gather: (batch: ObjectCrdts) => void): Promise<void>;
+  async batch(gather: (batch: ObjectCrdts) => unknown): Promise<unknown> {
+    const gathering = new Gathering(this.direct);
+    const asked = gather(new ObjectCrdts(withEnd(gathering, this.end), this.objectId));
+    const answers = Array.isArray(asked) ? Promise.all(asked) : undefined;
+    answers?.catch(() => {}); // where the batch is refused, that is told below
+    await (this.delivering?.applyBatch(gathering, this.objectId, this.callTimeoutMs) ?? gathering.apply(this.objectId, this.callTimeoutMs));
+    return answers;
+  }
+
+  /**
+   * Returns a view of this object whose writes are replicated immediately, with a report of the nodes that received them.
+   *
+   * @param options `nodes` is the number of other nodes to wait for (default: all that run the function). `timeoutMs` is how long
+   *   to wait after each write.
+   */
+  delivery(options: { nodes?: number; timeoutMs: number }): Delivery {
+    const nodes = options.nodes === undefined ? 0 : requirePositive("nodes", options.nodes);
+    const delivering = new Delivering(this.direct, nodes, waitMs(options.timeoutMs));
+    return new Delivery(this.direct, this.callTimeoutMs, this.objectId, this.end, delivering);
+  }
+}
+
+/**
+ * The CRDTs of an object, for writes that must reach other nodes. A call still returns as soon as this node has applied it, but
+ * the write is replicated immediately, and {@link report} waits for other nodes to acknowledge it. A batch returns only after
+ * that wait. A report covers all earlier writes through this delivery and its `withTtl` views.
+ */
+export class Delivery extends ObjectView {
+  /** @internal */
+  declare protected readonly delivering: Delivering;
+
+  override withTtl(ttlMs: number): Delivery {
+    return new Delivery(this.direct, this.callTimeoutMs, this.objectId, after(ttlMs), this.delivering);
+  }
+
+  /** Waits for the acknowledgements. A node that does not respond in time causes no error: the report lists it as `missing`. */
+  report(): Promise<DeliveryReport> {
+    return this.delivering.report();
+  }
+}
+
+function withEnd(way: Way, end: Expire | undefined): Way {
+  return end ? new Renewing(way, end) : way;
+}
+
+/** Returns the timeout if a node can wait that long for its peers. */
+export function waitMs(timeoutMs: number): number {
+  if (requirePositive("timeoutMs", timeoutMs) > LONGEST_WAIT_MS) {
+    throw new InvalidRequest("timeoutMs", `timeoutMs: must be from 1 to ${LONGEST_WAIT_MS}, not ${timeoutMs}`);
+  }
+  return timeoutMs;
+}

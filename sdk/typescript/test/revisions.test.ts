@@ -1,0 +1,93 @@
+// A node of an earlier release would ignore some fields of revision 1, so it must not get them.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ClientFrame } from "../src/generated/miso/session/v1/session";
+import { scanObjects } from "../src/listing";
+import { StatefulObject } from "../src/object";
+import { SessionCore } from "../src/session/core";
+import { Endings, ProtocolFault } from "../src/session/endings";
+import type { Session } from "../src/session/session";
+import { settingsFrom } from "../src/settings";
+import { Direct } from "../src/way";
+
+const LIMITS = { unanswered: 100, frameBytes: 1_000, references: 10, watches: 10, resumeMs: 300_000 };
+
+class Client {
+  private readonly endings = new Endings("node:1");
+  readonly core = new SessionCore(settingsFrom({ function: "f", environment: {} }), this.endings, () => 0);
+  readonly direct = new Direct({
+    endings: this.endings,
+    requireOpen: () => {},
+    submit: (call) => this.core.submit(call, 0),
+    ask: (question) => this.core.ask(question, 0),
+    watch: (watch, watcher) => this.core.watch(watch, watcher),
+    unwatch: (number) => this.core.unwatch(number),
+  } satisfies Partial<Session> as Partial<Session> as Session);
+  readonly object = new StatefulObject(this.direct, 1_000, "f", "o");
+
+  welcome(revision: number, sequence = true, resumed = false): void {
+    this.core.hello(0);
+    const value = { token: new Uint8Array([1]), resumed, node: undefined, limits: LIMITS, sequence, revision };
+    this.core.received({ commit: 0n, frame: { $case: "welcome", value } }, 0);
+  }
+
+  sent(): (string | undefined)[] {
+    const frame = this.core.nextFrame();
+    return frame ? [ClientFrame.decode(frame).frame?.$case, ...this.sent()] : [];
+  }
+
+  newCalls(): Promise<unknown>[] {
+    const { object } = this;
+    return [
+      object.getSortedSet("n").remove("a"),
+      object.getHyperLogLog("n").add("a"),
+      object.getList("n").expireAfter(1),
+      object.getLog("n").watch().next(),
+      object.getORSet("n").pop(),
+      object.getORSet("n").scan({ reverse: true }).next(),
+      object.getORMap("n").scanKeys({ limit: 1 }).next(),
+      object.withTtl(1).getORMap("n").getGSet("k").addIfAbsent("a"),
+      object.delivery({ timeoutMs: 1 }).getLWWRegister("n").assignIfAbsent("a"),
+      object.getPNCounter("n").getAndRenew(1),
+      object.getBoundedCounter("n").spread(),
+      object.getBoundedCounter("n").transfer("a name", 1),
+      object.batch((batch) => [batch.getGCounter("n").add(1), batch.getList("l").pushBack("a")]),
+      object.delivery({ timeoutMs: 1 }).batch((batch) => [batch.getGCounter("n").add(1)]),
+      object.scanNames().next(),
+      scanObjects(this.direct, 1_000, "").next(),
+    ];
+  }
+}
+
+for (const sequence of [true, false]) {
+  test(`an older node gets no new call, whether it was made before or after the welcome (${sequence ? "sequence" : "lanes"})`, async () => {
+    const client = new Client();
+    const queued = client.newCalls();
+    client.welcome(0, sequence);
+    const calls = [...queued, ...client.newCalls()];
+    assert.deepEqual(client.sent(), []);
+    await Promise.all(calls.map((call) => assert.rejects(call, { name: "InvalidRequest", message: /Upgrade the node/ })));
+  });
+}
+
+test("an older node gets the calls that it knows", () => {
+  const client = new Client();
+  void client.object.getBoundedCounter("n").transfer("0".repeat(32), 1);
+  client.welcome(0);
+  assert.deepEqual(client.sent(), ["operations"]);
+  void client.object.withTtl(1).batch((batch) => [batch.getGSet("n").add("a")]);
+  assert.deepEqual(client.sent(), ["request"]);
+});
+
+test("a write in flight is not resent to a node that was downgraded, but an idle session continues", () => {
+  const [idle, busy] = [new Client(), new Client()];
+  idle.welcome(1);
+  busy.welcome(1);
+  void busy.object.getList("n").pushBack("a");
+  assert.deepEqual(busy.sent(), ["operations"]);
+  idle.core.lost("cut", 0);
+  busy.core.lost("cut", 0);
+  idle.welcome(0, true, true);
+  assert.ok(idle.core.isUp);
+  assert.throws(() => busy.welcome(0, true, true), ProtocolFault);
+});
