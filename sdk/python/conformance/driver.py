@@ -11,6 +11,7 @@ import inspect
 import json
 import math
 import queue
+import re
 import sys
 import threading
 from collections import Counter
@@ -43,18 +44,15 @@ GETTERS = {
     "EWFlag": "ew_flag",
     "DWFlag": "dw_flag",
     "ORMap": "or_map",
+    "SortedSet": "sorted_set",
+    "List": "list_",
+    "Log": "log",
+    "HyperLogLog": "hyper_log_log",
 }
 WORDS = [
     *("elements", "errors", "large", "daemon", "session"),
-    *("watches", "deliveries", "batches", "scans", "expiry"),
+    *("watches", "deliveries", "batches", "scans", "expiry", "revision1"),
 ]
-#: Methods that have another name than what the kit calls them.
-NAMES = {
-    "read": "value",
-    "expireAfter": "expire_after",
-    "expireAt": "expire_at",
-    "expiresAt": "expires_at",
-}
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 THREADS = 200
 
@@ -164,14 +162,20 @@ class Driver:
 
     def _perform(self, command: Command) -> Any:
         target = self._miso.stateful_object(command.get("object") or "")
-        verb = command["do"]
         if "lasting" in command:
             target = target.with_ttl(command["lasting"] / 1000)
-        special = getattr(self, f"_{verb}", None)
+        if "deliver" not in command:
+            return self._perform_on(target, command)
+        wanted = command["deliver"]
+        delivery = target.delivery(wanted.get("nodes"), wanted["timeoutMs"] / 1000)
+        self._perform_on(delivery, command)
+        report = self._form.run(delivery.report)
+        return {"enough": report.enough, **nodes(report)}
+
+    def _perform_on(self, target: Any, command: Command) -> Any:
+        special = getattr(self, f"_{command['do']}", None)
         if special is not None:
             return special(target, command)
-        if "deliver" in command:
-            return self._deliver(target, command)
         if "times" in command:
             told = self._form.repeat(lambda: self._call(target, command), command["times"])
             return Counter(outcome(each) for each in told)
@@ -181,9 +185,13 @@ class Driver:
         """Of an object, a delivery or a batch."""
         verb: str = command["do"]
         if verb == "scan":
-            return scanned(located(target, command), **from_json(command["value"]))
-        method = getattr(located(target, command), NAMES.get(verb, verb))
-        if verb == "expireAfter":
+            return scanned(located(target, command), from_json(command["value"]))
+        if verb == "read":
+            verb = "count" if command["type"] == "HyperLogLog" else "value"
+        method = getattr(located(target, command), snake_case(verb))
+        if command["type"] == "SortedSet" and verb in ("put", "add"):
+            return method(*from_json(command["value"]))
+        if verb in ("expireAfter", "getAndRenew"):
             return method(command["value"] / 1000)
         if verb == "expireAt":
             return method(EPOCH + timedelta(milliseconds=command["value"]))
@@ -207,12 +215,11 @@ class Driver:
     def _sync(self, target: Any, command: Command) -> Any:
         return nodes(self._form.run(lambda: target.sync(command["timeoutMs"] / 1000)))
 
-    def _deliver(self, target: Any, command: Command) -> Any:
-        wanted = command["deliver"]
-        delivery = target.delivery(wanted.get("nodes"), wanted["timeoutMs"] / 1000)
-        self._form.run(lambda: self._call(delivery, command))
-        report = self._form.run(delivery.report)
-        return {"enough": report.enough, **nodes(report)}
+    def _scanNames(self, target: Any, command: Command) -> Any:  # noqa: N802
+        return self._form.run(lambda: target.scan_names(command["value"]))
+
+    def _scanObjects(self, _target: Any, command: Command) -> Any:  # noqa: N802
+        return self._form.run(lambda: self._miso.scan_objects(command["value"]))
 
     def _batch(self, target: Any, command: Command) -> Any:
         batch = target.batch()
@@ -249,16 +256,24 @@ class Driver:
 
 def located(target: Any, command: Command) -> Any:
     """The CRDT that a command names, also one under keys of maps."""
+    if "maxLength" in command:
+        return target.log(command["name"], command["maxLength"])
     found = getattr(target, GETTERS[command["type"]])(command["name"])
     for field in command.get("at", ()):
         found = getattr(found, GETTERS[field["type"]])(from_json(field["key"]))
     return found
 
 
-def scanned(crdt: Any, until: Any = None, startingWith: str = "", **rest: Any) -> Any:  # noqa: N803
-    """What a scan tells of a set, or of the keys of a map."""
+def scanned(crdt: Any, options: dict[str, Any]) -> Any:
+    """Starts a scan of a collection, or of the keys of a map."""
     scan = crdt.scan_keys if hasattr(crdt, "scan_keys") else crdt.scan
-    return scan(rest.get("from"), until, starting_with=startingWith)
+    return scan(
+        **{"from_" if name == "from" else snake_case(name): options[name] for name in options}
+    )
+
+
+def snake_case(name: str) -> str:
+    return re.sub("([A-Z])", r"_\1", name).lower()
 
 
 def outcome(told: Any) -> str:
@@ -297,7 +312,11 @@ def to_json(value: Any) -> Any:
         return {"$double": str(value).replace("nan", "NaN").replace("inf", "Infinity")}
     if isinstance(value, datetime):
         return (value - EPOCH) // timedelta(milliseconds=1)
-    if isinstance(value, (list, miso.MapValue)):  # the kit expects the keys of a map
+    if isinstance(value, timedelta):
+        return value // timedelta(milliseconds=1)
+    if isinstance(value, miso.LogEntry):
+        return to_json(value.value)
+    if isinstance(value, (list, tuple, miso.MapValue)):  # the kit expects the keys of a map
         return [to_json(item) for item in value]
     if isinstance(value, dict):
         return {name: to_json(member) for name, member in value.items()}

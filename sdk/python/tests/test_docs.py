@@ -36,4 +36,4 @@ def test_examples(
     names["test_two_machines"](miso_daemon)
     called = {name for _, code in found for name in re.findall(r"\.(\w+)\(", code)}
     assert {name for name in vars(Crdts) if not name.startswith("_")} <= called
-    assert "bounded_counter" in called
+    assert {"bounded_counter", "sorted_set", "list_", "log", "hyper_log_log"} <= called

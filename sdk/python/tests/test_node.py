@@ -362,6 +362,7 @@ def test_asyncio(miso_function: Function) -> None:  # noqa: ARG001
                 await counter.subtract(1)
                 assert await anext(values) == 999
             async with target.or_set("tags").watch_changes() as changes:
+                assert await anext(changes) == miso.SetChange(set(), set())
                 first = asyncio.ensure_future(anext(changes))
                 await target.or_set("tags").add("a")
                 assert await first == miso.SetChange({"a"}, set())

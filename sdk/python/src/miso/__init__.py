@@ -11,6 +11,7 @@
 
 from __future__ import annotations
 
+from ._items import LogEntry, Page, ScoredMember
 from ._places import Outcome
 from ._settings import Options, WhileAway
 from ._version import VERSION as __version__
@@ -22,7 +23,10 @@ from .blocking import (
     EWFlag,
     GCounter,
     GSet,
+    HyperLogLog,
     Lasting,
+    List,
+    Log,
     LWWRegister,
     MaxRegister,
     MinRegister,
@@ -33,6 +37,7 @@ from .blocking import (
     Pipeline,
     PNCounter,
     RWSet,
+    SortedSet,
     StatefulObject,
     Watch,
     WithTtl,
@@ -74,11 +79,15 @@ __all__ = [
     "Elements",
     "GCounter",
     "GSet",
+    "HyperLogLog",
     "InsufficientRights",
     "InvalidRequest",
     "LWWRegister",
     "Lasting",
     "LimitExceeded",
+    "List",
+    "Log",
+    "LogEntry",
     "MVRegister",
     "MapChange",
     "MapValue",
@@ -94,9 +103,12 @@ __all__ = [
     "OutOfRange",
     "Outcome",
     "PNCounter",
+    "Page",
     "Pipeline",
     "RWSet",
+    "ScoredMember",
     "SetChange",
+    "SortedSet",
     "StatefulObject",
     "SyncResult",
     "Unavailable",

@@ -16,8 +16,9 @@ _LATEST = (datetime.max.replace(tzinfo=timezone.utc) - _EPOCH) // _MILLISECOND
 #: Removes the expiry time.
 NEVER = b""
 
-#: The tags of the writes that change no content: Operation.transfer, expire and lasting.
-_WITHOUT_TTL = b"\x4a\x62\x6a"
+#: The tags of the writes that change no content (the first byte of each): Operation.transfer,
+#: expire, lasting, renewing and spread.
+_WITHOUT_TTL = b"\x4a\x62\x6a\x92\xc2"
 
 
 def lasting(operation: bytes, end: bytes) -> bytes:
@@ -50,6 +51,12 @@ def at(moment: datetime) -> bytes:
     if at_ms <= 0:
         raise InvalidRequest("at_ms", f"at_ms: the expiry time must be after 1970, not {moment}")
     return b"\x10" + VARINTS[at_ms]
+
+
+def remaining(at_ms: int) -> timedelta | None:
+    """Returns the time until an expiry time by this machine's clock."""
+    end = moment(at_ms)
+    return None if end is None else max(end - datetime.now(timezone.utc), timedelta())
 
 
 def moment(at_ms: int) -> datetime | None:

@@ -55,6 +55,8 @@ class _Taken:
         self.is_retry = False
         #: What the event changes in a set or map, compared before the first attempt applied it.
         self.delta: Delta[Any] | None = None
+        #: Whether the event gives the first value of a set or map, which is yielded even if empty.
+        self.is_first = False
 
 
 class Feed(Generic[T]):
@@ -297,9 +299,12 @@ class ContentFeed(_PlaceFeed[T], Generic[I, T]):
         read: Callable[[dict[Hashable, I], dict[Hashable, I], dict[Hashable, I]], T | Mark],
         ready: Callable[[], object],
         complete: Callable[[], object] | None = None,
+        changes: bool = False,
     ) -> None:
+        """:param changes: whether ``read`` returns only what changed"""
         super().__init__(place, of, ready, complete)
         self._read = read
+        self._changes = changes
         self._content = content
         #: None until there is something to tell, False after what cannot be told.
         self._is_told: bool | None = None
@@ -329,7 +334,12 @@ class ContentFeed(_PlaceFeed[T], Generic[I, T]):
         added, removed = self._apply(self._content, differences)
         if self._is_told and not added and not removed and not self._is_retry:
             return Mark.NOTHING
+        taken = self._taken
+        assert taken is not None
+        taken.is_first = taken.is_first or self._is_told is None
         self._is_told = True
+        if self._changes and not (added or removed or taken.is_first):
+            return Mark.NOTHING
         return self._read(added, removed, self._content.items)
 
 
@@ -350,23 +360,21 @@ def value_feed(
         return Elements.told(items, of)
 
     def change(added: Items, removed: Items, _items: Items) -> Any:
-        if not added and not removed:
-            return Mark.NOTHING
         return SetChange(Elements.told(added, of), Elements.told(removed, of))
 
     def whole_map(_changed: Fields, _removed: Fields, _all: Fields) -> Any:
         return map_value(fields.in_order(), of)
 
     def map_change(changed: Fields, removed: Fields, _all: Fields) -> Any:
-        if not changed and not removed:
-            return Mark.NOTHING
         here, gone = fields.under([*changed.values(), *removed.values()])
         return MapChange(map_value(here, of), Elements(gone, of))
 
     if place.kind in SETS:
-        return ContentFeed(place, of, ToldSet(), change if changes else whole, ready, complete)
+        read_set = change if changes else whole
+        return ContentFeed(place, of, ToldSet(), read_set, ready, complete, changes)
     if place.kind == OR_MAP:
-        return ContentFeed(place, of, fields, map_change if changes else whole_map, ready, complete)
+        read_map = map_change if changes else whole_map
+        return ContentFeed(place, of, fields, read_map, ready, complete, changes)
     return ValueFeed(place, of, ready, complete)
 
 

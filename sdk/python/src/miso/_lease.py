@@ -25,7 +25,7 @@ from typing import NamedTuple, TypeVar
 from google.protobuf.message import DecodeError
 
 from ._channel import READ_BYTES
-from ._core.calls import Call
+from ._core.calls import LATEST_REVISION, Call
 from ._core.encoding import group, operations_frame
 from ._core.rules import FRAME_BYTES
 from ._core.session import Position
@@ -99,6 +99,7 @@ class Lease:
         self.used_at: float | None = None
         self._lent_at = now
         self._max_bytes = position.frame_bytes - FRAME_BYTES
+        self._revision = position.revision
         self._socket = connection
         self._poll = select.poll()
         self._poll.register(connection, select.POLLIN)
@@ -110,6 +111,8 @@ class Lease:
         now, last_number = monotonic(), self.last_number
         if self._claim or now - (self.used_at or self._lent_at) > IDLE_TIMEOUT:
             return NOT_SENT
+        if self._revision < LATEST_REVISION and call.revision > self._revision:
+            return NOT_SENT  # the session refuses it
         encoded = group(0, last_number + 1, call.crdt, call.amount, call.operation)
         if len(encoded) > self._max_bytes:
             return NOT_SENT

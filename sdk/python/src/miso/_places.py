@@ -4,17 +4,28 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Container, Hashable, Iterable
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, Generic, NamedTuple, TypeVar
 
 from ._core.calls import Call, Crdt, Told
 from ._core.differences import field_key
 from ._core.encoding import addition, delimited
 from ._core.rules import checked, unexpected
-from ._ends import lasting, moment
+from ._ends import lasting, moment, remaining
+from ._items import list_element, log_entry, page_reader, scored_member
 from ._settings import named
 from ._wire import session_pb2 as wire
-from .elements import ANY, Elements, ElementType, Plain, decode, encode, identity, serialize
+from .elements import (
+    ANY,
+    DECODE_ERRORS,
+    Elements,
+    ElementType,
+    Plain,
+    decode,
+    encode,
+    identity,
+    serialize,
+)
 from .errors import InvalidRequest, MisoError, WrongType
 from .results import Change, MapValue
 
@@ -29,11 +40,12 @@ _MOST = 2**63 - 1
 _SAFE_DEPTH = 8
 
 # The types of results that operations expect.
-_COUNT, _FLAG, _DONE = ("count",), ("flag",), ("done",)
+_COUNT, _FLAG, _DONE, _VALUES = ("count",), ("flag",), ("done",), ("values",)
 
 # The tags of Operation's fields.
 _ADD_ELEMENT, _REMOVE_ELEMENT, _ASSIGN = b"\x1a", b"\x22", b"\x2a"
 _UPDATE_FIELD, _REMOVE_KEY, _EXPIRE = b"\x3a", b"\x42", b"\x62"
+_ADD_NEW_ELEMENT, _ASSIGN_IF_ABSENT, _RENEWING = b"\x82\x01", b"\x8a\x01", b"\x92\x01"
 
 _READ_WHOLE = wire.Operation(read=wire.Read()).SerializeToString()
 _READ_RIGHTS = wire.Operation(read_rights=wire.ReadRights()).SerializeToString()
@@ -107,11 +119,21 @@ class Ask(Call, Outcome[T]):
         return self.operation or addition(self.amount)
 
 
+class _Revision1Ask(Ask[T]):
+    """An operation that revision 1 of the protocol introduced."""
+
+    __slots__ = ()
+
+    @property
+    def revision(self) -> int:
+        return 1
+
+
 def read_count(told: int | wire.Result) -> int:
     return told if isinstance(told, int) else told.count
 
 
-def _read_flag(told: wire.Result) -> bool:
+def read_flag(told: wire.Result) -> bool:
     return told.flag
 
 
@@ -126,6 +148,15 @@ def _values(told: wire.Result, of: ElementType[E]) -> Elements[E]:
 def _single(told: wire.Result, of: ElementType[E]) -> E | None:
     elements = told.values.elements
     return of.decode(decode(elements[0])) if elements else None
+
+
+def popped(element: wire.Value, of: ElementType[E]) -> E:
+    """Decodes a removed element. An error names the element, which is no longer stored."""
+    plain = decode(element)
+    try:
+        return of.decode(plain)
+    except DECODE_ERRORS as error:
+        raise WrongType(f"the element {plain!r:.200} was removed, but: {error}") from error
 
 
 def _map(told: wire.Result, of: ElementType[K]) -> MapValue[K]:
@@ -154,8 +185,8 @@ class Kind(NamedTuple):
     can_expire: bool = True
 
 
-def _count(told: wire.Result, _of: ElementType[Any]) -> int:
-    return told.count
+def _count(told: int | wire.Result, _of: ElementType[Any]) -> int:
+    return read_count(told)
 
 
 def _flag(told: wire.Result, _of: ElementType[Any]) -> bool:
@@ -175,13 +206,19 @@ MIN_REGISTER = Kind("MinRegister", wire.MIN_REGISTER, _single, "values")
 EW_FLAG = Kind("EWFlag", wire.EW_FLAG, _flag, "flag")
 DW_FLAG = Kind("DWFlag", wire.DW_FLAG, _flag, "flag")
 OR_MAP = Kind("ORMap", wire.OR_MAP, _map, "map")
+SORTED_SET = Kind("SortedSet", wire.SORTED_SET, page_reader(scored_member), "items")
+LIST = Kind("List", wire.LIST, page_reader(list_element), "items")
+LOG = Kind("Log", wire.APPEND_LOG, page_reader(log_entry), "items")
+HYPER_LOG_LOG = Kind("HyperLogLog", wire.HYPER_LOG_LOG, _count, "count")
 
 _COUNTERS = (G_COUNTER, PN_COUNTER, BOUNDED_COUNTER)
 SETS = (G_SET, OR_SET, RW_SET)
 _REGISTERS = (MV_REGISTER, LWW_REGISTER, MAX_REGISTER, MIN_REGISTER)
+_COLLECTIONS = (SORTED_SET, LIST, LOG, HYPER_LOG_LOG)
 
 TYPES: dict[int, Kind] = {
-    kind.type: kind for kind in (*_COUNTERS, *SETS, *_REGISTERS, EW_FLAG, DW_FLAG, OR_MAP)
+    kind.type: kind
+    for kind in (*_COUNTERS, *SETS, *_REGISTERS, EW_FLAG, DW_FLAG, OR_MAP, *_COLLECTIONS)
 }
 
 
@@ -252,14 +289,22 @@ class Place:
             return Ask(self.crdt, read_count, _COUNT, amount)
         return self._change(addition(amount), read_count, _COUNT)
 
-    def transfer(self, node_id: str, amount: int) -> Ask[None]:
-        if not _NODE_ID.fullmatch(node_id):
-            raise InvalidRequest(
-                "to_node_id", f"to_node_id: expected a node id of 32 hex digits, not '{node_id}'"
-            )
-        given = wire.Transfer(to_node_id=node_id, amount=_amount("amount", amount))
+    def transfer(self, node: str, amount: int) -> Ask[None]:
+        given = wire.Transfer(
+            to_node_id=named("to_node_id", node), amount=_amount("amount", amount)
+        )
         operation = wire.Operation(transfer=given).SerializeToString()
-        return self._change(operation, _read_nothing, _COUNT + _DONE)
+        make = self._change if _NODE_ID.fullmatch(node) else self.write
+        return make(operation, _read_nothing, _COUNT + _DONE)
+
+    def spread(self, *, continuously: bool) -> Ask[int]:
+        mode = wire.Spread.CONTINUOUSLY if continuously else wire.Spread.ONCE
+        operation = wire.Operation(spread=wire.Spread(mode=mode)).SerializeToString()
+        return self.write(operation, read_count, _COUNT)
+
+    def stop_spreading(self) -> Ask[None]:
+        operation = wire.Operation(spread=wire.Spread(mode=wire.Spread.STOP)).SerializeToString()
+        return self.write(operation, _read_nothing, _COUNT + _DONE)
 
     def rights(self) -> Ask[int]:
         return Ask(self.crdt, read_count, _COUNT, operation=_READ_RIGHTS, changes=False)
@@ -267,11 +312,26 @@ class Place:
     def add_element(self, element: Plain) -> Ask[None]:
         return self._change(delimited(_ADD_ELEMENT, serialize(element)), _read_nothing, _DONE)
 
+    def add_if_absent(self, element: Plain) -> Ask[bool]:
+        return self.write(delimited(_ADD_NEW_ELEMENT, serialize(element)), read_flag, _FLAG)
+
+    def pop(self, of: ElementType[E], *, last: bool = False) -> Ask[E | None]:
+        """Removes an element of a set or a list."""
+
+        def read(told: wire.Result) -> E | None:
+            return popped(told.values.elements[0], of) if told.values.elements else None
+
+        operation = wire.Operation(pop=wire.Pop(last=last)).SerializeToString()
+        return self.write(operation, read, _VALUES)
+
     def remove_element(self, element: Plain) -> Ask[None]:
         return self._change(delimited(_REMOVE_ELEMENT, serialize(element)), _read_nothing, _DONE)
 
     def assign(self, value: Plain) -> Ask[None]:
         return self._change(delimited(_ASSIGN, serialize(value)), _read_nothing, _DONE)
+
+    def assign_if_absent(self, value: Plain) -> Ask[bool]:
+        return self.write(delimited(_ASSIGN_IF_ABSENT, serialize(value)), read_flag, _FLAG)
 
     def enable(self, enabled: bool) -> Ask[None]:
         if not isinstance(enabled, bool):
@@ -283,23 +343,31 @@ class Place:
         return self._change(delimited(_REMOVE_KEY, serialize(key)), _read_nothing, _DONE)
 
     def contains(self, element: Plain) -> Ask[bool]:
-        return self._read(wire.Read(contains=encode(element)), _read_flag, _FLAG)
+        return self._read(wire.Read(contains=encode(element)), read_flag, _FLAG)
 
     def size(self) -> Ask[int]:
         return self._read(wire.Read(count=wire.Count()), read_count, _COUNT)
 
     def range(self, asked: wire.Range, read: Callable[[wire.Result], T]) -> Ask[T]:
         """Some elements of a set, or keys of a map."""
+        if asked.reverse or asked.limit:
+            return self.query(wire.Read(range=asked), read, ("range",))
         return self._read(wire.Read(range=asked), read, ("range", self.kind.result))
 
     def expire(self, end: bytes) -> Ask[bool]:
-        return self._change(delimited(_EXPIRE, end), _read_flag, _FLAG)
+        return self._change(delimited(_EXPIRE, end), read_flag, _FLAG)
 
     def end(self) -> Ask[datetime | None]:
+        return self._end(moment)
+
+    def ttl(self) -> Ask[timedelta | None]:
+        return self._end(remaining)
+
+    def _end(self, convert: Callable[[int], T]) -> Ask[T]:
         operation = wire.Operation(read_end=wire.ReadEnd(path=self.path)).SerializeToString()
         return Ask(
             self.crdt,
-            lambda told: moment(read_count(told)),
+            lambda told: convert(read_count(told)),
             _COUNT,
             operation=operation,
             changes=False,
@@ -309,6 +377,30 @@ class Place:
         if not self.path:
             return Ask(self.crdt, read, (self.kind.result,), 0, _READ_WHOLE, False)
         return self._read(wire.Read(), read, (self.kind.result,))
+
+    def renew(self, end: bytes, of: ElementType[Any]) -> Ask[Any]:
+        """Reads the value, and sets its expiry time."""
+        kind = self.kind
+        read = wire.Read(path=self.path).SerializeToString()
+        operation = delimited(_RENEWING, delimited(b"\x0a", read) + delimited(b"\x12", end))
+        return _Revision1Ask(
+            self.crdt, lambda told: kind.read(told, of), (kind.result,), 0, operation
+        )
+
+    def write(
+        self, operation: bytes, read: Callable[[Any], T], expected: Container[str | None]
+    ) -> Ask[T]:
+        """Returns a write of revision 1, from an encoded Operation."""
+        if self.path:
+            operation = self._in_maps(operation)
+        return _Revision1Ask(self.crdt, read, expected, 0, operation)
+
+    def query(
+        self, read: wire.Read, answer: Callable[[Any], T], expected: Container[str | None]
+    ) -> Ask[T]:
+        """Returns a read of revision 1."""
+        operation = self._read(read, answer, expected).operation
+        return _Revision1Ask(self.crdt, answer, expected, 0, operation, False)
 
     def told(self, change: wire.Change) -> wire.Result:
         """The value here, from a change that tells all of the CRDT."""

@@ -31,8 +31,9 @@ class Inquiry(Question, Generic[T]):
         read: Callable[[wire.Response], T],
         timeout: float,
         changes: bool = True,
+        revision: int = 0,
     ) -> None:
-        super().__init__(request, changes, timeout)
+        super().__init__(request, changes, timeout, revision)
         self.expected = expected
         self.read = read
 
@@ -108,14 +109,24 @@ class Reporting:
                 "nodes", f"nodes must be greater than 0 (or None for all), not {nodes}"
             )
         self._nodes = nodes or 0
-        self._millis = millis(wait)
+        self.delivery = wire.Delivery(nodes=self._nodes, timeout_ms=millis(wait))
+        #: The report or the error of each batch that has ended.
+        self.batches: list[wire.Delivered | MisoError] = []
 
     def ask(self, change: Ask[Any]) -> None:
         """Makes a write request a delivery report."""
-        delivery = wire.Delivery(nodes=self._nodes, timeout_ms=self._millis)
+        delivery = self.delivery
         # Concatenated messages are merged.
         change.operation = change.encoded() + wire.Operation(delivery=delivery).SerializeToString()
-        change.report_timeout = self._millis / 1000
+        change.report_timeout = delivery.timeout_ms / 1000
+
+    def combined(self, writes: Sequence[wire.Delivered | MisoError]) -> DeliveryReport:
+        """Returns one report on the given single writes and on all batches."""
+        if not writes and not self.batches:
+            raise RuntimeError(
+                "no report: make a change through this delivery before calling report()"
+            )
+        return functools.reduce(DeliveryReport.both, map(self.read, [*writes, *self.batches]))
 
     def read(self, told: wire.Delivered | MisoError) -> DeliveryReport:
         if isinstance(told, MisoError):
@@ -142,13 +153,6 @@ def report_lost() -> MisoError:
     )
 
 
-def combined(reports: Sequence[DeliveryReport]) -> DeliveryReport:
-    """One report on all changes of a delivery."""
-    if not reports:
-        raise RuntimeError("no report: make a change through this delivery before calling report()")
-    return functools.reduce(DeliveryReport.both, reports)
-
-
 class Collector(Protocol):
     """Collects the operations of a batch or a pipeline."""
 
@@ -158,8 +162,10 @@ class Collector(Protocol):
 class Gathering:
     """Operations on CRDTs of one object, to be applied all or none."""
 
-    def __init__(self, object_id: str) -> None:
+    def __init__(self, object_id: str, reporting: Reporting | None = None) -> None:
+        """:param reporting: the delivery that the batch belongs to"""
         self._object_id = object_id
+        self._reporting = reporting
         self._asks: list[Ask[Any]] = []
         self._is_applied = False
 
@@ -178,14 +184,22 @@ class Gathering:
         request.batch.object_id = self._object_id
         add = request.batch.operations.add
         changes = False
+        revision = 0
         for ask in self._asks:
             _, name, kind = ask.crdt
             if ask.operation is None:
                 add(name=name, type=kind).operation.add = ask.amount
             else:
                 add(name=name, type=kind).operation.MergeFromString(ask.operation)
+                revision = revision or ask.revision
             changes = changes or ask.changes
-        return Inquiry(request, "batch", self._settle, timeout, changes)
+        if not changes:
+            self._reporting = None
+        if self._reporting is not None:
+            request.batch.delivery.CopyFrom(self._reporting.delivery)
+            timeout += request.batch.delivery.timeout_ms / 1000
+            revision = 1
+        return Inquiry(request, "batch", self._settle, timeout, changes, revision)
 
     def fail(self, error: BaseException) -> None:
         """Records why applying the batch failed, or was interrupted or cancelled."""
@@ -196,6 +210,12 @@ class Gathering:
             )
         for ask in self._asks:
             ask.told = error
+        self._report(error)
+
+    def _report(self, outcome: wire.Delivered | MisoError) -> None:
+        reporting, self._reporting = self._reporting, None
+        if reporting is not None:
+            reporting.batches.append(outcome)
 
     def _settle(self, response: wire.Response) -> None:
         results = response.batch.results
@@ -213,6 +233,15 @@ class Gathering:
             if kind != "refusal" and kind not in ask.expected:
                 raise unexpected(kind, any(each.changes for each in self._asks))
             ask.told = refused(result.refusal) if kind == "refusal" else result
+        if response.batch.HasField("delivered"):
+            self._report(response.batch.delivered)
+        elif self._reporting is not None:
+            self._report(
+                Unavailable(
+                    "the batch was applied, but the node sent no delivery report;"
+                    " call sync() to find out which nodes have it"
+                )
+            )
 
     def _is_refused(self, results: Sequence[wire.Result]) -> bool:
         """Returns whether the node rejected the batch, and not just the results of some reads."""

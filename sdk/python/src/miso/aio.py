@@ -16,7 +16,7 @@ import asyncio
 import itertools
 import weakref
 from abc import ABC, abstractmethod
-from collections.abc import AsyncIterator, Callable, Generator, Sequence
+from collections.abc import AsyncIterator, Generator, Sequence
 from contextlib import AbstractAsyncContextManager
 from datetime import datetime
 from functools import partial
@@ -26,8 +26,14 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from . import _ends as ends
 from . import _lasting as lasting
+from . import _listings as listings
 from . import _places as places
 from . import _requests as requests
+from ._aio_base import _Complete, _Expiring, _scanned, _Typed, _Way
+from ._aio_collections import HyperLogLog as HyperLogLog
+from ._aio_collections import List as List
+from ._aio_collections import Log as Log
+from ._aio_collections import SortedSet as SortedSet
 from ._core.watches import Watching
 from ._durations import Duration
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
@@ -48,23 +54,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 E = TypeVar("E")
 K = TypeVar("K")
-_Complete = Callable[[], object]
-
-
-class _Way(ABC):
-    """How operations get to the node."""
-
-    async def ask(self, ask: Ask[T]) -> T:
-        return ask.answer(await self.send(ask))
-
-    @abstractmethod
-    def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
-        """Queues an operation; returns the future of its undecoded result or its error."""
-
-    @abstractmethod
-    def watch(
-        self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
-    ) -> Watch[Any]: ...
+V = TypeVar("V")
 
 
 class Watch(AsyncIterator[T], AbstractAsyncContextManager["Watch[T]"]):
@@ -107,52 +97,7 @@ class Watch(AsyncIterator[T], AbstractAsyncContextManager["Watch[T]"]):
         self.close()
 
 
-class _Bound:
-    __slots__ = ("_place", "_way")
-
-    def __init__(self, way: _Way, place: Place) -> None:
-        self._way = way
-        self._place = place
-
-    def __repr__(self) -> str:
-        return repr(self._place)
-
-
-class _Expiring(_Bound):
-    __slots__ = ()
-
-    async def expire_after(self, seconds: Duration) -> bool:
-        return await self._way.ask(self._place.expire(ends.after(seconds)))
-
-    async def expire_at(self, moment: datetime) -> bool:
-        return await self._way.ask(self._place.expire(ends.at(moment)))
-
-    async def persist(self) -> bool:
-        return await self._way.ask(self._place.expire(ends.NEVER))
-
-    async def expires_at(self) -> datetime | None:
-        return await self._way.ask(self._place.end())
-
-
-class _Typed(_Expiring, Generic[E]):
-    __slots__ = ("_of",)
-
-    def __init__(self, way: _Way, place: Place, of: ElementType[E]) -> None:
-        super().__init__(way, place)
-        self._of = of
-
-    async def _value(self) -> Any:
-        kind, of = self._place.kind, self._of
-        return await self._way.ask(self._place.value(lambda told: kind.read(told, of)))
-
-
-async def _scanned(way: _Way, scan: Scan[E]) -> AsyncIterator[E]:
-    while (ask := scan.next()) is not None:
-        for element in await way.ask(ask):
-            yield element
-
-
-class _Counter(_Expiring):
+class _Counter(_Expiring[int]):
     __slots__ = ()
 
     async def add(self, amount: int = 1) -> int:
@@ -195,14 +140,26 @@ class BoundedCounter(PNCounter):
     async def transfer(self, node_id: str, amount: int) -> None:
         await self._way.ask(self._place.transfer(node_id, amount))
 
+    async def spread(self) -> int:
+        return await self._way.ask(self._place.spread(continuously=False))
 
-class GSet(_Typed[E]):
+    async def spread_continuously(self) -> int:
+        return await self._way.ask(self._place.spread(continuously=True))
+
+    async def stop_spreading(self) -> None:
+        await self._way.ask(self._place.stop_spreading())
+
+
+class GSet(_Typed[E, Elements[E]]):
     """A grow-only set."""
 
     __slots__ = ()
 
     async def add(self, element: E) -> None:
         await self._way.ask(self._place.add_element(self._of._for_write(element)))
+
+    async def add_if_absent(self, element: E) -> bool:
+        return await self._way.ask(self._place.add_if_absent(self._of._for_write(element)))
 
     async def contains(self, element: E) -> bool:
         return await self._way.ask(self._place.contains(self._of.encode(element)))
@@ -211,13 +168,19 @@ class GSet(_Typed[E]):
         return await self._way.ask(self._place.size())
 
     async def value(self) -> Elements[E]:
-        value: Elements[E] = await self._value()
-        return value
+        return await self._value()
 
     def scan(
-        self, from_: E | None = None, until: E | None = None, *, starting_with: str = ""
+        self,
+        from_: E | None = None,
+        until: E | None = None,
+        *,
+        starting_with: str = "",
+        reverse: bool = False,
+        limit: int | None = None,
     ) -> AsyncIterator[E]:
-        return _scanned(self._way, Scan(self._place, self._of, from_, until, starting_with))
+        scan = Scan(self._place, self._of, from_, until, starting_with, reverse, limit)
+        return _scanned(self._way, scan)
 
     def watch(self, complete: _Complete | None = None) -> Watch[Elements[E]]:
         return self._way.watch(self._place, self._of, complete)
@@ -234,6 +197,9 @@ class ORSet(GSet[E]):
     async def remove(self, element: E) -> None:
         await self._way.ask(self._place.remove_element(self._of.encode(element)))
 
+    async def pop(self) -> E | None:
+        return await self._way.ask(self._place.pop(self._of))
+
 
 class RWSet(ORSet[E]):
     """A set in which a removal wins over a concurrent addition."""
@@ -241,7 +207,14 @@ class RWSet(ORSet[E]):
     __slots__ = ()
 
 
-class MVRegister(_Typed[E]):
+class _Register(_Typed[E, V]):
+    __slots__ = ()
+
+    async def assign_if_absent(self, value: E) -> bool:
+        return await self._way.ask(self._place.assign_if_absent(self._of._for_write(value)))
+
+
+class MVRegister(_Register[E, Elements[E]]):
     """A multi-value register, which keeps all values that were assigned concurrently."""
 
     __slots__ = ()
@@ -250,14 +223,13 @@ class MVRegister(_Typed[E]):
         await self._way.ask(self._place.assign(self._of._for_write(value)))
 
     async def value(self) -> Elements[E]:
-        value: Elements[E] = await self._value()
-        return value
+        return await self._value()
 
     def watch(self, complete: _Complete | None = None) -> Watch[Elements[E]]:
         return self._way.watch(self._place, self._of, complete)
 
 
-class LWWRegister(_Typed[E]):
+class LWWRegister(_Register[E, E | None]):
     """A last-writer-wins register: the latest assignment wins, by the clocks of the nodes."""
 
     __slots__ = ()
@@ -266,8 +238,7 @@ class LWWRegister(_Typed[E]):
         await self._way.ask(self._place.assign(self._of._for_write(value)))
 
     async def value(self) -> E | None:
-        value: E | None = await self._value()
-        return value
+        return await self._value()
 
     def watch(self, complete: _Complete | None = None) -> Watch[E | None]:
         return self._way.watch(self._place, self._of, complete)
@@ -285,7 +256,7 @@ class MinRegister(LWWRegister[E]):
     __slots__ = ()
 
 
-class EWFlag(_Expiring):
+class EWFlag(_Expiring[bool]):
     """An enable-wins flag: True wins over a concurrent False."""
 
     __slots__ = ()
@@ -383,8 +354,8 @@ class Crdts(ABC, Generic[K]):
         return ORMap(self._way, self._at(key, places.OR_MAP), element_type(of))
 
 
-class ORMap(_Typed[K], Crdts[K]):
-    """A map from keys to CRDTs of any type except BoundedCounter, including nested maps."""
+class ORMap(_Typed[K, MapValue[K]], Crdts[K]):
+    """A map from keys to counters (except bounded ones), sets, registers, flags and maps."""
 
     def _at(self, key: K, kind: Kind) -> Place:
         return self._place.field(self._of._for_write(key), kind)
@@ -409,13 +380,19 @@ class ORMap(_Typed[K], Crdts[K]):
         return (await self.value()).elements()
 
     def scan_keys(
-        self, from_: K | None = None, until: K | None = None, *, starting_with: str = ""
+        self,
+        from_: K | None = None,
+        until: K | None = None,
+        *,
+        starting_with: str = "",
+        reverse: bool = False,
+        limit: int | None = None,
     ) -> AsyncIterator[K]:
-        return _scanned(self._way, Scan(self._place, self._of, from_, until, starting_with))
+        scan = Scan(self._place, self._of, from_, until, starting_with, reverse, limit)
+        return _scanned(self._way, scan)
 
     async def value(self) -> MapValue[K]:
-        value: MapValue[K] = await self._value()
-        return value
+        return await self._value()
 
     def watch(self, complete: _Complete | None = None) -> Watch[MapValue[K]]:
         return self._way.watch(self._place, self._of, complete)
@@ -435,11 +412,54 @@ class _Named(Crdts[str]):
     def bounded_counter(self, key: str) -> BoundedCounter:
         return BoundedCounter(self._way, self._at(key, places.BOUNDED_COUNTER))
 
+    @overload
+    def sorted_set(self, key: str) -> SortedSet[Any]: ...
+    @overload
+    def sorted_set(self, key: str, of: type[E] | ElementType[E]) -> SortedSet[E]: ...
+    def sorted_set(self, key: str, of: Any = None) -> SortedSet[Any]:
+        return SortedSet(self._way, self._at(key, places.SORTED_SET), element_type(of))
+
+    @overload
+    def list_(self, key: str) -> List[Any]: ...
+    @overload
+    def list_(self, key: str, of: type[E] | ElementType[E]) -> List[E]: ...
+    def list_(self, key: str, of: Any = None) -> List[Any]:
+        return List(self._way, self._at(key, places.LIST), element_type(of))
+
+    @overload
+    def log(self, key: str, max_length: int = 0) -> Log[Any]: ...
+    @overload
+    def log(self, key: str, max_length: int, of: type[E] | ElementType[E]) -> Log[E]: ...
+    @overload
+    def log(self, key: str, *, of: type[E] | ElementType[E]) -> Log[E]: ...
+    def log(self, key: str, max_length: int = 0, of: Any = None) -> Log[Any]:
+        return Log(self._way, self._at(key, places.LOG), element_type(of), max_length)
+
+    @overload
+    def hyper_log_log(self, key: str) -> HyperLogLog[Any]: ...
+    @overload
+    def hyper_log_log(self, key: str, of: type[E] | ElementType[E]) -> HyperLogLog[E]: ...
+    def hyper_log_log(self, key: str, of: Any = None) -> HyperLogLog[Any]:
+        return HyperLogLog(self._way, self._at(key, places.HYPER_LOG_LOG), element_type(of))
+
 
 class WithTtl(_Named):
     """A view of an object in which every write also sets the TTL of the CRDT that it changes."""
 
-    _way: _Renewing
+    def __init__(self, direct: _Direct, object_id: str, renewal: lasting.Renewal) -> None:
+        super().__init__(_Renewing(direct, renewal), object_id)
+        self._direct = direct
+        self._renewal = renewal
+
+    def with_ttl(self, ttl: Duration) -> WithTtl:
+        return WithTtl(self._direct, self._object_id, lasting.Renewal(ttl))
+
+    def batch(self) -> Batch:
+        return Batch(self._direct, self._object_id, self._renewal)
+
+    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
+        way = _Delivering(self._direct, requests.Reporting(nodes, timeout))
+        return Delivery(way, self._object_id, self._renewal)
 
 
 #: Alias of :class:`WithTtl`.
@@ -449,27 +469,45 @@ Lasting = WithTtl
 class Delivery(_Named):
     """A view of an object whose writes are replicated immediately; see :meth:`report`."""
 
-    _way: _Delivering
+    def __init__(
+        self, way: _Delivering, object_id: str, renewal: lasting.Renewal | None = None
+    ) -> None:
+        super().__init__(way if renewal is None else _Renewing(way, renewal), object_id)
+        self._delivering = way
+        self._renewal = renewal
+
+    def with_ttl(self, ttl: Duration) -> Delivery:
+        return Delivery(self._delivering, self._object_id, lasting.Renewal(ttl))
+
+    def batch(self) -> Batch:
+        way = self._delivering
+        return Batch(way.direct, self._object_id, self._renewal, way.reporting)
 
     async def report(self) -> DeliveryReport:
-        return await self._way.report()
+        return await self._delivering.report()
 
 
 class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
     """Collects operations on one object, and applies them atomically after ``async with``."""
 
-    def __init__(self, direct: _Direct, object_id: str) -> None:
-        super().__init__(object_id)
+    def __init__(
+        self,
+        direct: _Direct,
+        object_id: str,
+        renewal: lasting.Renewal | None = None,
+        reporting: requests.Reporting | None = None,
+    ) -> None:
+        super().__init__(object_id, renewal, reporting)
         self._direct = direct
 
     async def apply(self) -> None:
-        inquiry = self._gathering.inquiry(self._direct.session.settings.call_timeout)
+        inquiry = self._batch.inquiry(self._direct.session.settings.call_timeout)
         if inquiry is None:
             return
         try:
             await self._direct.inquire(inquiry)
         except BaseException as error:
-            self._gathering.fail(error)
+            self._batch.fail(error)
             raise
 
     async def __aexit__(
@@ -540,8 +578,11 @@ class StatefulObject(_Named):
     async def list(self) -> Sequence[CrdtEntry]:
         return await self._way.inquire(requests.list_object(self._object_id, self._timeout))
 
+    def scan_names(self, prefix: str = "") -> AsyncIterator[CrdtEntry]:
+        return self._way.pages(listings.names(self._object_id, prefix))
+
     def with_ttl(self, ttl: Duration) -> WithTtl:
-        return WithTtl(_Renewing(self._way, lasting.Renewal(ttl)), self._object_id)
+        return WithTtl(self._way, self._object_id, lasting.Renewal(ttl))
 
     def lasting(self, seconds: Duration) -> WithTtl:
         """Alias of :meth:`with_ttl`."""
@@ -597,6 +638,9 @@ class Miso:
 
     def stateful_object(self, id: str = "") -> StatefulObject:
         return StatefulObject(self._way, "" if id in ("", None) else named("object_id", id))
+
+    def scan_objects(self, prefix: str = "") -> AsyncIterator[str]:
+        return self._way.pages(listings.objects(prefix))
 
     def pipeline(self, *, raise_on_error: bool = True) -> Pipeline:
         return Pipeline(self._session, raise_on_error)
@@ -675,6 +719,11 @@ class _Direct(_Way):
         feed = value_feed(place, of, ready, complete, changes)
         return Watch(self.session, ready, feed, watching_value(next(self._numbers), place, feed))
 
+    async def pages(self, listing: listings.Listing[T]) -> AsyncIterator[T]:
+        while (inquiry := listing.next(self.session.settings.call_timeout)) is not None:
+            for item in await self.inquire(inquiry):
+                yield item
+
     def watch_object(
         self, object_id: str, prefix: str, complete: _Complete | None
     ) -> Watch[Change]:
@@ -687,18 +736,18 @@ class _Direct(_Way):
 class _Renewing(_Way):
     """As directly; changes also let the CRDT last."""
 
-    def __init__(self, direct: _Direct, renewal: lasting.Renewal) -> None:
-        self._direct = direct
+    def __init__(self, way: _Way, renewal: lasting.Renewal) -> None:
+        self._way = way
         self._renewal = renewal
 
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         self._renewal.ask(ask)
-        return self._direct.send(ask)
+        return self._way.send(ask)
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
-        return self._direct.watch(place, of, complete, changes)
+        return self._way.watch(place, of, complete, changes)
 
 
 class _Report:
@@ -725,23 +774,21 @@ class _Delivering(_Way):
     """As directly; changes also tell who has them."""
 
     def __init__(self, direct: _Direct, reporting: requests.Reporting) -> None:
-        self._direct = direct
-        self._reporting = reporting
+        self.direct = direct
+        self.reporting = reporting
         self._reports: list[_Report] = []
 
     def send(self, ask: Ask[Any]) -> asyncio.Future[Any]:
         if ask.changes:
-            self._reporting.ask(ask)
-            report = ask.report = _Report(self._direct.session.connection())
+            self.reporting.ask(ask)
+            report = ask.report = _Report(self.direct.session.connection())
             self._reports.append(report)
-        return self._direct.send(ask)
+        return self.direct.send(ask)
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
-        return self._direct.watch(place, of, complete, changes)
+        return self.direct.watch(place, of, complete, changes)
 
     async def report(self) -> DeliveryReport:
-        return requests.combined(
-            [self._reporting.read(await each.wait()) for each in self._reports]
-        )
+        return self.reporting.combined([await each.wait() for each in self._reports])

@@ -2,49 +2,23 @@
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Any, Generic, TypeVar
 
 from . import _ends as ends
 from . import _places as places
+from ._batch_base import _Gathered
+from ._batch_collections import BatchHyperLogLog, BatchList, BatchLog, BatchSortedSet
 from ._durations import Duration
 from ._lasting import Renewal
 from ._pipelines import Queue, TtlCollector
 from ._places import Kind, Outcome, Place
-from ._requests import Collector, Gathering
+from ._requests import Collector, Gathering, Reporting
 from ._settings import named
-from .elements import ANY, ElementType, element_type
+from .elements import ANY, element_type
 
 K = TypeVar("K")
 
 _MAX_CACHED_OBJECTS = 128
-
-
-class _Gathered:
-    __slots__ = ("_gathering", "_of", "_place")
-
-    def __init__(self, gathering: Collector, place: Place, of: ElementType[Any]) -> None:
-        self._gathering = gathering
-        self._place = place
-        self._of = of
-
-    def value(self) -> Outcome[Any]:
-        """Reads the value as part of the batch or the pipeline."""
-        kind, of = self._place.kind, self._of
-        return self._gathering.add(self._place.value(lambda told: kind.read(told, of)))
-
-    def expire_after(self, seconds: Duration) -> Outcome[bool]:
-        """Sets the TTL. A BoundedCounter rejects this operation."""
-        return self._gathering.add(self._place.expire(ends.after(seconds)))
-
-    def expire_at(self, moment: datetime) -> Outcome[bool]:
-        return self._gathering.add(self._place.expire(ends.at(moment)))
-
-    def persist(self) -> Outcome[bool]:
-        return self._gathering.add(self._place.expire(ends.NEVER))
-
-    def expires_at(self) -> Outcome[datetime | None]:
-        return self._gathering.add(self._place.end())
 
 
 class BatchCounter(_Gathered):
@@ -58,11 +32,37 @@ class BatchCounter(_Gathered):
         return self._gathering.add(self._place.subtract(amount))
 
 
+class BatchBoundedCounter(BatchCounter):
+    __slots__ = ()
+
+    def rights(self) -> Outcome[int]:
+        return self._gathering.add(self._place.rights())
+
+    def transfer(self, node_id: str, amount: int) -> Outcome[None]:
+        return self._gathering.add(self._place.transfer(node_id, amount))
+
+    def spread(self) -> Outcome[int]:
+        return self._gathering.add(self._place.spread(continuously=False))
+
+    def spread_continuously(self) -> Outcome[int]:
+        return self._gathering.add(self._place.spread(continuously=True))
+
+    def stop_spreading(self) -> Outcome[None]:
+        return self._gathering.add(self._place.stop_spreading())
+
+
 class BatchSet(_Gathered):
     __slots__ = ()
 
     def add(self, element: Any) -> Outcome[None]:
         return self._gathering.add(self._place.add_element(self._of._for_write(element)))
+
+    def add_if_absent(self, element: Any) -> Outcome[bool]:
+        return self._gathering.add(self._place.add_if_absent(self._of._for_write(element)))
+
+    def pop(self) -> Outcome[Any]:
+        """Removes an element. A GSet rejects this operation."""
+        return self._gathering.add(self._place.pop(self._of))
 
     def remove(self, element: Any) -> Outcome[None]:
         """Removes an element. A GSet rejects this operation."""
@@ -80,6 +80,9 @@ class BatchRegister(_Gathered):
 
     def assign(self, value: Any) -> Outcome[None]:
         return self._gathering.add(self._place.assign(self._of._for_write(value)))
+
+    def assign_if_absent(self, value: Any) -> Outcome[bool]:
+        return self._gathering.add(self._place.assign_if_absent(self._of._for_write(value)))
 
 
 class BatchFlag(_Gathered):
@@ -164,27 +167,41 @@ class _ObjectCrdts(_Crdts[str]):
     def _at(self, key: str, kind: Kind) -> Place:
         return Place((self._object_id, named("name", key), kind.type), kind)
 
-    def bounded_counter(self, key: str) -> BatchCounter:
-        return BatchCounter(self._gathering, self._at(key, places.BOUNDED_COUNTER), ANY)
+    def bounded_counter(self, key: str) -> BatchBoundedCounter:
+        return BatchBoundedCounter(self._gathering, self._at(key, places.BOUNDED_COUNTER), ANY)
+
+    def sorted_set(self, key: str, of: Any = None) -> BatchSortedSet:
+        return BatchSortedSet(self._gathering, self._at(key, places.SORTED_SET), element_type(of))
+
+    def list_(self, key: str, of: Any = None) -> BatchList:
+        return BatchList(self._gathering, self._at(key, places.LIST), element_type(of))
+
+    def log(self, key: str, max_length: int = 0, of: Any = None) -> BatchLog:
+        return BatchLog(self._gathering, self._at(key, places.LOG), element_type(of), max_length)
+
+    def hyper_log_log(self, key: str, of: Any = None) -> BatchHyperLogLog:
+        place = self._at(key, places.HYPER_LOG_LOG)
+        return BatchHyperLogLog(self._gathering, place, element_type(of))
+
+    def with_ttl(self, ttl: Duration) -> _ObjectCrdts:
+        """Returns a view in which every write also sets the TTL of the CRDT that it changes."""
+        return _ObjectCrdts(TtlCollector(self._gathering, Renewal(ttl)), self._object_id)
 
 
 class BatchCrdts(_ObjectCrdts):
     """The CRDTs of an object, for operations that are applied atomically."""
 
-    _gathering: Gathering
-
-    def __init__(self, object_id: str) -> None:
-        super().__init__(Gathering(object_id), object_id)
+    def __init__(
+        self, object_id: str, renewal: Renewal | None = None, reporting: Reporting | None = None
+    ) -> None:
+        batch = self._batch = Gathering(object_id, reporting)
+        super().__init__(batch if renewal is None else TtlCollector(batch, renewal), object_id)
 
 
 class PipelineObject(_ObjectCrdts):
     """The CRDTs of an object, for operations that are queued in a pipeline."""
 
     __slots__ = ()
-
-    def with_ttl(self, ttl: Duration) -> _ObjectCrdts:
-        """Returns a view in which every write also sets the TTL of the CRDT that it changes."""
-        return _ObjectCrdts(TtlCollector(self._gathering, Renewal(ttl)), self._object_id)
 
 
 class PipelineObjects:

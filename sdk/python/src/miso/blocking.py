@@ -5,18 +5,24 @@ from __future__ import annotations
 import itertools
 import weakref
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from hashlib import sha256
 from time import monotonic
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, overload
 
 from . import _ends as ends
 from . import _lasting as lasting
+from . import _listings as listings
 from . import _places as places
 from . import _requests as requests
+from ._blocking_base import _Complete, _Expiring, _scanned, _Typed, _Way
+from ._blocking_collections import HyperLogLog as HyperLogLog
+from ._blocking_collections import List as List
+from ._blocking_collections import Log as Log
+from ._blocking_collections import SortedSet as SortedSet
 from ._core.watches import Watching
 from ._durations import Duration, seconds_of
 from ._feeds import INHERITED, Feed, Mark, ObjectFeed, value_feed, watching_object, watching_value
@@ -35,17 +41,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 E = TypeVar("E")
 K = TypeVar("K")
-_Complete = Callable[[], object]
-
-
-class _Way(Protocol):
-    """How operations get to the node."""
-
-    def ask(self, ask: Ask[T]) -> T: ...
-
-    def watch(
-        self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
-    ) -> Watch[Any]: ...
+V = TypeVar("V")
 
 
 class Watch(Iterator[T], AbstractContextManager["Watch[T]"]):
@@ -107,70 +103,7 @@ class Watch(Iterator[T], AbstractContextManager["Watch[T]"]):
         self.close()
 
 
-class _Bound:
-    __slots__ = ("_place", "_way")
-
-    def __init__(self, way: _Way, place: Place) -> None:
-        self._way = way
-        self._place = place
-
-    def __repr__(self) -> str:
-        return repr(self._place)
-
-
-class _Expiring(_Bound):
-    """A CRDT that can expire.
-
-    After its expiry time the CRDT reads on every node as if it had never been written, and all
-    earlier writes are discarded. The next write creates a new CRDT without a TTL. If several nodes
-    set an expiry time concurrently, the latest time wins. A field of a map expires with the map, or
-    earlier if it has its own TTL. A field of a nested map cannot have its own TTL.
-    """
-
-    __slots__ = ()
-
-    def expire_after(self, seconds: Duration) -> bool:
-        """Sets the TTL, counted from when the node applies the operation.
-
-        :param seconds: the TTL, in seconds or as a ``timedelta``
-        :return: whether the CRDT existed; an expired CRDT is not revived
-        """
-        return self._way.ask(self._place.expire(ends.after(seconds)))
-
-    def expire_at(self, moment: datetime) -> bool:
-        """Sets the expiry time; returns whether the CRDT existed.
-
-        :param moment: a timezone-aware time; if it is in the past, the CRDT expires immediately
-        """
-        return self._way.ask(self._place.expire(ends.at(moment)))
-
-    def persist(self) -> bool:
-        """Removes the TTL; returns whether the CRDT existed."""
-        return self._way.ask(self._place.expire(ends.NEVER))
-
-    def expires_at(self) -> datetime | None:
-        """Returns the expiry time in UTC, or None if the CRDT has no TTL or does not exist."""
-        return self._way.ask(self._place.end())
-
-
-class _Typed(_Expiring, Generic[E]):
-    __slots__ = ("_of",)
-
-    def __init__(self, way: _Way, place: Place, of: ElementType[E]) -> None:
-        super().__init__(way, place)
-        self._of = of
-
-    def _value(self) -> Any:
-        kind, of = self._place.kind, self._of
-        return self._way.ask(self._place.value(lambda told: kind.read(told, of)))
-
-
-def _scanned(way: _Way, scan: Scan[E]) -> Iterator[E]:
-    while (ask := scan.next()) is not None:
-        yield from way.ask(ask)
-
-
-class _Counter(_Expiring):
+class _Counter(_Expiring[int]):
     __slots__ = ()
 
     def add(self, amount: int = 1) -> int:
@@ -222,14 +155,29 @@ class BoundedCounter(PNCounter):
     def transfer(self, node_id: str, amount: int) -> None:
         """Transfers rights from this node to another node.
 
-        That node must have added to the counter, or received rights, before.
-
-        :param node_id: 32 hex digits, as in the result of ``sync``
+        :param node_id: the name of the node, or its id of 32 hex digits; ``sync`` returns both
         """
         self._way.ask(self._place.transfer(node_id, amount))
 
+    def spread(self) -> int:
+        """Divides the rights evenly among the nodes that run the function.
 
-class GSet(_Typed[E]):
+        Each node can then subtract during a network partition.
+
+        :return: this node's rights afterwards
+        """
+        return self._way.ask(self._place.spread(continuously=False))
+
+    def spread_continuously(self) -> int:
+        """Like :meth:`spread`; the nodes then restore the balance as rights are added and spent."""
+        return self._way.ask(self._place.spread(continuously=True))
+
+    def stop_spreading(self) -> None:
+        """Ends :meth:`spread_continuously` on all nodes. Each node keeps its rights."""
+        self._way.ask(self._place.stop_spreading())
+
+
+class GSet(_Typed[E, Elements[E]]):
     """A grow-only set."""
 
     __slots__ = ()
@@ -237,6 +185,13 @@ class GSet(_Typed[E]):
     def add(self, element: E) -> None:
         """Adds an element."""
         self._way.ask(self._place.add_element(self._of._for_write(element)))
+
+    def add_if_absent(self, element: E) -> bool:
+        """Adds an element; returns whether it was new on this node.
+
+        Concurrent calls on different nodes can both return True.
+        """
+        return self._way.ask(self._place.add_if_absent(self._of._for_write(element)))
 
     def contains(self, element: E) -> bool:
         """Returns whether the set contains the element, without reading the whole set."""
@@ -248,11 +203,16 @@ class GSet(_Typed[E]):
 
     def value(self) -> Elements[E]:
         """Returns all elements on this node."""
-        value: Elements[E] = self._value()
-        return value
+        return self._value()
 
     def scan(
-        self, from_: E | None = None, until: E | None = None, *, starting_with: str = ""
+        self,
+        from_: E | None = None,
+        until: E | None = None,
+        *,
+        starting_with: str = "",
+        reverse: bool = False,
+        limit: int | None = None,
     ) -> Iterator[E]:
         """Iterates over the elements on this node in order, and fetches them page by page.
 
@@ -263,8 +223,11 @@ class GSet(_Typed[E]):
         :param from_: the inclusive lower bound, which need not be in the set
         :param until: the exclusive upper bound
         :param starting_with: returns only strings with this prefix
+        :param reverse: iterates over the same range in descending order
+        :param limit: the maximum number of elements
         """
-        return _scanned(self._way, Scan(self._place, self._of, from_, until, starting_with))
+        scan = Scan(self._place, self._of, from_, until, starting_with, reverse, limit)
+        return _scanned(self._way, scan)
 
     def watch(self, complete: _Complete | None = None) -> Watch[Elements[E]]:
         """Watches the set: yields all elements now and after each change.
@@ -276,7 +239,7 @@ class GSet(_Typed[E]):
     def watch_changes(self, complete: _Complete | None = None) -> Watch[SetChange[E]]:
         """Watches the set: yields only the elements that were added and removed.
 
-        If the set is not empty, the first change adds all current elements.
+        The first change adds all current elements, and is empty if there are none.
 
         :param complete: called during iteration, after the initial content has been yielded
         """
@@ -292,6 +255,13 @@ class ORSet(GSet[E]):
         """Removes an element. Does nothing if the set does not contain it."""
         self._way.ask(self._place.remove_element(self._of.encode(element)))
 
+    def pop(self) -> E | None:
+        """Removes and returns the first element in scan order, if any.
+
+        Nodes that pop concurrently can return the same element.
+        """
+        return self._way.ask(self._place.pop(self._of))
+
 
 class RWSet(ORSet[E]):
     """A set in which a removal wins over a concurrent addition."""
@@ -299,7 +269,18 @@ class RWSet(ORSet[E]):
     __slots__ = ()
 
 
-class MVRegister(_Typed[E]):
+class _Register(_Typed[E, V]):
+    __slots__ = ()
+
+    def assign_if_absent(self, value: E) -> bool:
+        """Assigns a value if the register has none on this node; returns whether it did.
+
+        This is not a distributed lock: concurrent calls on different nodes can both return True.
+        """
+        return self._way.ask(self._place.assign_if_absent(self._of._for_write(value)))
+
+
+class MVRegister(_Register[E, Elements[E]]):
     """A multi-value register, which keeps all values that were assigned concurrently."""
 
     __slots__ = ()
@@ -310,15 +291,14 @@ class MVRegister(_Typed[E]):
 
     def value(self) -> Elements[E]:
         """Returns the values: none if never written, several after concurrent assignments."""
-        value: Elements[E] = self._value()
-        return value
+        return self._value()
 
     def watch(self, complete: _Complete | None = None) -> Watch[Elements[E]]:
         """Watches the values; see :meth:`GCounter.watch`."""
         return self._way.watch(self._place, self._of, complete)
 
 
-class LWWRegister(_Typed[E]):
+class LWWRegister(_Register[E, E | None]):
     """A last-writer-wins register: the latest assignment wins, by the clocks of the nodes."""
 
     __slots__ = ()
@@ -329,8 +309,7 @@ class LWWRegister(_Typed[E]):
 
     def value(self) -> E | None:
         """Returns the value, or None if the register was never written."""
-        value: E | None = self._value()
-        return value
+        return self._value()
 
     def watch(self, complete: _Complete | None = None) -> Watch[E | None]:
         """Watches the value; see :meth:`GCounter.watch`."""
@@ -349,7 +328,7 @@ class MinRegister(LWWRegister[E]):
     __slots__ = ()
 
 
-class EWFlag(_Expiring):
+class EWFlag(_Expiring[bool]):
     """An enable-wins flag: True wins over a concurrent False."""
 
     __slots__ = ()
@@ -456,8 +435,8 @@ class Crdts(ABC, Generic[K]):
         return ORMap(self._way, self._at(key, places.OR_MAP), element_type(of))
 
 
-class ORMap(_Typed[K], Crdts[K]):
-    """A map from keys to CRDTs of any type except BoundedCounter, including nested maps.
+class ORMap(_Typed[K, MapValue[K]], Crdts[K]):
+    """A map from keys to counters (except bounded ones), sets, registers, flags and maps.
 
     Use its CRDTs like those of an object. A key is in the map while a CRDT under it has content.
     Removing a key removes the content that this node has seen; concurrent writes on other nodes
@@ -497,15 +476,21 @@ class ORMap(_Typed[K], Crdts[K]):
         return self.value().elements()
 
     def scan_keys(
-        self, from_: K | None = None, until: K | None = None, *, starting_with: str = ""
+        self,
+        from_: K | None = None,
+        until: K | None = None,
+        *,
+        starting_with: str = "",
+        reverse: bool = False,
+        limit: int | None = None,
     ) -> Iterator[K]:
         """Iterates over the keys in order, without reading the values; see :meth:`GSet.scan`."""
-        return _scanned(self._way, Scan(self._place, self._of, from_, until, starting_with))
+        scan = Scan(self._place, self._of, from_, until, starting_with, reverse, limit)
+        return _scanned(self._way, scan)
 
     def value(self) -> MapValue[K]:
         """Returns a snapshot of the whole map."""
-        value: MapValue[K] = self._value()
-        return value
+        return self._value()
 
     def watch(self, complete: _Complete | None = None) -> Watch[MapValue[K]]:
         """Watches the map: yields a snapshot now and after each change.
@@ -517,7 +502,7 @@ class ORMap(_Typed[K], Crdts[K]):
     def watch_changes(self, complete: _Complete | None = None) -> Watch[MapChange[K]]:
         """Watches the map: yields only the keys that were changed or removed.
 
-        If the map is not empty, the first change contains all of it. Prefer this method to
+        The first change contains the whole map, even if it is empty. Prefer this method to
         :meth:`watch` for a large map.
 
         :param complete: called during iteration, after the initial content has been yielded
@@ -538,11 +523,59 @@ class _Named(Crdts[str]):
     def bounded_counter(self, key: str) -> BoundedCounter:
         return BoundedCounter(self._way, self._at(key, places.BOUNDED_COUNTER))
 
+    @overload
+    def sorted_set(self, key: str) -> SortedSet[Any]: ...
+    @overload
+    def sorted_set(self, key: str, of: type[E] | ElementType[E]) -> SortedSet[E]: ...
+    def sorted_set(self, key: str, of: Any = None) -> SortedSet[Any]:
+        return SortedSet(self._way, self._at(key, places.SORTED_SET), element_type(of))
+
+    @overload
+    def list_(self, key: str) -> List[Any]: ...
+    @overload
+    def list_(self, key: str, of: type[E] | ElementType[E]) -> List[E]: ...
+    def list_(self, key: str, of: Any = None) -> List[Any]:
+        """Returns a list. The method ``list`` of an object returns the names of its CRDTs."""
+        return List(self._way, self._at(key, places.LIST), element_type(of))
+
+    @overload
+    def log(self, key: str, max_length: int = 0) -> Log[Any]: ...
+    @overload
+    def log(self, key: str, max_length: int, of: type[E] | ElementType[E]) -> Log[E]: ...
+    @overload
+    def log(self, key: str, *, of: type[E] | ElementType[E]) -> Log[E]: ...
+    def log(self, key: str, max_length: int = 0, of: Any = None) -> Log[Any]:
+        """Returns a log. Each append keeps the newest ``max_length`` entries; 0 keeps all."""
+        return Log(self._way, self._at(key, places.LOG), element_type(of), max_length)
+
+    @overload
+    def hyper_log_log(self, key: str) -> HyperLogLog[Any]: ...
+    @overload
+    def hyper_log_log(self, key: str, of: type[E] | ElementType[E]) -> HyperLogLog[E]: ...
+    def hyper_log_log(self, key: str, of: Any = None) -> HyperLogLog[Any]:
+        return HyperLogLog(self._way, self._at(key, places.HYPER_LOG_LOG), element_type(of))
+
 
 class WithTtl(_Named):
     """A view of an object in which every write also sets the TTL of the CRDT that it changes."""
 
-    _way: _Renewing
+    def __init__(self, direct: _Direct, object_id: str, renewal: lasting.Renewal) -> None:
+        super().__init__(_Renewing(direct, renewal), object_id)
+        self._direct = direct
+        self._renewal = renewal
+
+    def with_ttl(self, ttl: Duration) -> WithTtl:
+        """Returns a view with another TTL."""
+        return WithTtl(self._direct, self._object_id, lasting.Renewal(ttl))
+
+    def batch(self) -> Batch:
+        """Starts a batch in which every write sets this TTL."""
+        return Batch(self._direct, self._object_id, self._renewal)
+
+    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
+        """Returns a delivery with this TTL; see :meth:`StatefulObject.delivery`."""
+        way = _Delivering(self._direct, requests.Reporting(nodes, timeout))
+        return Delivery(way, self._object_id, self._renewal)
 
 
 #: Alias of :class:`WithTtl`.
@@ -552,7 +585,21 @@ Lasting = WithTtl
 class Delivery(_Named):
     """A view of an object whose writes are replicated immediately; see :meth:`report`."""
 
-    _way: _Delivering
+    def __init__(
+        self, way: _Delivering, object_id: str, renewal: lasting.Renewal | None = None
+    ) -> None:
+        super().__init__(way if renewal is None else _Renewing(way, renewal), object_id)
+        self._delivering = way
+        self._renewal = renewal
+
+    def with_ttl(self, ttl: Duration) -> Delivery:
+        """Returns a view in which every write also sets a TTL. Both views share one report."""
+        return Delivery(self._delivering, self._object_id, lasting.Renewal(ttl))
+
+    def batch(self) -> Batch:
+        """Starts a batch that the report covers. Applying it waits for the other nodes."""
+        way = self._delivering
+        return Batch(way.direct, self._object_id, self._renewal, way.reporting)
 
     def report(self) -> DeliveryReport:
         """Waits until enough nodes have all changes of this delivery, or until its timeout.
@@ -561,25 +608,31 @@ class Delivery(_Named):
 
         :raises Unavailable: if there is no report, for example after a lost connection
         """
-        return self._way.report()
+        return self._delivering.report()
 
 
 class Batch(BatchCrdts, AbstractContextManager["Batch"]):
     """Collects operations on one object, and applies them atomically at the end of ``with``."""
 
-    def __init__(self, direct: _Direct, object_id: str) -> None:
-        super().__init__(object_id)
+    def __init__(
+        self,
+        direct: _Direct,
+        object_id: str,
+        renewal: lasting.Renewal | None = None,
+        reporting: requests.Reporting | None = None,
+    ) -> None:
+        super().__init__(object_id, renewal, reporting)
         self._direct = direct
 
     def apply(self) -> None:
         """Applies all operations. If the node rejects one, applies none and raises its error."""
-        inquiry = self._gathering.inquiry(self._direct.session.settings.call_timeout)
+        inquiry = self._batch.inquiry(self._direct.session.settings.call_timeout)
         if inquiry is None:
             return
         try:
             self._direct.inquire(inquiry)
         except BaseException as error:
-            self._gathering.fail(error)
+            self._batch.fail(error)
             raise
 
     def __exit__(
@@ -669,6 +722,10 @@ class StatefulObject(_Named):
         """Returns the CRDTs that have content on this node, sorted by name."""
         return self._way.inquire(requests.list_object(self._object_id, self._timeout))
 
+    def scan_names(self, prefix: str = "") -> Iterator[CrdtEntry]:
+        """Like :meth:`list`, but only the names with a prefix, fetched page by page."""
+        return self._way.pages(listings.names(self._object_id, prefix))
+
     def with_ttl(self, ttl: Duration) -> WithTtl:
         """Returns a view in which every write also sets the TTL of the CRDT that it changes.
 
@@ -677,7 +734,7 @@ class StatefulObject(_Named):
 
         :param ttl: in seconds or as a ``timedelta``
         """
-        return WithTtl(_Renewing(self._way, lasting.Renewal(ttl)), self._object_id)
+        return WithTtl(self._way, self._object_id, lasting.Renewal(ttl))
 
     def lasting(self, seconds: Duration) -> WithTtl:
         """Alias of :meth:`with_ttl`."""
@@ -772,6 +829,13 @@ class Miso:
         """Returns the function's object with the given id, or its default object."""
         return StatefulObject(self._way, "" if id in ("", None) else named("object_id", id))
 
+    def scan_objects(self, prefix: str = "") -> Iterator[str]:
+        """Iterates over the ids of the function's objects that have content on this node.
+
+        :param prefix: selects the ids that start with it
+        """
+        return self._way.pages(listings.objects(prefix))
+
     def pipeline(self, *, raise_on_error: bool = True) -> Pipeline:
         """Starts a pipeline, which sends many operations together and is not atomic.
 
@@ -849,6 +913,10 @@ class _Direct:
         feed = value_feed(place, of, ready, complete, changes)
         return Watch(self.session, ready, feed, watching_value(next(self._numbers), place, feed))
 
+    def pages(self, listing: listings.Listing[T]) -> Iterator[T]:
+        while (inquiry := listing.next(self.session.settings.call_timeout)) is not None:
+            yield from self.inquire(inquiry)
+
     def watch_object(
         self, object_id: str, prefix: str, complete: _Complete | None
     ) -> Watch[Change]:
@@ -861,36 +929,36 @@ class _Direct:
 class _Renewing:
     """As directly; changes also let the CRDT last."""
 
-    def __init__(self, direct: _Direct, renewal: lasting.Renewal) -> None:
-        self._direct = direct
+    def __init__(self, way: _Way, renewal: lasting.Renewal) -> None:
+        self._way = way
         self._renewal = renewal
 
     def ask(self, ask: Ask[T]) -> T:
         self._renewal.ask(ask)
-        return self._direct.ask(ask)
+        return self._way.ask(ask)
 
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
-        return self._direct.watch(place, of, complete, changes)
+        return self._way.watch(place, of, complete, changes)
 
 
 class _Delivering:
     """As directly; changes also tell who has them."""
 
     def __init__(self, direct: _Direct, reporting: requests.Reporting) -> None:
-        self._direct = direct
-        self._reporting = reporting
+        self.direct = direct
+        self.reporting = reporting
         self._reports: list[tuple[Worker, Answer[Any]]] = []
 
     def ask(self, ask: Ask[T]) -> T:
         if not ask.changes:
-            return self._direct.ask(ask)
-        self._reporting.ask(ask)
+            return self.direct.ask(ask)
+        self.reporting.ask(ask)
         answer: Answer[Any] = Answer()
         report: Answer[Any] = Answer()
         ask.reply, ask.report = answer, report
-        worker = self._direct.session.worker()
+        worker = self.direct.session.worker()
         worker.hand(ask)
         # Only now: report() would wait for ever for a change that was never handed over.
         self._reports.append((worker, report))
@@ -899,9 +967,9 @@ class _Delivering:
     def watch(
         self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
     ) -> Watch[Any]:
-        return self._direct.watch(place, of, complete, changes)
+        return self.direct.watch(place, of, complete, changes)
 
     def report(self) -> DeliveryReport:
         if any(worker.is_inherited() and not each.is_done for worker, each in self._reports):
             raise requests.report_lost()
-        return requests.combined([self._reporting.read(each.wait()) for _, each in self._reports])
+        return self.reporting.combined([each.wait() for _, each in self._reports])

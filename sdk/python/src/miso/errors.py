@@ -7,7 +7,8 @@ class MisoError(Exception):
     """The base class of the SDK's errors.
 
     The operation was not applied, unless the error is :class:`Unconfirmed`, or is an
-    :class:`OutOfRange` or :class:`LimitExceeded` whose message says that it was.
+    :class:`OutOfRange`, :class:`LimitExceeded` or :class:`WrongType` whose message says that it
+    was.
     """
 
     def __init__(self, message: str) -> None:

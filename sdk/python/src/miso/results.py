@@ -7,6 +7,7 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
+from ._items import Page, typed_page
 from ._readonly import ReadOnlyDict
 from .elements import ANY, DECODE_ERRORS, Elements, ElementType, Plain, element_type, identity
 from .errors import WrongType
@@ -195,7 +196,9 @@ class Change(_Record):
     deleted: bool = False
 
     def value_as(self, of: Any) -> Any:
-        """Returns the value of a set or register, converted to the given element type."""
+        """Returns the value of a collection or register, converted to the given element type."""
+        if isinstance(self.value, Page):
+            return typed_page(self.value, element_type(of))
         if isinstance(self.value, Elements):
             return self.value.typed(element_type(of))
         return None if self.value is None else element_type(of).decode(self.value)

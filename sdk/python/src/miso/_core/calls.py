@@ -21,6 +21,15 @@ Report = Callable[["wire.Delivered | MisoError"], object]
 #: while the client produces and encodes more.
 MAX_CALLS_PER_WRITE = 128
 
+#: The highest revision of the protocol that this SDK uses. An older node would ignore some fields
+#: of a later revision and return a wrong result, so the session does not send them.
+LATEST_REVISION = 1
+
+
+def revision_of_type(crdt_type: wire.CrdtType) -> int:
+    """Returns the revision of the protocol that introduced a data type."""
+    return int(crdt_type >= wire.SORTED_SET)
+
 
 class Call:
     """An operation on one CRDT."""
@@ -67,6 +76,11 @@ class Call:
         #: The parts of a large result that have arrived so far.
         self.parts: list[wire.Result] | None = None
 
+    @property
+    def revision(self) -> int:
+        """The revision of the protocol that the node must support."""
+        return revision_of_type(self.crdt[2])
+
     def size(self) -> int:
         """Returns the maximum encoded size within a group."""
         return 13 if self.operation is None else len(self.operation) + 8
@@ -100,12 +114,17 @@ class Question:
         "number",
         "reply",
         "request",
+        "revision",
         "timeout",
         "weight",
     )
 
-    def __init__(self, request: wire.Request, changes: bool, timeout: float) -> None:
+    def __init__(
+        self, request: wire.Request, changes: bool, timeout: float, revision: int = 0
+    ) -> None:
         self.request = request
+        #: The revision of the protocol that the node must support.
+        self.revision = revision
         self.changes = changes
         self.timeout = timeout
         #: As how many operations it counts.

@@ -37,6 +37,10 @@ class Questions:
     def is_busy(self) -> bool:
         return bool(self._numbered or self._queue)
 
+    @property
+    def has_unanswered(self) -> bool:
+        return bool(self._numbered)
+
     def add(self, question: Question, deadline: float) -> None:
         question.deadline = deadline
         self._queue.append(question)
@@ -143,6 +147,15 @@ class Questions:
     def drop_unsent(self, unsent: Callable[[], MisoError]) -> None:
         """Ends all that was never sent."""
         self._drop(unsent, math.inf)
+
+    def drop_unsupported(self, revision: int) -> None:
+        """Fails the unsent requests that need a later revision than that of the node."""
+        queue, self._queue = self._queue, deque()
+        for question in queue:
+            if question.number or question.revision <= revision:
+                self._queue.append(question)
+            else:
+                question.end(self._endings.unsupported())
 
     def _drop(self, unsent: Callable[[], MisoError], until: float) -> None:
         queue, self._queue = self._queue, deque()

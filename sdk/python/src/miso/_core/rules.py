@@ -212,6 +212,13 @@ class Endings:
             f" accepts at most {most}; send smaller values or split the batch"
         )
 
+    def unsupported(self) -> MisoError:
+        return InvalidRequest(
+            "",
+            f"the node at {self._address} is of an earlier release and does not support this"
+            " operation; upgrade the node",
+        )
+
     def too_many_watches(self, most: int) -> MisoError:
         return LimitExceeded(
             f"too many watches: the node at {self._address} allows {most} per session;"

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from .._settings import Settings
 from .._wire import session_pb2 as wire
-from .calls import Call, Question
+from .calls import LATEST_REVISION, Call, Question
 from .lanes import Lanes
 from .questions import Questions
 from .rules import Endings, Link, ProtocolFault, Window
@@ -27,6 +27,7 @@ class Position(NamedTuple):
     last_number: int
     commit: int
     frame_bytes: int
+    revision: int
 
 
 class Session:
@@ -49,6 +50,8 @@ class Session:
         # Of the node's disk, which has all that was told in this session; 0 where nothing says so.
         self._commit = 0
         self._limits = wire.Limits()
+        #: The revision of the node in the latest welcome.
+        self._revision = LATEST_REVISION
         self._is_turn_of_questions = False
         self._is_leaving = False
         self._leaves_at_once = False
@@ -98,6 +101,8 @@ class Session:
     # What callers want.
 
     def submit(self, calls: list[Call], now: float) -> None:
+        if self._revision < LATEST_REVISION and self.is_up:
+            calls = self._supported(calls)
         deadline = now + self._patience()
         for call in calls:
             call.deadline = deadline
@@ -115,6 +120,8 @@ class Session:
 
     def ask(self, question: Question, now: float) -> None:
         refusal = self._link.refusal(self.waiting)
+        if question.revision > self._revision and self.is_up:
+            refusal = self.endings.unsupported()
         if refusal is not None:
             question.end(refusal)
             return
@@ -142,7 +149,9 @@ class Session:
             return None
         if self._is_leaving or self._is_moving or not self._watches.is_empty:
             return None
-        return Position(sequence.last_number, self._commit, self._limits.frame_bytes)
+        return Position(
+            sequence.last_number, self._commit, self._limits.frame_bytes, self._revision
+        )
 
     def advance(self, last_number: int, commit: int, in_flight: Call | None) -> None:
         """Accounts for the calls that were sent from :meth:`idle_position` on."""
@@ -174,6 +183,7 @@ class Session:
                 differences=True,
                 map_differences=True,
                 sequence=True,
+                collections=True,
                 dialled_port=dialled_port,
                 restore_mode=f"RESTORE_MODE_{self._settings.restore_mode.upper() or 'UNSPECIFIED'}",
             )
@@ -264,7 +274,8 @@ class Session:
     def _next_control_frame(self) -> bytes | None:
         frame = None
         if not self._watches.is_empty:
-            frame = self._watches.next_frame(self._limits.watches, self._limits.frame_bytes)
+            limits = self._limits
+            frame = self._watches.next_frame(limits.watches, limits.frame_bytes, self._revision)
         if frame is None and self._is_leaving and (self._leaves_at_once or not self.is_waiting):
             self.has_left = True
             frame = wire.ClientFrame(farewell=wire.Farewell())
@@ -281,6 +292,8 @@ class Session:
             raise ProtocolFault(f"the handshake contains a limit of 0: {limits}")
         if not welcome.resumed:
             self._restart("the node restarted, or the session expired")
+        elif welcome.revision < self._revision and self._has_unanswered():
+            raise ProtocolFault("the node was downgraded, so operations in flight cannot be resent")
         if welcome.sequence != isinstance(self._operations, Sequence):
             if welcome.resumed:
                 raise ProtocolFault("the node changed the numbering of a resumed session")
@@ -290,10 +303,31 @@ class Session:
             self._operations.add(unsent)
         self._token = welcome.token
         self._limits = limits
+        self._revision = welcome.revision
+        if self._revision < LATEST_REVISION:
+            self._operations.add(self._supported(self._operations.take_unsent()))
+            self._questions.drop_unsupported(self._revision)
         self._link.hears("welcomed")
         self._window.free = min(limits.unanswered, self._settings.unanswered)
         self._operations.begin(limits)
         self._new_deadlines(now)
+
+    def _supported(self, calls: list[Call]) -> list[Call]:
+        """Fails the calls that the node does not support, and returns the others."""
+        supported = []
+        for call in calls:
+            if call.revision > self._revision:
+                call.fail(self.endings.unsupported())
+            else:
+                supported.append(call)
+        return supported
+
+    def _has_unanswered(self) -> bool:
+        """Returns whether an operation or request was sent, and still waits for its result."""
+        unsent = self._operations.take_unsent()
+        is_busy = self._operations.is_busy
+        self._operations.add(unsent)
+        return is_busy or self._questions.has_unanswered
 
     def _results(self, frame: wire.ServerFrame, now: float) -> None:
         self._operations.results(frame.results, now)

@@ -7,6 +7,7 @@ from typing import Protocol
 
 from .._wire import session_pb2 as wire
 from ..errors import MisoError
+from .calls import LATEST_REVISION, revision_of_type
 from .differences import Differences
 from .parts import joined
 from .rules import FRAME_BYTES, Endings, refused
@@ -131,14 +132,19 @@ class Watches:
             watching.lost()
         self._to_begin = deque(self._by_number.values())
 
-    def next_frame(self, most: int, frame_bytes: int) -> wire.ClientFrame | None:
+    def next_frame(
+        self, most: int, frame_bytes: int, revision: int = LATEST_REVISION
+    ) -> wire.ClientFrame | None:
+        """:param revision: that of the node"""
         if self._to_end:
             self._sent -= 1
             return wire.ClientFrame(unwatch=wire.Unwatch(watch=self._to_end.popleft()))
         while self._to_begin:
             watching = self._to_begin.popleft()
             size = watching.watch.ByteSize()
-            if self._sent >= most:
+            if revision_of_type(watching.watch.crdt.type) > revision:
+                refusal = self._endings.unsupported()
+            elif self._sent >= most:
                 refusal = self._endings.too_many_watches(most)
             elif size > frame_bytes - FRAME_BYTES:
                 refusal = self._endings.too_large(size, frame_bytes - FRAME_BYTES)

@@ -1,0 +1,111 @@
+"""The base classes of the CRDTs in the blocking API."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Any, Generic, Protocol, TypeVar
+
+from . import _ends as ends
+from ._durations import Duration
+from ._places import Ask, Place
+from ._scans import Pages
+from .elements import ANY, ElementType
+
+if TYPE_CHECKING:
+    from .blocking import Watch
+
+T = TypeVar("T")
+E = TypeVar("E")
+V = TypeVar("V")
+_Complete = Callable[[], object]
+
+
+class _Way(Protocol):
+    """How operations get to the node."""
+
+    def ask(self, ask: Ask[T]) -> T: ...
+
+    def watch(
+        self, place: Place, of: ElementType[Any], complete: _Complete | None, changes: bool = False
+    ) -> Watch[Any]: ...
+
+
+class _Bound:
+    __slots__ = ("_place", "_way")
+
+    def __init__(self, way: _Way, place: Place) -> None:
+        self._way = way
+        self._place = place
+
+    def __repr__(self) -> str:
+        return repr(self._place)
+
+
+class _Expiring(_Bound, Generic[V]):
+    """A CRDT that can expire.
+
+    After its expiry time the CRDT reads on every node as if it had never been written, and all
+    earlier writes are discarded. The next write creates a new CRDT without a TTL. If several nodes
+    set an expiry time concurrently, the latest time wins. A field of a map expires with the map, or
+    earlier if it has its own TTL. A field of a nested map cannot have its own TTL.
+    """
+
+    __slots__ = ()
+
+    _of: ElementType[Any] = ANY
+
+    def expire_after(self, seconds: Duration) -> bool:
+        """Sets the TTL, counted from when the node applies the operation.
+
+        :param seconds: the TTL, in seconds or as a ``timedelta``
+        :return: whether the CRDT existed; an expired CRDT is not revived
+        """
+        return self._way.ask(self._place.expire(ends.after(seconds)))
+
+    def expire_at(self, moment: datetime) -> bool:
+        """Sets the expiry time; returns whether the CRDT existed.
+
+        :param moment: a timezone-aware time; if it is in the past, the CRDT expires immediately
+        """
+        return self._way.ask(self._place.expire(ends.at(moment)))
+
+    def persist(self) -> bool:
+        """Removes the TTL; returns whether the CRDT existed."""
+        return self._way.ask(self._place.expire(ends.NEVER))
+
+    def expires_at(self) -> datetime | None:
+        """Returns the expiry time in UTC, or None if the CRDT has no TTL or does not exist."""
+        return self._way.ask(self._place.end())
+
+    def ttl(self) -> timedelta | None:
+        """Returns the remaining time by this machine's clock, or None if there is no TTL."""
+        return self._way.ask(self._place.ttl())
+
+    def get_and_renew(self, ttl: Duration) -> V:
+        """Returns the value, and sets the TTL in the same operation.
+
+        An absent CRDT returns its empty value, and is not created.
+
+        :param ttl: in seconds or as a ``timedelta``
+        """
+        value: V = self._way.ask(self._place.renew(ends.after(ttl), self._of))
+        return value
+
+
+class _Typed(_Expiring[V], Generic[E, V]):
+    __slots__ = ("_of",)
+
+    def __init__(self, way: _Way, place: Place, of: ElementType[E]) -> None:
+        super().__init__(way, place)
+        self._of: ElementType[E] = of
+
+    def _value(self) -> V:
+        kind, of = self._place.kind, self._of
+        value: V = self._way.ask(self._place.value(lambda told: kind.read(told, of)))
+        return value
+
+
+def _scanned(way: _Way, scan: Pages[E]) -> Iterator[E]:
+    while (ask := scan.next()) is not None:
+        yield from way.ask(ask)
