@@ -1,6 +1,9 @@
 package io.miso.crdt;
 
 import java.math.BigInteger;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -9,6 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A counter that never drops below 0 on any replica, even during a network partition. It is the
@@ -34,6 +39,13 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
 
   private static final BoundedCounter EMPTY =
       new BoundedCounter(Escrow.EMPTY, CausalContext.empty(), Deadlines.NONE, WriteTimes.NONE);
+
+  /**
+   * Owns the row that counts how often continuous spreading was switched; odd means on. No node has
+   * this id. The row has spent all that it added, so earlier releases store and replicate it like
+   * any other row, and it changes neither the value nor any rights (docs/adr/0045).
+   */
+  private static final ReplicaId SPREADING = new ReplicaId(0, 0, 2);
 
   private BoundedCounter(
       Escrow store, CausalContext context, Deadlines deadlines, WriteTimes times) {
@@ -99,8 +111,7 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
    * @throws ArithmeticException if the replica's total additions would exceed 2^63 - 1
    */
   public Mutation<BoundedCounter> increment(ReplicaId replica, long amount, long nowMs) {
-    EscrowEra era =
-        isEmpty() ? EscrowEra.empty(EscrowEra.firstAt(nowMs)) : store().latest();
+    EscrowEra era = eraToWrite(nowMs);
     return changed(era, replica, era.row(replica).granting(positive(amount)));
   }
 
@@ -139,20 +150,123 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
    * @return a mutation without a change if nothing is transferred
    */
   public Mutation<BoundedCounter> give(ReplicaId from, ReplicaId to, long era, long total) {
+    return give(from, to, era, total, missing -> missing.max(rightsIn(era, from).shiftRight(1)));
+  }
+
+  /**
+   * Like {@link #give}, but transfers no more than the shortfall.
+   *
+   * @param keep the rights that {@code from} does not go below
+   */
+  public Mutation<BoundedCounter> giveSurplus(
+      ReplicaId from, ReplicaId to, long era, long total, long keep) {
+    BigInteger surplus = exactRights(from).subtract(BigInteger.valueOf(keep));
+    return give(from, to, era, total, surplus::min);
+  }
+
+  /** @param giftFor returns the amount to transfer for a shortfall */
+  private Mutation<BoundedCounter> give(
+      ReplicaId from, ReplicaId to, long era, long total, UnaryOperator<BigInteger> giftFor) {
     for (EscrowEra one : store().eras()) {
       EscrowRow row = one.row(from);
       long missing = total - row.givenTo(to);
       if (one.number() == era && missing > 0 && !from.equals(to)) {
-        BigInteger rights = one.rights(from);
-        BigInteger gift = rights.min(rights.shiftRight(1).max(BigInteger.valueOf(missing)));
+        BigInteger gift = one.rights(from).min(giftFor.apply(BigInteger.valueOf(missing)));
         long most = Long.MAX_VALUE - row.givenTo(to);
-        long amount = gift.min(BigInteger.valueOf(most)).longValue();
+        long amount = gift.min(BigInteger.valueOf(most)).max(BigInteger.ZERO).longValue();
         if (amount > 0) {
           return changed(one, from, row.giving(to, amount));
         }
       }
     }
     return new Mutation<>(this, EMPTY);
+  }
+
+  private BigInteger rightsIn(long era, ReplicaId replica) {
+    return store().eras().stream()
+        .filter(one -> one.number() == era)
+        .map(one -> one.rights(replica))
+        .reduce(BigInteger.ZERO, BigInteger::add);
+  }
+
+  /**
+   * Divides an amount evenly among replicas. Those with the most rights get the remainder, one each,
+   * so that as few rights as possible have to move.
+   *
+   * @param replicas at least one
+   */
+  public Map<ReplicaId, BigInteger> shares(BigInteger amount, Collection<ReplicaId> replicas) {
+    Map<ReplicaId, BigInteger> rights = new TreeMap<>();
+    replicas.forEach(replica -> rights.put(replica, exactRights(replica)));
+    BigInteger[] division = amount.divideAndRemainder(BigInteger.valueOf(rights.size()));
+    int remainder = division[1].intValue();
+    Map<ReplicaId, BigInteger> shares = new LinkedHashMap<>();
+    rights.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .forEachOrdered(each -> shares.put(
+            each.getKey(),
+            shares.size() < remainder ? division[0].add(BigInteger.ONE) : division[0]));
+    return shares;
+  }
+
+  /**
+   * Transfers the rights that a replica has above its {@linkplain #shares share} to the others that
+   * have less than theirs.
+   *
+   * @throws ArithmeticException if the total transferred to one replica would exceed 2^63 - 1
+   */
+  public Mutation<BoundedCounter> spread(ReplicaId from, Collection<ReplicaId> others) {
+    NavigableSet<ReplicaId> all = new TreeSet<>(others);
+    all.add(from);
+    Map<ReplicaId, BigInteger> shares = shares(exactRights(all), all);
+    BigInteger surplus = exactRights(from).subtract(shares.get(from));
+    BoundedCounter state = this;
+    BoundedCounter delta = EMPTY;
+    for (Map.Entry<ReplicaId, BigInteger> share : shares.entrySet()) {
+      BigInteger gift = surplus.min(share.getValue().subtract(exactRights(share.getKey())));
+      if (gift.signum() > 0) {
+        Mutation<BoundedCounter> given =
+            state.transfer(from, share.getKey(), gift.longValueExact()).orElseThrow();
+        state = given.state();
+        delta = delta.join(given.delta());
+        surplus = surplus.subtract(gift);
+      }
+    }
+    return new Mutation<>(state, delta);
+  }
+
+  /** Returns true if the nodes should keep the rights evenly spread. A deletion ends that. */
+  public boolean isSpreading() {
+    return switches() % 2 == 1;
+  }
+
+  /**
+   * Starts or stops continuous spreading. Of concurrent calls, the one that has seen more switches
+   * wins. Starting creates the counter if necessary.
+   *
+   * @param nowMs supplies the time of a new generation; see {@link #increment(ReplicaId, long, long)}
+   */
+  public Mutation<BoundedCounter> setSpreading(boolean spreading, LongSupplier nowMs) {
+    if (spreading == isSpreading()) {
+      return new Mutation<>(this, EMPTY);
+    }
+    long next = Math.addExact(switches(), 1);
+    return changed(
+        eraToWrite(isEmpty() ? nowMs.getAsLong() : 0),
+        SPREADING,
+        new EscrowRow(next, next, new TreeMap<>()));
+  }
+
+  private long switches() {
+    long switches = 0;
+    for (EscrowEra era : store().eras()) {
+      switches = Math.max(switches, era.row(SPREADING).granted());
+    }
+    return switches;
+  }
+
+  private EscrowEra eraToWrite(long nowMs) {
+    return isEmpty() ? EscrowEra.empty(EscrowEra.firstAt(nowMs)) : store().latest();
   }
 
   /** Takes rights of a replica, those of the earliest beginning first. */
@@ -186,6 +300,23 @@ public final class BoundedCounter extends CausalCrdt<BoundedCounter, Escrow> {
    */
   public long rights(ReplicaId replica) {
     return store().rights(replica).longValueExact();
+  }
+
+  /** Returns a replica's rights with arbitrary precision. */
+  public BigInteger exactRights(ReplicaId replica) {
+    return store().rights(replica);
+  }
+
+  /** Returns the sum of the rights of distinct replicas. */
+  public BigInteger exactRights(Collection<ReplicaId> replicas) {
+    return replicas.stream().map(this::exactRights).reduce(BigInteger.ZERO, BigInteger::add);
+  }
+
+  /** Returns the highest id under which a node has written or received rights. */
+  public Optional<ReplicaId> latestOn(long nodeHigh, long nodeLow) {
+    return Optional.ofNullable(replicas().floor(new ReplicaId(nodeHigh, nodeLow, Long.MAX_VALUE)))
+        .filter(id -> id.nodeHigh() == nodeHigh && id.nodeLow() == nodeLow)
+        .filter(id -> !id.equals(SPREADING));
   }
 
   /** Returns true if the replica has enough rights to subtract the amount. */

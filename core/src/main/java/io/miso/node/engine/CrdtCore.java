@@ -3,12 +3,18 @@ package io.miso.node.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.LifeCycle.Event;
+import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.rights.GiveRights;
+import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.Rights;
 import io.miso.node.engine.rights.RightsFetch;
 import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.rights.SpreadEffects;
 import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.engine.types.Recipients;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
@@ -19,6 +25,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A passivated bounded counter uses an instance without an actor to check its rights. The actor
  * starts only if that leads to a request to a peer.
  */
-final class CrdtCore implements RightsFetch.Effects {
+final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
   private final Replica replica;
   private final Shard shard;
   private final Deque<Request.OnCrdt> waiting = new ArrayDeque<>(0);
@@ -43,7 +50,7 @@ final class CrdtCore implements RightsFetch.Effects {
     this.replica = replica;
     this.shard = replica.object.shard();
     this.rights = Rights.of(
-        replica.updater(), shard.clock, shard.scope.settings().restore().timeout(), this);
+        replica.updater(), shard.clock, shard.scope.settings().restore().timeout(), this, this);
   }
 
   /** Returns the core of a bounded counter that may need rights from peers; null for any other replica. */
@@ -52,6 +59,32 @@ final class CrdtCore implements RightsFetch.Effects {
       return null;
     }
     return replica.actor == null && replica.hasContent() ? new CrdtCore(replica) : replica.actor;
+  }
+
+  /** Returns the nodes to which the next updates of a bounded counter can move rights. */
+  static Recipients recipients(Replica replica) {
+    return requireNonNull((replica.actor == null ? new CrdtCore(replica) : replica.actor).rights)
+        .recipients();
+  }
+
+  /**
+   * Creates a bounded counter with the value 0 if the updates would fill it and then move rights.
+   * Without content, neither this node nor a peer keeps a replica id. Returns true if it did.
+   */
+  static boolean createForPeers(Replica replica, List<Update> updates) {
+    if (replica.hasContent()
+        || updates.stream().noneMatch(Update.CounterAdd.class::isInstance)
+        || !requireNonNull(new CrdtCore(replica).rights).needsPeers(updates)) {
+      return false;
+    }
+    Changes changes = replica.updater().begin(replica);
+    // If this is refused, the caller's own addition is refused for the same reason.
+    boolean created = changes.make(new Update.CounterAdd(1)) == null
+        && changes.make(new Update.CounterSubtract(1)) == null;
+    if (created) {
+      replica.updater().commit(changes);
+    }
+    return created;
   }
 
   /** Returns the actor, and activates the replica if necessary. */
@@ -96,8 +129,10 @@ final class CrdtCore implements RightsFetch.Effects {
     if (own.keepsAll(operation)) {
       operation.refuse(new Refused(Reason.RIGHTS, "", "this node is waiting for rights itself"));
     } else if (!own.holds(operation)) {
-      replica.object.perform(replica, operation);
-      own.performed(operation);
+      own.perform(operation, ready -> replica.object.perform(replica, ready));
+      if (operation instanceof GiveRights gift && !gift.isBalancing()) {
+        shard.balancer.postpone(replica);
+      }
     } else if (waiting.size() < shard.scope.settings().limits().stashedOperations()) {
       waiting.add(request);
       shard.scope.observer().waits(waiting.size());
@@ -112,17 +147,32 @@ final class CrdtCore implements RightsFetch.Effects {
     return own.holds(updates) ? Optional.of(own.over()) : Optional.empty();
   }
 
+  /** See {@link Rights#deliver}. */
+  CompletableFuture<Void> deliverRights(List<Update> updates) {
+    return requireNonNull(rights).deliver(updates);
+  }
+
+  /** See {@link Rights#refill}. */
+  boolean refill(Participants participants) {
+    return requireNonNull(rights).refill(participants);
+  }
+
   void handle(Rights.Message message) {
     Rights own = requireNonNull(rights);
     if (own.goOnAfter(message)) {
-      for (int left = waiting.size(); left > 0; left--) {
-        replica.object.applyNow(replica, waiting.remove());
-      }
-      replica.object.settle(replica);
+      resume();
     }
     if (own.isBusy()) {
       activate();
     }
+  }
+
+  @Override
+  public void resume() {
+    for (int left = waiting.size(); left > 0; left--) {
+      replica.object.applyNow(replica, waiting.remove());
+    }
+    replica.object.settle(replica);
   }
 
   /** Returns true if dropping the replica would lose rights; they are then offered to the peers. */
@@ -138,15 +188,16 @@ final class CrdtCore implements RightsFetch.Effects {
     }
   }
 
-  /** The asker's replica id is on disk before a peer learns it, because a crash would otherwise lose the rights given to it. */
   @Override
   public void ask(RightsQuestion question, long number) {
+    request(question, () -> handle(new Rights.Answered(number)));
+  }
+
+  /** The asker's replica id is on disk before a peer learns it, because a crash would otherwise lose the rights given to it. */
+  @Override
+  public void request(RightsQuestion question, Runnable then) {
     Actor own = activate();
-    Runnable answered = () -> shard.tell(() -> {
-      if (replica.actor == this) {
-        own.tell(() -> handleIfActive(new Rights.Answered(number)));
-      }
-    });
+    Runnable answered = () -> tellIfActive(own, then);
     Runnable ask = () -> shard.scope.replication().askForRights(question, answered);
     if (question.asker().equals(replica.durable().replica())) {
       ask.run();
@@ -156,18 +207,47 @@ final class CrdtCore implements RightsFetch.Effects {
   }
 
   @Override
-  public void startDeadline(long ms, long wait) {
-    activate()
-        .tellAfter(
-            Rights.Overdue.class,
-            Duration.ofMillis(ms),
-            () -> handleIfActive(new Rights.Overdue(wait)));
+  public void invite(NodeId peer, Consumer<@Nullable ReplicaId> answered) {
+    Actor own = activate();
+    replica.share();
+    shard.scope.durability().whenSaved(() -> shard.scope.replication()
+        .inviteToRights(peer, replica.key(), id -> tellIfActive(own, () -> answered.accept(id))));
   }
 
-  private void handleIfActive(Rights.Message message) {
+  @Override
+  public void startDeadline(long ms, long wait) {
+    schedule(Rights.Overdue.class, ms, () -> handle(new Rights.Overdue(wait)));
+  }
+
+  @Override
+  public void schedule(Object owner, long delayMs, Runnable action) {
+    activate().tellAfter(owner, Duration.ofMillis(delayMs), () -> runIfActive(action));
+  }
+
+  /** Thread-safe. */
+  private void tellIfActive(Actor own, Runnable action) {
+    shard.tell(() -> runIfActive(() -> own.tell(() -> runIfActive(action))));
+  }
+
+  private void runIfActive(Runnable action) {
     if (replica.actor == this) {
-      handle(message);
+      action.run();
     }
+  }
+
+  @Override
+  public Participants participants() {
+    return shard.scope.replication().participants(replica.key().object().function(), false);
+  }
+
+  @Override
+  public List<NodeId> peersNamed(String name) {
+    return shard.scope.replication().peersNamed(name);
+  }
+
+  @Override
+  public String ownName() {
+    return shard.scope.settings().nodeName();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.miso.node.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.rights.GiveRights;
@@ -456,6 +457,22 @@ public final class Engine {
     }
   }
 
+  /**
+   * Reports the id under which a bounded counter receives rights, and assigns one if necessary.
+   *
+   * @param claimed receives null if the counter has no content or the node is leaving; it must only send a message
+   */
+  public void claimId(CrdtKey key, Consumer<@Nullable ReplicaId> claimed) {
+    onObject(key.object(), object -> {
+      Replica replica = object.find(key);
+      claimed.accept(
+          replica != null && replica.hasContent() && !object.shard().balancer.isLeaving()
+              ? replica.updater().claim()
+              : null);
+      object.release();
+    });
+  }
+
   /** Handles a peer's offer of its rights in a bounded counter. */
   public void offered(CrdtKey key, NodeId peer) {
     ifInMemory(key, replica -> {
@@ -468,6 +485,9 @@ public final class Engine {
 
   /** Offers the rights of all bounded counters to peers. Completes once they have taken them, or if there is no peer. */
   public CompletableFuture<Void> handOverRights() {
+    for (Shard shard : shards) {
+      shard.tell(shard.balancer::leave);
+    }
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (String function : table.functions()) {
       table.forEachHere(function, handle -> {

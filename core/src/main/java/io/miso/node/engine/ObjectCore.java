@@ -162,6 +162,9 @@ final class ObjectCore {
           "the deadline passed before the operation started; nothing was applied"));
       return;
     }
+    if (replica.key().type() == CrdtType.BOUNDED_COUNTER && !replica.hasContent()) {
+      CrdtCore.createForPeers(replica, request.operation().updates());
+    }
     CrdtCore withRights = CrdtCore.withRights(replica);
     Replica viewed = replica.viewed();
     if (viewed != null) {
@@ -413,6 +416,9 @@ final class ObjectCore {
     replicas.add(replica);
     contentChanged(replica, Published.empty(saved.key().type(), false));
     shard().expiries.schedule(replica);
+    if (saved.key().type() == CrdtType.BOUNDED_COUNTER) {
+      shard().balancer.changed(replica);
+    }
   }
 
   boolean isFetched(String name) {
@@ -668,6 +674,7 @@ final class ObjectCore {
     }
     boolean wasLast = scope().table().drop(replicas, replica);
     shard().expiries.remove(replica);
+    shard().balancer.remove(replica);
     if (backlog != null) {
       backlog.removed(replica);
     }

@@ -77,7 +77,8 @@ final class ObjectTransaction implements Transaction {
       open = false;
       List<CompletableFuture<Void>> rights = missingRights();
       if (rights.isEmpty()) {
-        respond(commit(), result, reply);
+        boolean changed = commit();
+        whenRightsAreDelivered(() -> respond(changed, result, reply));
       } else {
         CompletableFuture.allOf(rights.toArray(CompletableFuture[]::new))
             .thenRun(() ->
@@ -161,12 +162,34 @@ final class ObjectTransaction implements Transaction {
   private List<CompletableFuture<Void>> missingRights() {
     List<CompletableFuture<Void>> waits = new ArrayList<>(0);
     for (Attempts each : attempts.values()) {
+      if (CrdtCore.createForPeers(each.replica(), each.updates())) {
+        // The body's changes are based on the state before, so it must run again.
+        waits.add(CompletableFuture.completedFuture(null));
+      }
       CrdtCore counter = CrdtCore.withRights(each.replica());
       if (counter != null) {
         counter.awaitRights(each.updates()).ifPresent(waits::add);
       }
     }
     return waits;
+  }
+
+  /** Sends peers the rights that the transaction gave them, and then runs an action. */
+  @SuppressWarnings("FutureReturnValueIgnored") // completing a reply does not fail
+  private void whenRightsAreDelivered(Runnable action) {
+    if (attempts.isEmpty()) {
+      action.run();
+      return;
+    }
+    Runnable next = Engine.countdown(attempts.size(), action);
+    for (Attempts each : attempts.values()) {
+      CrdtCore counter = each.replica().actor;
+      if (counter == null) {
+        next.run();
+      } else {
+        counter.deliverRights(each.updates()).thenRun(next);
+      }
+    }
   }
 
   /** Publishes the changes so that one commit to disk has all of them. Returns true if there were any. */

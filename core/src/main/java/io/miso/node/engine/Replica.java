@@ -13,6 +13,7 @@ import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.types.NameFields;
+import io.miso.node.engine.types.Recipients;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Reason;
@@ -115,6 +116,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (shard.scope.heap().isFull() && (!next.isLive() || next.weight() < before.weight())) {
       shard.scope.heap().left();
     }
+    if (key().type() == CrdtType.BOUNDED_COUNTER && next.version() != before.version()) {
+      shard.balancer.changed(this);
+    }
     shard.databases.published(this, before, next);
     shard.scope.observer().published(key(), before, next);
   }
@@ -210,6 +214,11 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       withhold();
     }
     return isOnlyHere;
+  }
+
+  @Override
+  public Recipients recipients() {
+    return CrdtCore.recipients(this);
   }
 
   @Override

@@ -79,6 +79,7 @@ final class Shard {
   private final RecentObjects recent = new RecentObjects();
   final Prefetcher prefetcher = new Prefetcher(recent);
   final Evictor evictor;
+  final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
   final FetchBatch fetchBatch = new FetchBatch(this::tell);

@@ -80,6 +80,14 @@ public final class FunctionView {
     return holders.getOrDefault(function, List.of());
   }
 
+  /** Returns true if a node runs the function. */
+  public boolean runs(NodeId node, String function) {
+    FunctionRow row = table.row(node);
+    return row != null
+        && row.getFunctionsList().stream()
+            .anyMatch(entry -> entry.getRuns() && entry.getFunction().equals(function));
+  }
+
   /** Functions a node runs. */
   public Set<String> runBy(NodeId node) {
     return functions(node, FunctionEntry::getRuns);

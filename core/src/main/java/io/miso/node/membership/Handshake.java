@@ -74,7 +74,8 @@ public final class Handshake {
             .setBatchesFetches(true)
             .setReadsEncodedStates(true)
             .setReadsCellTypes(true)
-            .setReadsBroadcasts(true))
+            .setReadsBroadcasts(true)
+            .setSpreadsRights(true))
         .build();
   }
 
@@ -180,7 +181,8 @@ public final class Handshake {
             hello.getBatchesFetches(),
             hello.getReadsEncodedStates(),
             hello.getReadsCellTypes(),
-            hello.getReadsBroadcasts()),
+            hello.getReadsBroadcasts(),
+            hello.getSpreadsRights()),
         hello.getStream(),
         hello.getProcess());
   }

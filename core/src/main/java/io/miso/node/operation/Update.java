@@ -5,6 +5,7 @@ import io.miso.crdt.Field;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.identity.NodeId;
+import java.util.OptionalLong;
 
 /**
  * A write to one CRDT. The type of the CRDT, {@link CrdtKey#type()}, decides whether the update is accepted.
@@ -66,14 +67,25 @@ public sealed interface Update
     enum Kind {
       TRANSFER,
       GIFT,
-      SPREAD
+      SPREAD,
+      TRANSFER_BY_NAME
     }
 
     Kind kind();
+
+    /** Returns a transfer to a node, given by its id in 32 hex digits or else by its name. */
+    static OfRights transfer(String node, long amount) {
+      return node.matches("[0-9a-fA-F]{32}")
+          ? new RightsTransfer(
+              new NodeId(
+                  Long.parseUnsignedLong(node, 0, 16, 16), Long.parseUnsignedLong(node, 16, 32, 16)),
+              amount)
+          : new RightsTransferByName(node, amount);
+    }
   }
 
   /**
-   * Transfers rights of this node to another node, which must have written to the counter.
+   * Transfers rights of this node to another node, which must be reachable unless it has written to the counter or received rights.
    *
    * @param amount above 0
    */
@@ -84,20 +96,33 @@ public sealed interface Update
     }
   }
 
+  /** Like {@link RightsTransfer}, to the peer with this name. */
+  record RightsTransferByName(String to, long amount) implements OfRights {
+    @Override
+    public Kind kind() {
+      return Kind.TRANSFER_BY_NAME;
+    }
+  }
+
   /**
    * Gives rights of this node to a replica that requested them. Gives nothing if the counter has left that epoch.
    *
    * @param era the epoch of the request
    * @param total the total that the replica should have received in the epoch; it gets half of this node's rights if that is more
+   * @param keep if present, the replica gets no more than the total, and this node keeps at least this many rights
    */
-  record RightsGift(ReplicaId to, long era, long total) implements OfRights {
+  record RightsGift(ReplicaId to, long era, long total, OptionalLong keep) implements OfRights {
+    public RightsGift(ReplicaId to, long era, long total) {
+      this(to, era, total, OptionalLong.empty());
+    }
+
     @Override
     public Kind kind() {
       return Kind.GIFT;
     }
   }
 
-  /** Divides the rights evenly among the nodes that run the function. Returns this node's rights afterwards. */
+  /** Divides the rights evenly among the nodes that run the function. Returns this node's rights afterwards, or nothing for {@link Mode#STOP}. */
   record Spread(Mode mode) implements OfRights {
     /** When the rights are divided. */
     public enum Mode {

@@ -4,7 +4,6 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
 import io.miso.crdt.Value;
-import io.miso.node.identity.NodeId;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
@@ -121,7 +120,7 @@ final class NodeUpdates {
       case REMOVE_KEY -> new Update.MapRemove(value(((Op.RemoveKey) op).key()));
       case TRANSFER -> {
         Op.Transfer transfer = (Op.Transfer) op;
-        yield new Update.RightsTransfer(node(transfer.toNodeId()), transfer.amount());
+        yield Update.OfRights.transfer(transfer.toNodeId(), transfer.amount());
       }
       case DELETE -> new Update.Delete();
       case EXPIRE -> end((Op.Expire) op);
@@ -176,14 +175,6 @@ final class NodeUpdates {
   static CrdtKind kind(CrdtType type) {
     CrdtKind kind = KINDS.get(type);
     return kind == null ? kind(TypeViews.listed(type)) : kind;
-  }
-
-  private static NodeId node(String hex) {
-    if (!Op.Transfer.isNodeId(hex)) {
-      throw new MisoException.InvalidRequest("to_node_id", "to_node_id: unknown node '" + hex + "'");
-    }
-    return new NodeId(
-        Long.parseUnsignedLong(hex, 0, 16, 16), Long.parseUnsignedLong(hex, 16, 32, 16));
   }
 
   /** Converts an element. This cannot fail, because elements are validated on creation. */

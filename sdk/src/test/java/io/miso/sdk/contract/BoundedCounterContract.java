@@ -99,8 +99,8 @@ interface BoundedCounterContract {
     pair().syncHere();
 
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
-        .isThrownBy(() -> here.transfer(nodeIdThere(), 1))
-        .withMessageContaining("has seen no write by it")
+        .isThrownBy(() -> here.transfer("f".repeat(32), 1))
+        .withMessageContaining("it has never used this counter")
         .returns("to_node_id", MisoException.InvalidRequest::field);
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> here.transfer(nodeIdHere(), 1));

@@ -12,6 +12,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
@@ -43,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -169,6 +171,27 @@ final class BrokenCores {
     @Override
     public long delivery() {
       return 5;
+    }
+  }
+
+  /** Functions spread and transfer rights; nothing is broken. */
+  static class SpreadStocks implements CoreVariant {
+    @Override
+    public boolean spreadsRights() {
+      return true;
+    }
+  }
+
+  /** A node never asks for its share of the rights. */
+  static final class NoRefill extends SpreadStocks {
+    @Override
+    public Replication replication(Replication sound) {
+      return new Forwarding(sound) {
+        @Override
+        public Participants participants(String function, boolean onlyConnected) {
+          return Participants.NONE;
+        }
+      };
     }
   }
 
@@ -447,6 +470,21 @@ final class BrokenCores {
     public void askForRights(RightsQuestion question, Runnable answered) {
       sound.askForRights(question, answered);
     }
+
+  @Override
+  public void inviteToRights(NodeId peer, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
+    sound.inviteToRights(peer, key, answered);
+  }
+
+  @Override
+  public Participants participants(String function, boolean onlyConnected) {
+    return sound.participants(function, onlyConnected);
+  }
+
+  @Override
+  public List<NodeId> peersNamed(String name) {
+    return sound.peersNamed(name);
+  }
 
     @Override
     public void offerRights(NodeId peer, CrdtKey key) {

@@ -95,7 +95,9 @@ final class Checks {
     if (update instanceof Update.FlagAssign flag) {
       return !flag.value() && !((EWFlag) before).value();
     }
-    return update instanceof Update.Delete && !before.isLive();
+    // Moving rights leaves the value alone, so the ledger needs no entry for it.
+    return update instanceof Update.OfRights
+        || (update instanceof Update.Delete && !before.isLive());
   }
 
   EngineScope.Observer of(NodeLife life) {
@@ -271,6 +273,9 @@ final class Checks {
     Violation.unless(bytes <= NodeLife.MAX_FRAME_BYTES, "{} sends {} bytes at once", from, bytes);
     for (CrdtAddress address : Frames.spelledOut(frame.getFetchRequest().getAddressesList())) {
       asked.add(new Question(from.identity(), to.identity(), address));
+    }
+    if (frame.hasRightsRequest() || frame.hasRightsInvitation()) {
+      world.report().rightsFrames++;
     }
     if (!frame.hasBatch()) {
       return;

@@ -84,6 +84,9 @@ final class CoreRun {
       databases.check();
       databases.checkExpired();
     }
+    if (world.variant().spreadsRights()) {
+      new SpreadCheck(world, workload::keepCalling).of(workload.keys());
+    }
     if (world.variant().comparesCopies()) {
       new SellOut(world).of(workload.keys(), workload::keepCalling);
       forget();

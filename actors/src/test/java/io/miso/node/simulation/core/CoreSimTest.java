@@ -80,7 +80,7 @@ final class CoreSimTest {
 
   private static final int CASES_WITH_DATABASES = Effort.of("miso.databases", 9, 45);
 
-  /** For each of wrong clocks, scarce stocks, old backups and large reads. */
+  /** For each of wrong clocks, scarce stocks, spread stocks, old backups and large reads. */
   private static final int CASES_OF_A_VARIANT = Effort.of("miso.variant-cases", 3, 8);
 
   /** Large states come in many parts, and there is time for all of them. */
@@ -260,6 +260,19 @@ final class CoreSimTest {
         CASES_OF_A_VARIANT,
         seed -> run(seed, new BrokenCores.ScarceStocks()),
         report -> assertThat(report.sold).as("sales of what was left").isPositive());
+  }
+
+  @Test
+  void rightsThatAreSpread_areNeverOversold_andComeToRestEvenly() {
+    runs(
+        CASES_OF_A_VARIANT,
+        seed -> run(seed, new BrokenCores.SpreadStocks()),
+        report -> assertThat(report.sharesChecked).as("spread stocks").isPositive());
+  }
+
+  @Test
+  void coreThatDoesNotSpreadRights_isCaught() {
+    assertCaught(new BrokenCores.NoRefill(), "are not spread");
   }
 
   @Test

@@ -61,6 +61,11 @@ interface CoreVariant {
     return false;
   }
 
+  /** Returns true if functions spread and transfer the rights of their stocks. */
+  default boolean spreadsRights() {
+    return false;
+  }
+
   /** How much is added to a stock at once. */
   default long delivery() {
     return 20;

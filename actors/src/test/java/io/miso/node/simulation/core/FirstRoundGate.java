@@ -1,5 +1,7 @@
 package io.miso.node.simulation.core;
 
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.Replication;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Replication as the peers have it, but nobody is asked before the first look for peers is over. */
 final class FirstRoundGate implements Replication {
@@ -112,6 +116,21 @@ final class FirstRoundGate implements Replication {
   @Override
   public void askForRights(RightsQuestion question, Runnable answered) {
     peers.askForRights(question, answered);
+  }
+
+  @Override
+  public void inviteToRights(NodeId peer, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
+    peers.inviteToRights(peer, key, answered);
+  }
+
+  @Override
+  public Participants participants(String function, boolean onlyConnected) {
+    return peers.participants(function, onlyConnected);
+  }
+
+  @Override
+  public List<NodeId> peersNamed(String name) {
+    return peers.peersNamed(name);
   }
 
   @Override

@@ -41,6 +41,12 @@ final class RunReport {
   /** Sales of what was left of stocks in quiet. */
   long sold;
 
+  /** Requests for rights, and invitations to receive some. */
+  long rightsFrames;
+
+  /** Continuously spreading stocks whose shares were checked. */
+  long sharesChecked;
+
   /** Runs of database transactions that had to wait for the disk or for peers. */
   long retriedTransactions;
 
@@ -91,6 +97,8 @@ final class RunReport {
     expiring += other.expiring;
     joint += other.joint;
     sold += other.sold;
+    rightsFrames += other.rightsFrames;
+    sharesChecked += other.sharesChecked;
     summaries += other.summaries;
     bulkRanges += other.bulkRanges;
     refusals += other.refusals;

@@ -202,6 +202,11 @@ final class Workload {
     if (isErased(key) && random.nextInt(8) == 0) {
       return new Update.Delete();
     }
+    if (world.variant().spreadsRights()
+        && key.type() == CrdtType.BOUNDED_COUNTER
+        && random.nextInt(4) == 0) {
+      return moveOfRights();
+    }
     Value value = isLong(key.name()) ? longText() : Value.of(random.nextInt(12));
     long amount = 1L + random.nextInt(9);
     return switch (key.type()) {
@@ -215,6 +220,21 @@ final class Workload {
       case MV_REGISTER -> new Update.RegisterAssign(value);
       default -> new Update.FlagAssign(random.nextBoolean());
     };
+  }
+
+  private Update moveOfRights() {
+    NodeLife receiver = world.places().get(random.nextInt(world.places().size())).life();
+    int kind = random.nextInt(8);
+    if (kind < 2 && receiver != null) {
+      String node = kind == 0 ? receiver.toString() : receiver.identity().id().hex();
+      return Update.OfRights.transfer(node, 1L + random.nextInt(9));
+    }
+    return new Update.Spread(
+        switch (kind) {
+          case 2, 3 -> Update.Spread.Mode.ONCE;
+          case 4 -> Update.Spread.Mode.STOP;
+          default -> Update.Spread.Mode.CONTINUOUSLY;
+        });
   }
 
   private Update delivery(CrdtKey key) {

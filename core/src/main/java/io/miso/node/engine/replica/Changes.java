@@ -51,6 +51,7 @@ public final class Changes {
     }
   }
 
+  private final ReplicaUpdater.Target target;
   private final CrdtKey key;
   private final Admission admission;
   private final ReplicaUpdater.Scope scope;
@@ -64,13 +65,14 @@ public final class Changes {
   private boolean changedViewed;
 
   Changes(
-      CrdtKey key,
+      ReplicaUpdater.Target target,
       Admission admission,
       ReplicaUpdater.Scope scope,
       Published before,
       @Nullable Crdt<?> peeked,
       TimedChange.Context context) {
-    this.key = key;
+    this.target = target;
+    this.key = target.key();
     this.admission = admission;
     this.scope = scope;
     this.context = context;
@@ -206,6 +208,11 @@ public final class Changes {
   StepResult change(Update update) {
     Crdt<?> before = visible();
     Refused refused = make(update);
+    if (refused == null
+        && update instanceof Update.Spread spread
+        && spread.mode() != Update.Spread.Mode.STOP) {
+      return CounterRules.rights(visible(), replica);
+    }
     return refused == null
         ? StepResult.after(update, before, visible())
         : inView(refused, view -> view.change(update), StepResult::of);
@@ -350,7 +357,9 @@ public final class Changes {
 
   private Mutation<? extends Crdt<?>> mutation(Update update, ReplicaId writer)
       throws UpdateRules.RefusedException {
-    return scope.rules().applyAt(visible(), update, writer, context);
+    return update instanceof Update.OfRights rights
+        ? scope.rules().moveRights(visible(), rights, writer, target.recipients())
+        : scope.rules().applyAt(visible(), update, writer, context);
   }
 
   private void keep(ReplicaId writer) {

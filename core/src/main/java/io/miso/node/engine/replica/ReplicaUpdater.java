@@ -8,6 +8,7 @@ import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.types.Recipients;
 import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.identity.Births;
@@ -69,6 +70,11 @@ public final class ReplicaUpdater {
     /** Returns true if the records must reach the disk together with the changes. */
     default boolean storesResults() {
       return false;
+    }
+
+    /** Returns the nodes that can receive rights, if this is a bounded counter. */
+    default Recipients recipients() {
+      return Recipients.NONE;
     }
 
     /** Returns true if a peer may have part of this replica. */
@@ -303,7 +309,7 @@ public final class ReplicaUpdater {
   public Changes begin(Changes.Admission admission, @Nullable Crdt<?> peeked) {
     TimedChange.Context context = new TimedChange.Context(
         scope.clock().millis(), target.isShared(), scope.environment().hasLegacyExpiryPeers());
-    return new Changes(target.key(), admission, scope, target.published(), peeked, context);
+    return new Changes(target, admission, scope, target.published(), peeked, context);
   }
 
   /** Records a request's results with changes that are about to be committed. */

@@ -19,9 +19,18 @@ import java.util.function.Consumer;
 public record GiveRights(Update.RightsGift gift, CompletableFuture<Void> reply)
     implements Operation {
 
+  public GiveRights(Update.RightsGift gift) {
+    this(gift, new CompletableFuture<>());
+  }
+
   /** Creates a transfer that brings the rights given to the requester up to a total. */
   public static GiveRights to(ReplicaId asker, long era, long total) {
-    return new GiveRights(new Update.RightsGift(asker, era, total), new CompletableFuture<>());
+    return new GiveRights(new Update.RightsGift(asker, era, total));
+  }
+
+  /** Returns true if the peer only wants to even out the rights, and does not need them for a subtraction. */
+  public boolean isBalancing() {
+    return gift.keep().isPresent();
   }
 
   /** A gift needs no memory, and the peer would not wait for a throttled one. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -268,7 +269,7 @@ public final class RightsFetch {
     place = source.place();
     long total = plus(source.given(), missing);
     effects.ask(
-        new RightsQuestion(place.node(), copy.key(), place.era(), copy.claim(), total), ++number);
+        new RightsQuestion(place.node(), copy.key(), place.era(), copy.claim(), total, OptionalLong.empty()), ++number);
   }
 
   /**
@@ -322,6 +323,9 @@ public final class RightsFetch {
   private static long taken(Update update) {
     if (update instanceof Update.CounterSubtract subtract) {
       return Math.max(0, subtract.amount());
+    }
+    if (update instanceof Update.RightsTransferByName transfer) {
+      return Math.max(0, transfer.amount());
     }
     return update instanceof Update.RightsTransfer transfer ? Math.max(0, transfer.amount()) : 0;
   }

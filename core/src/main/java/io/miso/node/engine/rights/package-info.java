@@ -1,6 +1,7 @@
 /**
  * Decides which operations on a bounded counter wait for rights, for how long, and which peer to
- * ask. In: operations, responses from peers, time. Out: requests for rights, and offers.
+ * ask, and spreads rights over nodes. In: operations, responses from peers, time. Out: requests for
+ * rights, invitations and offers.
  */
 @NullMarked
 package io.miso.node.engine.rights;

@@ -1,5 +1,7 @@
 package io.miso.node.engine.table;
 
+import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.NodeId;
@@ -7,6 +9,8 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The engine's interface to replication. Thread-safe and non-blocking. */
 public interface Replication {
@@ -86,6 +90,28 @@ public interface Replication {
    * Notifies a peer that a local replica is about to be dropped, so that it can request the rights.
    */
   default void offerRights(NodeId peer, CrdtKey key) {}
+
+  /**
+   * Sends a peer the saved state of a bounded counter. The action, which must only send a message,
+   * receives the id under which the peer accepts rights, or null if it is unreachable or declines.
+   */
+  default void inviteToRights(NodeId peer, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
+    answered.accept(null);
+  }
+
+  /**
+   * Returns the nodes that take part in spreading rights.
+   *
+   * @param onlyConnected true to leave out the peers that were not connected at the last heartbeat
+   */
+  default Participants participants(String function, boolean onlyConnected) {
+    return Participants.NONE;
+  }
+
+  /** Returns the connected peers with this name, or the disconnected ones if none is connected. */
+  default List<NodeId> peersNamed(String name) {
+    return List.of();
+  }
 
   /**
    * Returns true if a peer runs a release that treats all generations of a bounded counter as one

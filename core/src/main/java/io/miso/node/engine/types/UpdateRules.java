@@ -68,7 +68,7 @@ public final class UpdateRules {
       HeapRoom room) {
     this.room = room;
     this.scope = new WriteScope(
-        new ValueLimits(limits, counts), clock, beginsAtMs, limits.mapDepth(), WriteScope.UNTIMED);
+        new ValueLimits(limits, counts), clock, beginsAtMs, limits.mapDepth(), WriteScope.UNTIMED, Recipients.NONE);
   }
 
   /** Applies an update without recording its time. */
@@ -91,13 +91,24 @@ public final class UpdateRules {
   public Mutation<? extends Crdt<?>> applyAt(
       Crdt<?> state, Update update, ReplicaId replica, TimedChange.Context context)
       throws RefusedException {
+    boolean isTimed = update instanceof Update.MapUpdate || state instanceof AppendLog;
+    return applyIn(isTimed ? scope.withTime(context) : scope, state, update, replica);
+  }
+
+  /** Applies an update that moves rights in a bounded counter. */
+  public Mutation<? extends Crdt<?>> moveRights(
+      Crdt<?> state, Update.OfRights update, ReplicaId replica, Recipients recipients)
+      throws RefusedException {
+    return applyIn(scope.withRecipients(recipients), state, update, replica);
+  }
+
+  private Mutation<? extends Crdt<?>> applyIn(
+      WriteScope within, Crdt<?> state, Update update, ReplicaId replica) throws RefusedException {
     UpdateHandler<Crdt<?>> handler = Handlers.require(state.type(), update);
     if (room.isTight() && state instanceof CellBased cells) {
       cells.releaseWriteBuffer();
     }
-    boolean isTimed = update instanceof Update.MapUpdate || state instanceof AppendLog;
-    Mutation<? extends Crdt<?>> mutation =
-        handler.apply(state, update, replica, isTimed ? scope.withTime(context) : scope);
+    Mutation<? extends Crdt<?>> mutation = handler.apply(state, update, replica, within);
     if (state instanceof CellBased) {
       scope.limits().checkEdit(state, mutation);
     }
@@ -159,7 +170,7 @@ public final class UpdateRules {
     if (!accepts(type.empty(), update)) {
       return Optional.of(notOf(type, update));
     }
-    if (update instanceof Update.Expire) {
+    if (update instanceof Update.Expire || update instanceof Update.RightsTransferByName) {
       return Optional.empty();
     }
     try {

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.Batch;
@@ -8,6 +9,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.grpc.replication.v1.RightsInvitation;
 import io.miso.grpc.replication.v1.RightsRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.debounce.Delta;
@@ -50,6 +52,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine for one peer, which decides what to send, when, and on which stream. Pure
@@ -105,6 +108,11 @@ public final class Peer {
      */
     default void give(CrdtKey key, GiveRights gift, Runnable given) {
       given.run();
+    }
+
+    /** Gives the local replica of a bounded counter an id, and reports it; null if the replica accepts no rights. */
+    default void claimId(CrdtKey key, Consumer<@Nullable ReplicaId> claimed) {
+      claimed.accept(null);
     }
 
     /** Checks, through the actor, that all local writes to the function have reached its outbox, and that no request waits. */
@@ -499,6 +507,19 @@ public final class Peer {
     }
   }
 
+  /**
+   * Sends the peer the saved state of a bounded counter, and asks for the id under which it receives rights.
+   *
+   * @param answered receives null if the peer is not reachable, does not support this, or declines
+   */
+  public void inviteToRights(CrdtKey key, Consumer<@Nullable ReplicaId> answered, long nowMs) {
+    if (identity.spreadsRights() && reachable(nowMs)) {
+      send(rights.invite(key, copies, answered));
+    } else {
+      answered.accept(null);
+    }
+  }
+
   /** Invites the peer to request the rights of a local replica that is about to be dropped. */
   public void offerRights(CrdtKey key) {
     if (identity.givesRights()) {
@@ -559,6 +580,7 @@ public final class Peer {
         fetches.take(frame, nowMs);
       case RIGHTS_REQUEST -> give(frame.getRightsRequest());
       case RIGHTS_ANSWER -> rights.answered(frame.getRightsAnswer());
+      case RIGHTS_INVITATION -> accept(frame.getRightsInvitation());
       case RIGHTS_OFFER -> effects.offered(RightsExchange.counter(frame.getRightsOffer()));
       case DIGESTS -> antiEntropy.take(frame.getDigests(), nowMs);
       case SUMMARY_REQUEST ->
@@ -620,6 +642,17 @@ public final class Peer {
         RightsExchange.counter(request),
         RightsExchange.gift(request),
         () -> whenSafe(isSaved -> send(RightsExchange.answer(request, copies))));
+  }
+
+  /** The id is on disk before the peer learns it, because a crash would otherwise lose the rights given to it. */
+  private void accept(RightsInvitation invitation) {
+    StreamLink from = stream.link();
+    effects.claimId(RightsExchange.counter(invitation), id -> {
+      // After a restart, the peer uses the same request numbers for other counters.
+      if (from == stream.link()) {
+        whenSafe(isSaved -> send(RightsExchange.answer(invitation, isSaved ? id : null, copies)));
+      }
+    });
   }
 
   /** Runs the action after the commit, unless the stream has changed by then. */

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
@@ -41,6 +42,7 @@ import io.miso.node.runtime.Runner;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +96,14 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void on(PeerCore core) {
       core.peer.askForRights(question, answered, core.now());
+    }
+  }
+
+  /** See {@link Peer#inviteToRights}. The action must only send a message. */
+  record InviteToRights(CrdtKey key, Consumer<@Nullable ReplicaId> answered) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.peer.inviteToRights(key, answered, core.now());
     }
   }
 
@@ -362,6 +372,13 @@ public final class PeerCore implements Core<PeerCore.Command> {
       }
       case RIGHTS_ANSWER ->
         scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
+      case RIGHTS_INVITATION -> {
+        List<Incoming> states = new ArrayList<>(decode(frame.getRightsInvitation().getUpdatesList()));
+        // A full node takes no new CRDT, and so declines the invitation.
+        states.removeIf(
+            state -> scope.heap().isFull() && scope.objects().table().here(state.key()) == null);
+        scope.objects().join(states, counted);
+      }
       default -> count(link, frame, handled);
     }
   }
@@ -513,6 +530,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     public void give(CrdtKey key, GiveRights gift, Runnable given) {
       gift.reply().thenRun(() -> runner.tell(core -> given.run()));
       scope.objects().give(key, gift);
+    }
+
+    @Override
+    public void claimId(CrdtKey key, Consumer<@Nullable ReplicaId> claimed) {
+      scope.objects().claimId(key, id -> runner.tell(core -> claimed.accept(id)));
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.miso.node.replication.peer;
 
+import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -172,6 +175,45 @@ public final class PeerReplication implements Replication {
     } else {
       peer.tell(new PeerCore.AskForRights(question, answered));
     }
+  }
+
+  @Override
+  public void inviteToRights(NodeId node, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
+    @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
+    if (peer == null) {
+      answered.accept(null);
+    } else {
+      peer.tell(new PeerCore.InviteToRights(key, answered));
+    }
+  }
+
+  @Override
+  public Participants participants(String function, boolean onlyConnected) {
+    FunctionView view = directory.view();
+    Set<NodeId> runners = new TreeSet<>();
+    Set<NodeId> others = new TreeSet<>();
+    for (NodeId node : view.holdingPeers(function)) {
+      PeerIdentity identity = table.identity(node);
+      if (identity != null
+          && identity.spreadsRights()
+          && (!onlyConnected || table.connected.contains(node))) {
+        (view.runs(node, function) ? runners : others).add(node);
+      }
+    }
+    return new Participants(view.runsHere(function), runners, others);
+  }
+
+  /** A node without storage returns under a new id, while its former id is still known as disconnected. */
+  @Override
+  public List<NodeId> peersNamed(String name) {
+    FunctionView view = directory.view();
+    List<NodeId> named = table.identities.values().stream()
+        .filter(identity -> identity.name().equals(name) && !view.isGone(identity.id()))
+        .map(PeerIdentity::id)
+        .sorted()
+        .toList();
+    List<NodeId> connected = named.stream().filter(table.connected::contains).toList();
+    return connected.isEmpty() ? named : connected;
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.miso.node.settings.NodeSettings.Seed;
  * @param readsLog true if it reads log entries, and therefore bulk transfers
  * @param readsCells true if it can decode the {@linkplain CrdtType#isCellBased cell-based} types
  * @param readsBroadcasts true if it exchanges pub/sub messages
+ * @param spreadsRights true if it takes part in spreading the rights of a bounded counter
  */
 public record PeerIdentity(
     NodeId id,
@@ -40,7 +41,8 @@ public record PeerIdentity(
     boolean batchesFetches,
     boolean readsLog,
     boolean readsCells,
-    boolean readsBroadcasts) {
+    boolean readsBroadcasts,
+    boolean spreadsRights) {
   /** Creates the identity of a node of release 0.3 or earlier. */
   public PeerIdentity(
       NodeId id,
@@ -71,6 +73,7 @@ public record PeerIdentity(
         batchesFetches,
         readsLog,
         false,
+        false,
         false);
   }
 
@@ -96,6 +99,7 @@ public record PeerIdentity(
         address,
         maxFrameBytes,
         durable,
+        givesRights,
         givesRights,
         givesRights,
         givesRights,

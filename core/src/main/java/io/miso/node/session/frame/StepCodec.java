@@ -16,7 +16,6 @@ import io.miso.grpc.session.v1.Slice;
 import io.miso.grpc.session.v1.Spread;
 import io.miso.grpc.session.v1.Transfer;
 import io.miso.grpc.session.v1.UpdateField;
-import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
@@ -277,18 +276,13 @@ public final class StepCodec {
   }
 
   private static Update transfer(Transfer transfer) {
-    String id = transfer.getToNodeId();
-    if (!id.matches("[0-9a-fA-F]{32}")) {
-      throw new FieldFault("to_node_id", "must be 32 hex digits");
+    if (transfer.getToNodeId().isEmpty()) {
+      throw new FieldFault("to_node_id", "must be the name or id of a node");
     }
     if (transfer.getAmount() < 1) {
       throw new FieldFault("amount", "must be from 1 to 2^63 - 1");
     }
-    return new Update.RightsTransfer(
-        new NodeId(
-            Long.parseUnsignedLong(id.substring(0, 16), 16),
-            Long.parseUnsignedLong(id.substring(16), 16)),
-        transfer.getAmount());
+    return Update.OfRights.transfer(transfer.getToNodeId(), transfer.getAmount());
   }
 
   private static Field field(io.miso.grpc.session.v1.Field field) {

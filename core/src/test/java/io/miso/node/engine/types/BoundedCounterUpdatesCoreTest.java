@@ -13,6 +13,8 @@ import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Update;
 import io.miso.node.settings.LimitCounts;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class BoundedCounterUpdatesCoreTest {
@@ -65,6 +67,34 @@ final class BoundedCounterUpdatesCoreTest {
     assertThat(refused(counter, new Update.RightsTransfer(OTHER, 6)).reason())
         .isEqualTo(Reason.RIGHTS);
     assertThat(refused(counter, new Update.RightsTransfer(OTHER, 0)).field()).isEqualTo("amount");
+  }
+
+  @Test
+  void transferByName_needsExactlyOneOtherNodeOfThatName() throws Exception {
+    BoundedCounter counter = BoundedCounter.empty().increment(REPLICA, 5).state();
+    NodeId third = new NodeId(5, 6);
+    Map<String, List<NodeId>> peers = Map.of(
+        "kiosk", List.of(OTHER),
+        "twin", List.of(OTHER, third),
+        "here", List.of(third),
+        "offline", List.of(third));
+    Recipients recipients = new Recipients(
+        "here", name -> peers.getOrDefault(name, List.of()), Map.of(OTHER, OTHER_REPLICA), List.of());
+
+    Crdt<?> after =
+        rules.moveRights(counter, Update.OfRights.transfer("kiosk", 2), REPLICA, recipients).state();
+    assertThat(((BoundedCounter) after).rights(OTHER_REPLICA)).isEqualTo(2);
+    Map.of(
+            "twin", "ambiguous node name 'twin': it belongs to " + OTHER + " and " + third,
+            "here", "it belongs to this node and " + third,
+            "nobody", "unknown node 'nobody'",
+            "offline", "'offline': it has never used this counter",
+            "n".repeat(5_000), "a node name must have 1 to")
+        .forEach((name, message) -> assertThat(catchThrowableOfType(
+                UpdateRules.RefusedException.class,
+                () -> rules.moveRights(counter, Update.OfRights.transfer(name, 2), REPLICA, recipients)))
+            .hasMessageContaining(message)
+            .returns("to_node_id", thrown -> thrown.refused().field()));
   }
 
   private Refused refused(Crdt<?> state, Update update) {

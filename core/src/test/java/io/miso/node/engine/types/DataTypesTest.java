@@ -25,6 +25,8 @@ final class DataTypesTest {
       new Update.CounterAdd(1),
       new Update.CounterSubtract(1),
       new Update.RightsTransfer(new NodeId(3, 4), 1),
+      new Update.RightsTransferByName("kiosk", 1),
+      new Update.Spread(Update.Spread.Mode.ONCE),
       new Update.RightsGift(new ReplicaId(3, 4, 1), 0, 1),
       new Update.SetAdd(ONE),
       new Update.SetAddNew(ONE),
