@@ -153,7 +153,10 @@ def test_ttl_batch_and_delivery_combine_in_any_order(node: miso.Miso) -> None:
         batch.list_("b").push_back("x")
     with shop.with_ttl(1).batch() as batch:
         batch.with_ttl(60).list_("c").push_back("x")
-    for name in "abc":
+    with shop.batch().with_ttl(60).delivery() as batch:
+        batch.list_("d").push_back("x")
+    assert batch.report().enough
+    for name in "abcd":
         assert timedelta(seconds=30) < shop.list_(name).ttl() <= timedelta(seconds=60)
     assert first.report().enough
     assert second.report().enough

@@ -166,13 +166,30 @@ class Gathering:
         """:param reporting: the delivery that the batch belongs to"""
         self._object_id = object_id
         self._reporting = reporting
+        #: The delivery report or the error, once a batch with a delivery and writes has ended.
+        self._delivered: wire.Delivered | MisoError | None = None
         self._asks: list[Ask[Any]] = []
         self._is_applied = False
+        self._has_writes = False
 
     def add(self, ask: Ask[T]) -> Outcome[T]:
         self._require_open()
         self._asks.append(ask)
         return ask
+
+    def deliver(self, reporting: Reporting) -> None:
+        """Makes the batch request a delivery report."""
+        self._require_open()
+        if self._reporting is not None:
+            raise RuntimeError("this batch already has a delivery")
+        self._reporting = reporting
+
+    def report(self) -> DeliveryReport:
+        if self._reporting is None or self._delivered is None:
+            raise RuntimeError(
+                "no report: the batch needs a delivery and a write, and must be applied"
+            )
+        return self._reporting.read(self._delivered)
 
     def inquiry(self, timeout: float) -> Inquiry[None] | None:
         """What applies them; None where there are none."""
@@ -193,9 +210,8 @@ class Gathering:
                 add(name=name, type=kind).operation.MergeFromString(ask.operation)
                 revision = revision or ask.revision
             changes = changes or ask.changes
-        if not changes:
-            self._reporting = None
-        if self._reporting is not None:
+        self._has_writes = changes
+        if changes and self._reporting is not None:
             request.batch.delivery.CopyFrom(self._reporting.delivery)
             timeout += request.batch.delivery.timeout_ms / 1000
             revision = 1
@@ -213,9 +229,9 @@ class Gathering:
         self._report(error)
 
     def _report(self, outcome: wire.Delivered | MisoError) -> None:
-        reporting, self._reporting = self._reporting, None
-        if reporting is not None:
-            reporting.batches.append(outcome)
+        if self._reporting is not None and self._has_writes and self._delivered is None:
+            self._delivered = outcome
+            self._reporting.batches.append(outcome)
 
     def _settle(self, response: wire.Response) -> None:
         results = response.batch.results

@@ -510,6 +510,9 @@ class Batch(BatchCrdts, AbstractAsyncContextManager["Batch"]):
             self._batch.fail(error)
             raise
 
+    async def report(self) -> DeliveryReport:
+        return self._batch.report()
+
     async def __aexit__(
         self,
         kind: type[BaseException] | None,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 from typing import Any, Generic, TypeVar
 
 from . import _ends as ends
@@ -17,6 +18,7 @@ from ._settings import named
 from .elements import ANY, element_type
 
 K = TypeVar("K")
+B = TypeVar("B", bound="BatchCrdts")
 
 _MAX_CACHED_OBJECTS = 128
 
@@ -196,6 +198,20 @@ class BatchCrdts(_ObjectCrdts):
     ) -> None:
         batch = self._batch = Gathering(object_id, reporting)
         super().__init__(batch if renewal is None else TtlCollector(batch, renewal), object_id)
+
+    def with_ttl(self: B, ttl: Duration) -> B:
+        """Returns a view of the same batch in which every write also sets a TTL."""
+        view = copy.copy(self)
+        view._gathering = TtlCollector(self._batch, Renewal(ttl))
+        return view
+
+    def delivery(self: B, nodes: int | None = None, timeout: Duration = 5.0) -> B:
+        """Makes the whole batch wait for other nodes, and returns it. ``report`` has the result.
+
+        See :meth:`StatefulObject.delivery` for the parameters.
+        """
+        self._batch.deliver(Reporting(nodes, timeout))
+        return self
 
 
 class PipelineObject(_ObjectCrdts):

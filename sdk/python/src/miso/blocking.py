@@ -635,6 +635,10 @@ class Batch(BatchCrdts, AbstractContextManager["Batch"]):
             self._batch.fail(error)
             raise
 
+    def report(self) -> DeliveryReport:
+        """Returns which nodes have the writes, after a batch with a delivery was applied."""
+        return self._batch.report()
+
     def __exit__(
         self,
         kind: type[BaseException] | None,
