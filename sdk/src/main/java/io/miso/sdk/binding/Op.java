@@ -171,7 +171,7 @@ public sealed interface Op {
 
     /** Returns true if the text is a node's id and not its name. */
     public static boolean isNodeId(String node) {
-      return node.matches("[0-9a-f]{32}");
+      return node.matches("[0-9a-fA-F]{32}");
     }
   }
 

@@ -8,6 +8,7 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
@@ -158,7 +159,7 @@ final class NodeBinding implements Binding {
       return new WatchedNames.One(key.name(), key.type());
     }
     String prefix = ((Scope.Prefix) scope).prefix();
-    return new WatchedNames.Prefix(fitting("prefix", prefix));
+    return new WatchedNames.Prefix(fitting("prefix", prefix), true);
   }
 
   @Override
@@ -192,7 +193,7 @@ final class NodeBinding implements Binding {
 
   private static List<CrdtEntry> entries(List<CrdtKey> keys) {
     return keys.stream()
-        .map(key -> new CrdtEntry(key.name(), NodeUpdates.kind(key.type()).name()))
+        .map(key -> new CrdtEntry(key.name(), NodeUpdates.kind(TypeViews.listed(key.type(), true)).name()))
         .toList();
   }
 

@@ -7,7 +7,6 @@ import io.miso.crdt.Value;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
-import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.Update;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
@@ -171,10 +170,8 @@ final class NodeUpdates {
     return Objects.requireNonNull(TYPES.get(kind));
   }
 
-  /** Returns the kind of a type, or that of its view if the SDK has no class for the type. */
   static CrdtKind kind(CrdtType type) {
-    CrdtKind kind = KINDS.get(type);
-    return kind == null ? kind(TypeViews.listed(type)) : kind;
+    return Objects.requireNonNull(KINDS.get(type));
   }
 
   /** Converts an element. This cannot fail, because elements are validated on creation. */
