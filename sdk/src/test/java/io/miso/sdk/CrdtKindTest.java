@@ -64,7 +64,9 @@ final class CrdtKindTest {
         Proxy.newProxyInstance(getters.getClassLoader(), new Class<?>[] {getters}, handler);
     for (Method method : getters.getMethods()) {
       if (method.getName().equals("get" + kind.label())) {
-        Object[] arguments = Arrays.stream(method.getParameterTypes()).map(type -> type == int.class ? 0 : null).toArray();
+        Object[] arguments = Arrays.stream(method.getParameterTypes())
+            .map(type -> type == int.class ? 0 : null)
+            .toArray();
         assertThatThrownBy(() -> method.invoke(instance, arguments))
             .hasCauseInstanceOf(UnsupportedOperationException.class);
       }

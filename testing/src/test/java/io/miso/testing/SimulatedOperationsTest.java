@@ -45,7 +45,8 @@ final class SimulatedOperationsTest {
     nodes.advance(Duration.ofMinutes(1));
 
     assertThat(stock.getValue()).isEqualTo(60);
-    assertThat(object(1).getSortedSet("sales").top(1)).containsExactly(new ScoredMember<>("ann", 31));
+    assertThat(object(1).getSortedSet("sales").top(1))
+        .containsExactly(new ScoredMember<>("ann", 31));
   }
 
   private StatefulObject object(int node) {

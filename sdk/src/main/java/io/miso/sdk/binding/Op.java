@@ -361,7 +361,14 @@ public sealed interface Op {
      * @param maxScore the inclusive upper bound in a sorted set, or null for none
      * @param after the position in a sorted set or log after which the page starts, or null for none
      */
-    record Slice(boolean reverse, int offset, int limit, @Nullable Double minScore, @Nullable Double maxScore, @Nullable Position after) implements What {
+    record Slice(
+        boolean reverse,
+        int offset,
+        int limit,
+        @Nullable Double minScore,
+        @Nullable Double maxScore,
+        @Nullable Position after)
+        implements What {
       @Override
       public Kind kind() {
         return Kind.SLICE;
@@ -392,7 +399,9 @@ public sealed interface Op {
      * @param prefix matches only strings with this prefix; empty matches all elements
      * @param limit the maximum number of elements; 0 for no limit
      */
-    record Range(@Nullable Element from, @Nullable Element until, String prefix, boolean reverse, int limit) implements What {
+    record Range(
+        @Nullable Element from, @Nullable Element until, String prefix, boolean reverse, int limit)
+        implements What {
       @Override
       public Kind kind() {
         return Kind.RANGE;

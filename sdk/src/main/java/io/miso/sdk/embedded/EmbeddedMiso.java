@@ -121,7 +121,13 @@ public final class EmbeddedMiso {
     requireFunction(function);
     NodeSettings settings = node.settings();
     return bound(
-        node.forFunctions(), node::nowMs, settings, node.host(), function, settings.nodeName(), () -> {});
+        node.forFunctions(),
+        node::nowMs,
+        settings,
+        node.host(),
+        function,
+        settings.nodeName(),
+        () -> {});
   }
 
   /** Like {@link #of(MisoNode, String)}, with another mode than the node's {@code miso.restore.mode}. */
@@ -167,7 +173,14 @@ public final class EmbeddedMiso {
   }
 
   private static Miso bound(MisoNode node, String function, String replicaId, Runnable onClose) {
-    return bound(node.operations(), NodeClock.system(), node.settings(), node.host(), function, replicaId, onClose);
+    return bound(
+        node.operations(),
+        NodeClock.system(),
+        node.settings(),
+        node.host(),
+        function,
+        replicaId,
+        onClose);
   }
 
   private static Miso bound(

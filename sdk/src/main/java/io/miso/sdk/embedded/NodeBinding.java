@@ -57,7 +57,8 @@ final class NodeBinding implements Binding {
    *     network endpoints, which this binding bypasses.
    * @throws MisoException.InvalidRequest if a name is too long
    */
-  NodeBinding(NodeOperations node, NodeClock clock, Instance instance, int nameBytes, Runnable onClose) {
+  NodeBinding(
+      NodeOperations node, NodeClock clock, Instance instance, int nameBytes, Runnable onClose) {
     this.node = node;
     this.clock = clock;
     this.instance = instance;
@@ -95,13 +96,15 @@ final class NodeBinding implements Binding {
       Question question = NodeUpdates.question(read);
       return NodeCall.READ.told(
           open().read(key),
-          outcome ->
-              answer.apply(Outcomes.answer(OperationResult.of(key.type(), Outcomes.state(outcome), question))));
+          outcome -> answer.apply(
+              Outcomes.answer(OperationResult.of(key.type(), Outcomes.state(outcome), question))));
     }
     if (op instanceof Op.ReadRights || op instanceof Op.ReadAndRenew) {
       List<BatchStep> step = List.of(new BatchStep(key, NodeUpdates.step(op)));
       return (op.changes() ? NodeCall.CHANGE : NodeCall.READ)
-          .told(open().batch(key.object(), step), outcome -> answer.apply(Outcomes.only(new Part(crdt, op), outcome)));
+          .told(
+              open().batch(key.object(), step),
+              outcome -> answer.apply(Outcomes.only(new Part(crdt, op), outcome)));
     }
     return NodeCall.CHANGE.told(
         open().change(key, NodeUpdates.update(op)),
@@ -120,13 +123,19 @@ final class NodeBinding implements Binding {
   }
 
   @Override
-  public Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout) {
+  public Delivered<List<OpResult>> deliver(
+      String objectId, List<Part> parts, int nodes, Duration timeout) {
     CompletionStage<List<OpResult>> answers = batch(objectId, parts);
-    List<CrdtKey> written = parts.stream().filter(part -> part.op().changes()).map(part -> key(part.crdt())).distinct().toList();
+    List<CrdtKey> written = parts.stream()
+        .filter(part -> part.op().changes())
+        .map(part -> key(part.crdt()))
+        .distinct()
+        .toList();
     return new Delivered<>(
         answers,
         answers
-            .thenCompose(applied -> NodeCall.DELIVERY.told(open().deliverAll(written, nodes, timeout)))
+            .thenCompose(
+                applied -> NodeCall.DELIVERY.told(open().deliverAll(written, nodes, timeout)))
             .thenApply(NodeBinding::result));
   }
 
@@ -193,7 +202,8 @@ final class NodeBinding implements Binding {
 
   private static List<CrdtEntry> entries(List<CrdtKey> keys) {
     return keys.stream()
-        .map(key -> new CrdtEntry(key.name(), NodeUpdates.kind(TypeViews.listed(key.type(), true)).name()))
+        .map(key -> new CrdtEntry(
+            key.name(), NodeUpdates.kind(TypeViews.listed(key.type(), true)).name()))
         .toList();
   }
 

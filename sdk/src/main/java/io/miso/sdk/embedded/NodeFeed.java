@@ -77,8 +77,7 @@ final class NodeFeed implements Feed {
 
   private Event changed(Watched.Seen seen) {
     CrdtKey key = seen.key();
-    CrdtRef crdt = new CrdtRef(
-        key.object().objectId(), key.name(), NodeUpdates.kind(key.type()));
+    CrdtRef crdt = new CrdtRef(key.object().objectId(), key.name(), NodeUpdates.kind(key.type()));
     Crdt<?> state = seen.state();
     if (state == null) {
       followed.remove(key);

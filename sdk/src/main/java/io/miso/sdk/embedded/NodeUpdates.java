@@ -128,7 +128,8 @@ final class NodeUpdates {
         yield new Update.Lasting(update(lasting.op()), end(lasting.end()));
       }
       case ADD_NEW_ELEMENT -> new Update.SetAddNew(value(((Op.AddNewElement) op).element()));
-      case ASSIGN_IF_ABSENT -> new Update.RegisterAssignIfAbsent(value(((Op.AssignIfAbsent) op).value()));
+      case ASSIGN_IF_ABSENT ->
+        new Update.RegisterAssignIfAbsent(value(((Op.AssignIfAbsent) op).value()));
       case POP -> new Update.Pop(((Op.Pop) op).last());
       case SET_SCORE -> {
         Op.SetScore set = (Op.SetScore) op;
@@ -146,7 +147,8 @@ final class NodeUpdates {
         Op.Append append = (Op.Append) op;
         yield new Update.Append(value(append.element()), append.maxLength());
       }
-      case SPREAD -> new Update.Spread(Update.Spread.Mode.valueOf(((Op.Spread) op).mode().name()));
+      case SPREAD ->
+        new Update.Spread(Update.Spread.Mode.valueOf(((Op.Spread) op).mode().name()));
       case READ, READ_RIGHTS, READ_AND_RENEW ->
         throw new IllegalArgumentException("expected a write operation, got " + op);
     };

@@ -71,7 +71,8 @@ final class Outcomes {
   private static OpResult answer(Binding.Part part, StepResult result) {
     Op op = part.op() instanceof Op.ReadAndRenew renewal ? renewal.read() : part.op();
     if (result instanceof StepResult.State looked && op instanceof Op.Read read) {
-      return value(OperationResult.of(NodeUpdates.type(part.crdt().kind()), looked.state(), NodeUpdates.question(read)));
+      return value(OperationResult.of(
+          NodeUpdates.type(part.crdt().kind()), looked.state(), NodeUpdates.question(read)));
     }
     if (result instanceof StepResult.State && op instanceof Op.ReadRights) {
       return new OpResult.Count(0); // the counter was never written
@@ -179,7 +180,8 @@ final class Outcomes {
     @Override
     public OpResult items(List<OperationResult.Item> items, boolean more, int size) {
       List<OpResult.Item> page = items.stream()
-          .map(item -> new OpResult.Item(element(item.element()), item.score(), item.id(), item.rank()))
+          .map(item ->
+              new OpResult.Item(element(item.element()), item.score(), item.id(), item.rank()))
           .toList();
       return new OpResult.Items(page, more, size);
     }

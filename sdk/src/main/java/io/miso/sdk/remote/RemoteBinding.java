@@ -109,18 +109,25 @@ final class RemoteBinding implements Binding {
 
   @Override
   public Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
-    Operation operation = OperationCodec.encode(op).toBuilder().setDelivery(delivery(nodes, timeout)).build();
+    Operation operation = OperationCodec.encode(op).toBuilder()
+        .setDelivery(delivery(nodes, timeout))
+        .build();
     OpResult.Stage<io.miso.grpc.session.v1.Delivered> report = new OpResult.Stage<>(session);
-    return new Delivered<>(handed(call(crdt, operation, report)), report.thenApply(RemoteBinding::result));
+    return new Delivered<>(
+        handed(call(crdt, operation, report)), report.thenApply(RemoteBinding::result));
   }
 
   @Override
-  public Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout) {
+  public Delivered<List<OpResult>> deliver(
+      String objectId, List<Part> parts, int nodes, Duration timeout) {
     Request.Builder request = OperationCodec.encode(objectId, parts);
     request.getBatchBuilder().setDelivery(delivery(nodes, timeout));
-    CompletionStage<BatchResults> response = ask(request, true, timeout.plus(settings.callTimeout()), Response::getBatch);
-    CompletionStage<List<OpResult>> results = response.thenApply(batch -> codec.decode(parts, batch));
-    return new Delivered<>(results, results.thenCombine(response, (applied, batch) -> result(codec.report(batch))));
+    CompletionStage<BatchResults> response =
+        ask(request, true, timeout.plus(settings.callTimeout()), Response::getBatch);
+    CompletionStage<List<OpResult>> results =
+        response.thenApply(batch -> codec.decode(parts, batch));
+    return new Delivered<>(
+        results, results.thenCombine(response, (applied, batch) -> result(codec.report(batch))));
   }
 
   private static Delivery.Builder delivery(int nodes, Duration timeout) {
@@ -171,10 +178,12 @@ final class RemoteBinding implements Binding {
   @Override
   public CompletionStage<Listing<CrdtEntry>> names(String objectId, String prefix, String cursor) {
     return ask(
-        Request.newBuilder().setList(ListObject.newBuilder().setObjectId(objectId).setPage(page(prefix, cursor))),
+        Request.newBuilder()
+            .setList(ListObject.newBuilder().setObjectId(objectId).setPage(page(prefix, cursor))),
         false,
         settings.callTimeout(),
-        response -> new Listing<>(entries(response.getList()), response.getList().getNext()));
+        response ->
+            new Listing<>(entries(response.getList()), response.getList().getNext()));
   }
 
   @Override
@@ -183,7 +192,8 @@ final class RemoteBinding implements Binding {
         Request.newBuilder().setListObjects(ListObjects.newBuilder().setPage(page(prefix, cursor))),
         false,
         settings.callTimeout(),
-        response -> new Listing<>(response.getObjectIds().getObjectIdsList(), response.getObjectIds().getNext()));
+        response -> new Listing<>(
+            response.getObjectIds().getObjectIdsList(), response.getObjectIds().getNext()));
   }
 
   private static Page.Builder page(String prefix, String cursor) {
@@ -238,7 +248,8 @@ final class RemoteBinding implements Binding {
   }
 
   private static SyncResult result(io.miso.grpc.session.v1.Delivered report) {
-    return result(report.getAcknowledgedList(), report.getMissingList(), report.getUnreachableList());
+    return result(
+        report.getAcknowledgedList(), report.getMissingList(), report.getUnreachableList());
   }
 
   private static SyncResult result(

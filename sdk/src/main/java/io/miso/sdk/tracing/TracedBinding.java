@@ -56,9 +56,12 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
-  public Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout) {
+  public Delivered<List<OpResult>> deliver(
+      String objectId, List<Part> parts, int nodes, Duration timeout) {
     return traced(
-        span("batch", objectId).setAttribute("miso.operations", parts.size()).setAttribute("miso.nodes", nodes),
+        span("batch", objectId)
+            .setAttribute("miso.operations", parts.size())
+            .setAttribute("miso.nodes", nodes),
         () -> binding.deliver(objectId, parts, nodes, timeout),
         Delivered::holders);
   }

@@ -65,7 +65,8 @@ interface CollectionContract {
         () -> object.getORSet("d").scan().limit(0),
         () -> object.scanNames("\ud800"));
 
-    calls.forEach(call -> assertThatExceptionOfType(MisoException.InvalidRequest.class).isThrownBy(call));
+    calls.forEach(
+        call -> assertThatExceptionOfType(MisoException.InvalidRequest.class).isThrownBy(call));
     assertThat(object.list()).isEmpty();
   }
 
@@ -78,12 +79,14 @@ interface CollectionContract {
     CompletionStage<List<String>> both = batch.getList("list").firstAsync(2);
     batch.apply();
 
-    assertThatThrownBy(both.toCompletableFuture()::join).hasCauseInstanceOf(MisoException.LimitExceeded.class);
+    assertThatThrownBy(both.toCompletableFuture()::join)
+        .hasCauseInstanceOf(MisoException.LimitExceeded.class);
     assertThat(list.first(2)).map(text -> text.charAt(0)).containsExactly('x', 'y');
   }
 
   @Test
-  default void watchOfALargeSortedSet_reportsAChangeBeyondItsFirstPage() throws InterruptedException {
+  default void watchOfALargeSortedSet_reportsAChangeBeyondItsFirstPage()
+      throws InterruptedException {
     CrdtSortedSet<String> scores = pair().objectHere().getSortedSet("scores");
     scores.put("x".repeat(40_000), 1);
     scores.put("y".repeat(40_000), 2);
@@ -101,12 +104,14 @@ interface CollectionContract {
   }
 
   @Test
-  default void watchOfAnObject_reportsACollectionAndItsDeletionUnderItsType() throws InterruptedException {
+  default void watchOfAnObject_reportsACollectionAndItsDeletionUnderItsType()
+      throws InterruptedException {
     StatefulObject object = pair().objectHere();
     String id = object.getLog("feed").append("a");
     Recorder<CrdtChange> changes = new Recorder<>();
     try (Watch watch = object.watch(changes)) {
-      assertThat(((CrdtChange) changes.next()).getLog(ElementType.STRING)).isEqualTo(new Page<>(List.of(new LogEntry<>(id, "a")), 1));
+      assertThat(((CrdtChange) changes.next()).getLog(ElementType.STRING))
+          .isEqualTo(new Page<>(List.of(new LogEntry<>(id, "a")), 1));
       assertThat(changes.next()).isEqualTo(Recorder.COMPLETE);
 
       object.deleteCrdt("feed");
@@ -118,7 +123,8 @@ interface CollectionContract {
   }
 
   @Test
-  default void watchOfChanges_startsWithAnEmptyChange_ifTheSetIsAbsent() throws InterruptedException {
+  default void watchOfChanges_startsWithAnEmptyChange_ifTheSetIsAbsent()
+      throws InterruptedException {
     Recorder<SetChange<String>> changes = new Recorder<>();
     try (Watch watch = pair().objectHere().getORSet("tags").watchChanges(changes)) {
       assertThat(changes.next()).isEqualTo(new SetChange<>(Set.of(), Set.of()));
@@ -128,11 +134,14 @@ interface CollectionContract {
 
   @Test
   default void namesAndObjects_areListedAcrossPages() {
-    List<String> names = IntStream.rangeClosed(1_000, 2_000).mapToObj(i -> "n" + i).toList();
+    List<String> names =
+        IntStream.rangeClosed(1_000, 2_000).mapToObj(i -> "n" + i).toList();
     StatefulObject object = pair().objectHere();
     object.getGCounter("other").add(1);
     names.stream()
-        .flatMap(name -> List.of(object.getGCounter(name), pair().here().statefulObject(name).getGCounter("c")).stream())
+        .flatMap(name ->
+            List.of(object.getGCounter(name), pair().here().statefulObject(name).getGCounter("c"))
+                .stream())
         .map(counter -> counter.addAsync(1).toCompletableFuture())
         .toList()
         .forEach(added -> assertThat(added.join()).isEqualTo(1));

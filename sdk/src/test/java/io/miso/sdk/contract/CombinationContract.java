@@ -38,7 +38,8 @@ interface CombinationContract {
       batch.apply();
 
       assertThat(batch.report().acknowledged()).hasSize(1);
-      assertThat(pair().objectThere().getList("list " + i).ttl().orElseThrow()).isBetween(HOUR.minusMinutes(5), HOUR);
+      assertThat(pair().objectThere().getList("list " + i).ttl().orElseThrow())
+          .isBetween(HOUR.minusMinutes(5), HOUR);
     }
   }
 
@@ -49,7 +50,8 @@ interface CombinationContract {
     var unusedPlain = batch.getGCounter("plain").addAsync(1);
     var unusedExpiring = batch.withTtl(HOUR).getGCounter("expiring").addAsync(1);
 
-    assertThatIllegalStateException().isThrownBy(() -> batch.withTtl(HOUR).getGCounter("plain").add(1));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> batch.withTtl(HOUR).getGCounter("plain").add(1));
     batch.apply();
 
     assertThat(object.getGCounter("plain").getValue()).isEqualTo(1);

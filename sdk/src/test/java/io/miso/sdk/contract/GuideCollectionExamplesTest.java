@@ -156,7 +156,8 @@ final class GuideCollectionExamplesTest {
   void reversedScans() {
     StatefulObject object = miso.statefulObject("reversedScans");
     List.of("01", "02").forEach(object.getGSet("days")::add);
-    List<String> lastWeek = object.getGSet("days").scan().reverse().limit(7).stream().toList();
+    List<String> lastWeek =
+        object.getGSet("days").scan().reverse().limit(7).stream().toList();
 
     assertThat(lastWeek).containsExactly("02", "01");
   }
@@ -164,7 +165,8 @@ final class GuideCollectionExamplesTest {
   @Test
   void combinations() {
     StatefulObject object = miso.statefulObject("combinations");
-    BatchDelivery order = object.withTtl(Duration.ofDays(1)).batch().delivery(Duration.ofSeconds(2));
+    BatchDelivery order =
+        object.withTtl(Duration.ofDays(1)).batch().delivery(Duration.ofSeconds(2));
     order.getList("items").pushBackAsync("milk");
     order.getLWWRegister("status").assignAsync("placed");
     order.apply();

@@ -65,7 +65,8 @@ public final class SimulatedNode implements LocalNode {
         new Random(cluster.random().nextLong()),
         cluster.network().transportOf(address),
         List.of(new StaticFinder(seeds)));
-    return new SimulatedNode(name, address, kit, actors, cluster.callers(), settings, cluster.clock(index));
+    return new SimulatedNode(
+        name, address, kit, actors, cluster.callers(), settings, cluster.clock(index));
   }
 
   /** Returns the node's operations. Waiting for a result does not advance virtual time. */

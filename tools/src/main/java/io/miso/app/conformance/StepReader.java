@@ -52,8 +52,7 @@ final class StepReader {
   private static final String LASTING = "lasting";
 
   /** The verbs for the expiry time of a CRDT or a whole object. */
-  private static final Set<String> ENDS =
-      Set.of(
+  private static final Set<String> ENDS = Set.of(
       "expireAfter", "expireAt", "expireObject", "persist", "expiresAt", "ttl", "getAndRenew");
 
   /** The verbs whose value is a number of elements. */
@@ -61,7 +60,16 @@ final class StepReader {
 
   /** The members that are copied to the command. */
   private static final Set<String> PLAIN = Set.of(
-      "do", "name", "object", "prefix", "times", "to", "maxLength", LASTING, ScenarioRun.TO_NAME, ScenarioRun.REMEMBER);
+      "do",
+      "name",
+      "object",
+      "prefix",
+      "times",
+      "to",
+      "maxLength",
+      LASTING,
+      ScenarioRun.TO_NAME,
+      ScenarioRun.REMEMBER);
 
   private static final int DELIVERY_TIMEOUT_MS = 10_000;
 

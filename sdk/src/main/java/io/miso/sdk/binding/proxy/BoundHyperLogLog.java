@@ -10,7 +10,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The proxy of a HyperLogLog. */
-record BoundHyperLogLog<E>(Place place, ElementType<E> type) implements Placed<Long>, HyperLogLog<E> {
+record BoundHyperLogLog<E>(Place place, ElementType<E> type)
+    implements Placed<Long>, HyperLogLog<E> {
 
   @Override
   public void add(E element) {

@@ -104,7 +104,8 @@ record BoundList<E>(Place place, ElementType<E> type) implements Placed<Page<E>>
   }
 
   private CompletionStage<Integer> push(E element, boolean front) {
-    return place.change(new Op.Push(type.encode(element), front), result -> Math.toIntExact(result.count()));
+    return place.change(
+        new Op.Push(type.encode(element), front), result -> Math.toIntExact(result.count()));
   }
 
   private List<E> reversed(List<E> elements) {

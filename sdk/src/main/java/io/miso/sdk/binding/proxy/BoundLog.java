@@ -20,7 +20,8 @@ import java.util.concurrent.CompletionStage;
  *
  * @param maxLength the number of entries that an append keeps; 0 for all
  */
-record BoundLog<E>(Place place, ElementType<E> type, int maxLength) implements Placed<Page<LogEntry<E>>>, CrdtKind.Cappable<E> {
+record BoundLog<E>(Place place, ElementType<E> type, int maxLength)
+    implements Placed<Page<LogEntry<E>>>, CrdtKind.Cappable<E> {
 
   @Override
   public CrdtLog<E> capped(int cap) {
@@ -37,7 +38,9 @@ record BoundLog<E>(Place place, ElementType<E> type, int maxLength) implements P
 
   @Override
   public CompletionStage<String> appendAsync(E element) {
-    return place.change(new Op.Append(type.encode(element), maxLength), result -> result.values().get(0).asString());
+    return place.change(
+        new Op.Append(type.encode(element), maxLength),
+        result -> result.values().get(0).asString());
   }
 
   @Override
@@ -87,7 +90,8 @@ record BoundLog<E>(Place place, ElementType<E> type, int maxLength) implements P
 
     @Override
     public LogScan<E> after(String id) {
-      return new Scanning<>(slices.after(new Op.What.Position(null, 0, Names.require("after", id))));
+      return new Scanning<>(
+          slices.after(new Op.What.Position(null, 0, Names.require("after", id))));
     }
 
     @Override

@@ -18,12 +18,14 @@ record BoundScan<E>(Place place, ElementType<E> type, Range range) implements Sc
 
   @Override
   public Scan<E> from(E first) {
-    return with(new Range(type.encode(first), range.until(), range.prefix(), range.reverse(), range.limit()));
+    return with(new Range(
+        type.encode(first), range.until(), range.prefix(), range.reverse(), range.limit()));
   }
 
   @Override
   public Scan<E> until(E end) {
-    return with(new Range(range.from(), type.encode(end), range.prefix(), range.reverse(), range.limit()));
+    return with(
+        new Range(range.from(), type.encode(end), range.prefix(), range.reverse(), range.limit()));
   }
 
   @Override
@@ -38,7 +40,8 @@ record BoundScan<E>(Place place, ElementType<E> type, Range range) implements Sc
 
   @Override
   public Scan<E> limit(int n) {
-    return with(new Range(range.from(), range.until(), range.prefix(), range.reverse(), Arguments.limit(n)));
+    return with(new Range(
+        range.from(), range.until(), range.prefix(), range.reverse(), Arguments.limit(n)));
   }
 
   private Scan<E> with(Range other) {
@@ -47,12 +50,15 @@ record BoundScan<E>(Place place, ElementType<E> type, Range range) implements Sc
 
   @Override
   public Iterator<E> iterator() {
-    return new PageIterator<Range, Element, E>(place.way(), range, this::fetch, element -> place.one(element, type));
+    return new PageIterator<Range, Element, E>(
+        place.way(), range, this::fetch, element -> place.one(element, type));
   }
 
   /** A node of an earlier release returns the whole value instead of a page. */
   private CompletionStage<Fetched<Range, Element>> fetch(Range asked) {
-    return place.ask(asked, answer -> fetched(asked, answer instanceof OpResult.Range page ? page : asked.of(answer)));
+    return place.ask(
+        asked,
+        answer -> fetched(asked, answer instanceof OpResult.Range page ? page : asked.of(answer)));
   }
 
   private static Fetched<Range, Element> fetched(Range asked, OpResult.Range page) {

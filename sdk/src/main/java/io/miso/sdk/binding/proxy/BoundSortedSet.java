@@ -17,7 +17,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /** The proxy of a sorted set. */
-record BoundSortedSet<E>(Place place, ElementType<E> type) implements Placed<Page<ScoredMember<E>>>, CrdtSortedSet<E> {
+record BoundSortedSet<E>(Place place, ElementType<E> type)
+    implements Placed<Page<ScoredMember<E>>>, CrdtSortedSet<E> {
 
   @Override
   public boolean put(E member, double score) {
@@ -26,7 +27,8 @@ record BoundSortedSet<E>(Place place, ElementType<E> type) implements Placed<Pag
 
   @Override
   public CompletionStage<Boolean> putAsync(E member, double score) {
-    return place.change(new Op.SetScore(type.encode(member), Arguments.score("score", score)), OpResult::flag);
+    return place.change(
+        new Op.SetScore(type.encode(member), Arguments.score("score", score)), OpResult::flag);
   }
 
   @Override
@@ -36,7 +38,9 @@ record BoundSortedSet<E>(Place place, ElementType<E> type) implements Placed<Pag
 
   @Override
   public CompletionStage<Double> addAsync(E member, double amount) {
-    return place.change(new Op.AddScore(type.encode(member), Arguments.score("score", amount)), result -> result.values().get(0).asNumber().doubleValue());
+    return place.change(
+        new Op.AddScore(type.encode(member), Arguments.score("score", amount)),
+        result -> result.values().get(0).asNumber().doubleValue());
   }
 
   @Override
@@ -56,7 +60,10 @@ record BoundSortedSet<E>(Place place, ElementType<E> type) implements Placed<Pag
 
   @Override
   public CompletionStage<OptionalDouble> scoreAsync(E member) {
-    return place.ask(new Op.What.Member(type.encode(member), false), result -> result.page().items().stream().mapToDouble(OpResult.Item::score).findFirst());
+    return place.ask(
+        new Op.What.Member(type.encode(member), false),
+        result ->
+            result.page().items().stream().mapToDouble(OpResult.Item::score).findFirst());
   }
 
   @Override
@@ -145,11 +152,14 @@ record BoundSortedSet<E>(Place place, ElementType<E> type) implements Placed<Pag
   }
 
   private CompletionStage<OptionalInt> position(E member, boolean reverse) {
-    return place.ask(new Op.What.Member(type.encode(member), reverse), result -> result.page().items().stream().mapToInt(OpResult.Item::rank).findFirst());
+    return place.ask(
+        new Op.What.Member(type.encode(member), reverse),
+        result -> result.page().items().stream().mapToInt(OpResult.Item::rank).findFirst());
   }
 
   private CompletionStage<Optional<ScoredMember<E>>> pop(boolean last) {
-    return place.change(new Op.Pop(last), result -> result.page().items().stream().findFirst().map(this::scored));
+    return place.change(
+        new Op.Pop(last), result -> result.page().items().stream().findFirst().map(this::scored));
   }
 
   private Slices<ScoredMember<E>> slices() {
@@ -164,12 +174,14 @@ record BoundSortedSet<E>(Place place, ElementType<E> type) implements Placed<Pag
 
     @Override
     public SortedSetScan<E> minScore(double score) {
-      return new Scanning<>(slices.scores(Arguments.score("min_score", score), slices.slice().maxScore()));
+      return new Scanning<>(
+          slices.scores(Arguments.score("min_score", score), slices.slice().maxScore()));
     }
 
     @Override
     public SortedSetScan<E> maxScore(double score) {
-      return new Scanning<>(slices.scores(slices.slice().minScore(), Arguments.score("max_score", score)));
+      return new Scanning<>(
+          slices.scores(slices.slice().minScore(), Arguments.score("max_score", score)));
     }
 
     @Override

@@ -40,11 +40,13 @@ record Slices<T>(Place place, Function<Item, T> decode, Slice slice) {
   }
 
   Slices<T> scores(@Nullable Double min, @Nullable Double max) {
-    return new Slices<>(place, decode, new Slice(slice.reverse(), 0, slice.limit(), min, max, slice.after()));
+    return new Slices<>(
+        place, decode, new Slice(slice.reverse(), 0, slice.limit(), min, max, slice.after()));
   }
 
   private Slices<T> with(boolean reverse, int limit, @Nullable Position after) {
-    return new Slices<>(place, decode, new Slice(reverse, 0, limit, slice.minScore(), slice.maxScore(), after));
+    return new Slices<>(
+        place, decode, new Slice(reverse, 0, limit, slice.minScore(), slice.maxScore(), after));
   }
 
   Iterator<T> iterator() {
@@ -64,7 +66,8 @@ record Slices<T>(Place place, Function<Item, T> decode, Slice slice) {
       }
       if (place.way().isBatch()) {
         throw new MisoException.LimitExceeded(
-            place + ": a read in a batch is limited to one page of 64 KiB; read fewer elements, or read outside the batch",
+            place
+                + ": a read in a batch is limited to one page of 64 KiB; read fewer elements, or read outside the batch",
             null);
       }
       return collect(page.next(), items);
@@ -72,7 +75,8 @@ record Slices<T>(Place place, Function<Item, T> decode, Slice slice) {
   }
 
   private CompletionStage<Fetched<Slice, Item>> fetch(Slice asked) {
-    return place.ask(asked, answer -> new Fetched<>(answer.page().items(), next(asked, answer.page())));
+    return place.ask(
+        asked, answer -> new Fetched<>(answer.page().items(), next(asked, answer.page())));
   }
 
   private @Nullable Slice next(Slice asked, OpResult.Items page) {
@@ -85,7 +89,8 @@ record Slices<T>(Place place, Function<Item, T> decode, Slice slice) {
       return new Slice(asked.reverse(), asked.offset() + count, limit, null, null, null);
     }
     Item last = page.items().get(count - 1);
-    Position after = new Position(place.kind() == CrdtKind.SORTED_SET ? last.element() : null, last.score(), last.id());
+    Position after = new Position(
+        place.kind() == CrdtKind.SORTED_SET ? last.element() : null, last.score(), last.id());
     return new Slice(asked.reverse(), 0, limit, asked.minScore(), asked.maxScore(), after);
   }
 }

@@ -129,7 +129,10 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
         Operation operation,
         OpResult.@Nullable Stage<Delivered> report,
         Function<OpResult, T> answer) {
-      super(guard, !operation.hasRead() && !operation.hasReadRights() && !operation.hasReadEnd(), Math.max(Revisions.of(crdt.kind()), Revisions.of(operation)));
+      super(
+          guard,
+          !operation.hasRead() && !operation.hasReadRights() && !operation.hasReadEnd(),
+          Math.max(Revisions.of(crdt.kind()), Revisions.of(operation)));
       this.codec = codec;
       this.crdt = crdt;
       this.amount = 0;

@@ -66,7 +66,8 @@ public final class Endings {
   MisoException nodeTooOld() {
     return new MisoException.InvalidRequest(
         "",
-        "not sent: the node at " + address + " runs an older release without this type or operation; upgrade the node");
+        "not sent: the node at " + address
+            + " runs an older release without this type or operation; upgrade the node");
   }
 
   MisoException tooManyWatches(int most) {

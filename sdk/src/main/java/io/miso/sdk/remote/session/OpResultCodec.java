@@ -57,7 +57,8 @@ public record OpResultCodec(Endings endings) {
 
   private static OpResult items(Items page) {
     List<OpResult.Item> items = page.getItemsList().stream()
-        .map(item -> new OpResult.Item(ElementCodec.decode(item.getElement()), item.getScore(), item.getId(), item.getRank()))
+        .map(item -> new OpResult.Item(
+            ElementCodec.decode(item.getElement()), item.getScore(), item.getId(), item.getRank()))
         .toList();
     return new OpResult.Items(items, page.getMore(), page.getSize());
   }

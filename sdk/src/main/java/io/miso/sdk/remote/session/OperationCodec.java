@@ -68,11 +68,15 @@ public final class OperationCodec {
         yield operation.setLasting(
             Lasting.newBuilder().setOperation(encode(lasting.op())).setEnd(end(lasting.end())));
       }
-      case ADD_NEW_ELEMENT -> operation.setAddNewElement(ElementCodec.encode(((Op.AddNewElement) op).element()));
-      case ASSIGN_IF_ABSENT -> operation.setAssignIfAbsent(ElementCodec.encode(((Op.AssignIfAbsent) op).value()));
+      case ADD_NEW_ELEMENT ->
+        operation.setAddNewElement(ElementCodec.encode(((Op.AddNewElement) op).element()));
+      case ASSIGN_IF_ABSENT ->
+        operation.setAssignIfAbsent(ElementCodec.encode(((Op.AssignIfAbsent) op).value()));
       case READ_AND_RENEW -> {
         Op.ReadAndRenew renewal = (Op.ReadAndRenew) op;
-        yield operation.setRenewing(Renewing.newBuilder().setRead(encode(renewal.read()).getRead()).setEnd(end(renewal.end())));
+        yield operation.setRenewing(Renewing.newBuilder()
+            .setRead(encode(renewal.read()).getRead())
+            .setEnd(end(renewal.end())));
       }
       case POP -> operation.setPop(Pop.newBuilder().setLast(((Op.Pop) op).last()));
       case SET_SCORE -> {
@@ -85,13 +89,19 @@ public final class OperationCodec {
       }
       case PUSH -> {
         Op.Push push = (Op.Push) op;
-        yield operation.setPush(Push.newBuilder().setElement(ElementCodec.encode(push.element())).setFront(push.front()));
+        yield operation.setPush(Push.newBuilder()
+            .setElement(ElementCodec.encode(push.element()))
+            .setFront(push.front()));
       }
       case APPEND -> {
         Op.Append append = (Op.Append) op;
-        yield operation.setAppend(Append.newBuilder().setElement(ElementCodec.encode(append.element())).setMaxLength(append.maxLength()));
+        yield operation.setAppend(Append.newBuilder()
+            .setElement(ElementCodec.encode(append.element()))
+            .setMaxLength(append.maxLength()));
       }
-      case SPREAD -> operation.setSpread(Spread.newBuilder().setMode(Spread.Mode.valueOf(((Op.Spread) op).mode().name())));
+      case SPREAD ->
+        operation.setSpread(Spread.newBuilder()
+            .setMode(Spread.Mode.valueOf(((Op.Spread) op).mode().name())));
     };
     return encoded.build();
   }
@@ -147,14 +157,19 @@ public final class OperationCodec {
       case SLICE -> operation.setRead(read.setSlice(slice((Op.What.Slice) what)));
       case MEMBER -> {
         Op.What.Member member = (Op.What.Member) what;
-        yield operation.setRead(read.setMember(Member.newBuilder().setMember(ElementCodec.encode(member.member())).setReverse(member.reverse())));
+        yield operation.setRead(read.setMember(Member.newBuilder()
+            .setMember(ElementCodec.encode(member.member()))
+            .setReverse(member.reverse())));
       }
       case EXPIRY -> operation.setReadEnd(ReadEnd.newBuilder().addAllPath(read.getPathList()));
     };
   }
 
   private static Range.Builder range(Op.What.Range asked) {
-    Range.Builder range = Range.newBuilder().setPrefix(asked.prefix()).setReverse(asked.reverse()).setLimit(asked.limit());
+    Range.Builder range = Range.newBuilder()
+        .setPrefix(asked.prefix())
+        .setReverse(asked.reverse())
+        .setLimit(asked.limit());
     if (asked.from() != null) {
       range.setFrom(ElementCodec.encode(asked.from()));
     }
@@ -165,7 +180,10 @@ public final class OperationCodec {
   }
 
   private static Slice.Builder slice(Op.What.Slice asked) {
-    Slice.Builder slice = Slice.newBuilder().setReverse(asked.reverse()).setOffset(asked.offset()).setLimit(asked.limit());
+    Slice.Builder slice = Slice.newBuilder()
+        .setReverse(asked.reverse())
+        .setOffset(asked.offset())
+        .setLimit(asked.limit());
     if (asked.minScore() != null) {
       slice.setMinScore(asked.minScore());
     }

@@ -19,8 +19,26 @@ final class Revisions {
 
   static int of(Operation operation) {
     return switch (operation.getKindCase()) {
-      case ADD, ADD_ELEMENT, REMOVE_ELEMENT, ASSIGN, ENABLE, REMOVE_KEY, DELETE, EXPIRE, READ_RIGHTS, READ_END, KIND_NOT_SET -> 0;
-      case ADD_NEW_ELEMENT, ASSIGN_IF_ABSENT, RENEWING, POP, SET_SCORE, ADD_SCORE, PUSH, APPEND, SPREAD -> 1;
+      case ADD,
+          ADD_ELEMENT,
+          REMOVE_ELEMENT,
+          ASSIGN,
+          ENABLE,
+          REMOVE_KEY,
+          DELETE,
+          EXPIRE,
+          READ_RIGHTS,
+          READ_END,
+          KIND_NOT_SET -> 0;
+      case ADD_NEW_ELEMENT,
+          ASSIGN_IF_ABSENT,
+          RENEWING,
+          POP,
+          SET_SCORE,
+          ADD_SCORE,
+          PUSH,
+          APPEND,
+          SPREAD -> 1;
       case READ -> of(operation.getRead());
       case UPDATE_FIELD -> of(operation.getUpdateField().getOperation());
       case LASTING -> of(operation.getLasting().getOperation());
@@ -46,7 +64,8 @@ final class Revisions {
   private static int of(Batch batch) {
     int revision = batch.hasDelivery() ? 1 : 0;
     for (BatchOperation each : batch.getOperationsList()) {
-      revision = Math.max(revision, Math.max(of(OperationCodec.kind(each.getType())), of(each.getOperation())));
+      revision = Math.max(
+          revision, Math.max(of(OperationCodec.kind(each.getType())), of(each.getOperation())));
     }
     return revision;
   }

@@ -40,7 +40,8 @@ final class OlderNodeCoreTest {
       fixture.connect();
     }
     List<Caller> refused = newCalls();
-    WatchFeed watch = new WatchFeed(CoreFixture.CODEC, 1, new Binding.Scope.One(LIST), () -> {}, number -> {});
+    WatchFeed watch =
+        new WatchFeed(CoreFixture.CODEC, 1, new Binding.Scope.One(LIST), () -> {}, number -> {});
     fixture.core.watch(watch);
     Caller old = fixture.add(counter("sum"), 2);
     if (!isConnected) {
@@ -49,8 +50,13 @@ final class OlderNodeCoreTest {
       fixture.answer();
     }
 
-    assertThat(fixture.sent()).singleElement().satisfies(frame -> assertThat(frame.getOperations().getGroupsList()).hasSize(1));
-    assertThat(refused).allSatisfy(caller -> assertThat(caller.failure).isInstanceOf(MisoException.InvalidRequest.class).hasMessageEndingWith("upgrade the node"));
+    assertThat(fixture.sent())
+        .singleElement()
+        .satisfies(frame -> assertThat(frame.getOperations().getGroupsList()).hasSize(1));
+    assertThat(refused)
+        .allSatisfy(caller -> assertThat(caller.failure)
+            .isInstanceOf(MisoException.InvalidRequest.class)
+            .hasMessageEndingWith("upgrade the node"));
     assertThat(watch.next()).isInstanceOf(Feed.Ended.class);
     fixture.exchange();
     assertThat(old.result.getCount()).isEqualTo(2);

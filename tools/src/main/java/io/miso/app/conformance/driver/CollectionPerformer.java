@@ -33,9 +33,12 @@ final class CollectionPerformer {
       case "put" -> set.putAsync(member(deed), score(deed));
       case "add" -> set.addAsync(member(deed), score(deed)).thenApply(Protocol::number);
       case "remove" -> set.removeAsync(element(deed.value()));
-      case "score" -> set.scoreAsync(element(deed.value())).thenApply(score -> score.isPresent() ? Protocol.number(score.getAsDouble()) : null);
+      case "score" ->
+        set.scoreAsync(element(deed.value()))
+            .thenApply(score -> score.isPresent() ? Protocol.number(score.getAsDouble()) : null);
       case "rank" -> set.rankAsync(element(deed.value())).thenApply(CollectionPerformer::rank);
-      case "reverseRank" -> set.reverseRankAsync(element(deed.value())).thenApply(CollectionPerformer::rank);
+      case "reverseRank" ->
+        set.reverseRankAsync(element(deed.value())).thenApply(CollectionPerformer::rank);
       case "size" -> set.sizeAsync();
       case "top" -> set.topAsync(count(deed)).thenApply(CollectionPerformer::pairs);
       case "bottom" -> set.bottomAsync(count(deed)).thenApply(CollectionPerformer::pairs);
@@ -78,7 +81,8 @@ final class CollectionPerformer {
     };
   }
 
-  private static CompletionStage<List<ScoredMember<Element>>> scan(CrdtSortedSet<Element> set, Map<?, ?> options) {
+  private static CompletionStage<List<ScoredMember<Element>>> scan(
+      CrdtSortedSet<Element> set, Map<?, ?> options) {
     SortedSetScan<Element> scan = set.scan();
     if (options.containsKey("minScore")) {
       scan = scan.minScore(real(options.get("minScore")));
@@ -106,7 +110,8 @@ final class CollectionPerformer {
     return CompletableFuture.completedFuture(scan.stream().toList());
   }
 
-  private static CompletionStage<List<LogEntry<Element>>> scan(CrdtLog<Element> log, Map<?, ?> options) {
+  private static CompletionStage<List<LogEntry<Element>>> scan(
+      CrdtLog<Element> log, Map<?, ?> options) {
     LogScan<Element> scan = log.scan();
     if (options.get("after") instanceof String id) {
       scan = scan.after(id);

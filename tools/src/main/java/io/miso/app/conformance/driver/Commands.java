@@ -112,8 +112,10 @@ final class Commands {
             .thenApply(
                 result -> nodes(result.acknowledged(), result.missing(), result.unreachable()));
       case "list" -> object.listAsync().thenApply(entries -> entries(entries.stream()));
-      case "scanNames" -> CompletableFuture.completedFuture(entries(object.scanNames(prefix).stream()));
-      case "scanObjects" -> CompletableFuture.completedFuture(miso.scanObjects(prefix).stream().toList());
+      case "scanNames" ->
+        CompletableFuture.completedFuture(entries(object.scanNames(prefix).stream()));
+      case "scanObjects" ->
+        CompletableFuture.completedFuture(miso.scanObjects(prefix).stream().toList());
       case "delete" -> object.deleteCrdtAsync(name);
       case "deleteObject" -> object.deleteAsync();
       case "expireObject" ->

@@ -87,7 +87,15 @@ public final class DriverCommand implements Tool, Callable<Integer> {
       miso.statefulObject().registerServerlessFunction();
       List<String> supports = new ArrayList<>(Protocol.TYPES);
       supports.addAll(List.of(
-          "elements", "large", "errors", "watches", "deliveries", "batches", "scans", "expiry", "revision1"));
+          "elements",
+          "large",
+          "errors",
+          "watches",
+          "deliveries",
+          "batches",
+          "scans",
+          "expiry",
+          "revision1"));
       answers.println(Protocol.write(Map.of(
           "driver",
           "Java SDK, embedded",

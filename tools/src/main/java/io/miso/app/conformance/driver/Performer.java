@@ -50,7 +50,8 @@ final class Performer {
    * @param maxLength the cap of a log; 0 for none
    * @param watching delivers the notifications of a watch
    */
-  record Deed(String verb, @Nullable Object value, @Nullable String to, int maxLength, Watching watching) {
+  record Deed(
+      String verb, @Nullable Object value, @Nullable String to, int maxLength, Watching watching) {
     IllegalArgumentException unknown() {
       return new IllegalArgumentException("this type does not support '" + verb + "'");
     }
@@ -196,7 +197,8 @@ final class Performer {
       C crdt, Function<V, @Nullable Object> plain, Deed deed) {
     return switch (deed.verb) {
       case "watch" -> deed.watching.of(crdt, plain);
-      case "getAndRenew" -> crdt.getAndRenewAsync(Duration.ofMillis(whole(deed.value))).thenApply(plain);
+      case "getAndRenew" ->
+        crdt.getAndRenewAsync(Duration.ofMillis(whole(deed.value))).thenApply(plain);
       case "ttl" -> crdt.ttlAsync().thenApply(ttl -> ttl.map(Duration::toMillis).orElse(null));
       case "expireAfter" -> crdt.expireAfterAsync(Duration.ofMillis(whole(deed.value)));
       case "expireAt" -> crdt.expireAtAsync(Instant.ofEpochMilli(whole(deed.value)));
