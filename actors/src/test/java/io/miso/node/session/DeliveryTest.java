@@ -9,12 +9,14 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.session.v1.Batch;
 import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Delivery;
 import io.miso.grpc.session.v1.Field;
 import io.miso.grpc.session.v1.GroupResults;
 import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Refusal.Reason;
+import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Result;
 import io.miso.grpc.session.v1.UpdateField;
 import io.miso.grpc.session.v1.Value;
@@ -175,6 +177,32 @@ final class DeliveryTest {
           results.getResults(0),
           "delivery: set it on the map update, not on the operation of the field");
       assertThat(results.getResults(1).getMap().getEntriesList()).isEmpty();
+    }
+  }
+
+  @Test
+  void responseToABatch_waitsForItsDelivery(TestInfo test) throws Exception {
+    CrdtKey counter = runOnBoth(test);
+    Batch.Builder batch = Batch.newBuilder();
+    for (String name : List.of("first", "n")) {
+      batch
+          .addOperationsBuilder()
+          .setName(name)
+          .setType(io.miso.grpc.session.v1.CrdtType.PNCOUNTER)
+          .setOperation(add(5));
+    }
+    try (SessionClient client = new SessionClient(node)) {
+      client.greet(test.getDisplayName(), ByteString.EMPTY);
+      client.ask(
+          Request.newBuilder().setNumber(1).setBatch(batch.setDelivery(Delivery.newBuilder())));
+      assertThat(client.next().getResponse().getRefusal().getField())
+          .isEqualTo("delivery.timeout_ms");
+
+      batch.setDelivery(Delivery.newBuilder().setTimeoutMs(TIMEOUT_MS));
+      client.ask(Request.newBuilder().setNumber(2).setBatch(batch));
+
+      assertAcknowledged(client.next().getResponse().getBatch().getDelivered());
+      assertThat(NodeCalls.value(other, counter)).isEqualTo(7);
     }
   }
 

@@ -11,14 +11,22 @@ import io.miso.grpc.session.v1.ClientFrame;
 import io.miso.grpc.session.v1.CrdtType;
 import io.miso.grpc.session.v1.DeleteName;
 import io.miso.grpc.session.v1.Hello;
+import io.miso.grpc.session.v1.Operation;
+import io.miso.grpc.session.v1.Pop;
+import io.miso.grpc.session.v1.Push;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Response;
+import io.miso.grpc.session.v1.Result;
+import io.miso.grpc.session.v1.Scored;
 import io.miso.grpc.session.v1.ServerFrame;
+import io.miso.grpc.session.v1.Value;
 import io.miso.node.MisoNode;
 import io.miso.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +90,34 @@ final class SessionAfterRestartTest {
           .as("of what came after the deletion")
           .isEqualTo(40);
     }
+  }
+
+  @Test
+  void resentPops_returnTheSameElements() {
+    Value ann = Value.newBuilder().setText("ann").build();
+    Operation pop = Operation.newBuilder().setPop(Pop.getDefaultInstance()).build();
+    Operation push =
+        Operation.newBuilder().setPush(Push.newBuilder().setElement(ann)).build();
+    Operation put = Operation.newBuilder()
+        .setSetScore(Scored.newBuilder().setMember(ann).setScore(1.5))
+        .build();
+    List<List<Result>> runs = new ArrayList<>();
+    for (int run = 0; run < 2; run++) {
+      try (MisoNode node = start("sync");
+          SessionClient client = new SessionClient(node)) {
+        assertThat(greet(client, "f")).isEqualTo(run > 0);
+        client.bind(1, CrdtType.LIST, "list").perform(1, 1, pop, push, pop, push);
+        List<Result> results =
+            new ArrayList<>(told(client).getResults().getGroups(0).getResultsList());
+        client.bind(2, CrdtType.SORTED_SET, "scores").perform(2, 1, pop, put, pop, put);
+        results.addAll(told(client).getResults().getGroups(0).getResultsList());
+        runs.add(results);
+      }
+    }
+
+    assertThat(runs.get(0).get(2).getValues().getElementsList()).containsExactly(ann);
+    assertThat(runs.get(0).get(6).getItems().getItems(0).getScore()).isEqualTo(1.5);
+    assertThat(runs.get(1)).isEqualTo(runs.get(0));
   }
 
   @Test

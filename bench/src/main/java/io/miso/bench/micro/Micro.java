@@ -68,6 +68,13 @@ public final class Micro {
         plot.add("100,000 elements", change, large.median());
       }
     }
+    for (String operation : List.of("topTen", "appendToFullLog")) {
+      Series small = all.get("CollectionBenchmark." + operation + ", elements 100");
+      Series large = all.get("CollectionBenchmark." + operation + ", elements 1000000");
+      if (small != null && large != null) {
+        report.atMost("`" + operation + "`, 1,000,000 elements / 100", large.over(small), 3);
+      }
+    }
     Series join = all.get("LargeSetBenchmark.join");
     Series pass = all.get("LargeSetBenchmark.baselineOnePassOverBoth");
     if (join != null && pass != null) {

@@ -285,7 +285,8 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       return "";
     }
     if (TypeViews.isCollection(owner)) {
-      return "; an SDK without that type can use it as an " + TypeViews.listed(owner).label();
+      return "; an SDK without that type can use it as an "
+          + TypeViews.listed(owner).label();
     }
     return "; use it as an " + TypeViews.listed(owner).label()
         + (owner == CrdtType.COUNTING_REGISTER

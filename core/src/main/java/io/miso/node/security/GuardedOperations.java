@@ -253,7 +253,8 @@ final class GuardedOperations implements NodeOperations {
   public CompletionStage<SyncResult> deliverAll(
       Collection<CrdtKey> keys, int nodes, Duration timeout) {
     for (CrdtKey key : keys) {
-      @Nullable String refusal = guard.refusal(caller.get(), Right.READ, key.object().function());
+      @Nullable
+      String refusal = guard.refusal(caller.get(), Right.READ, key.object().function());
       if (refusal != null) {
         return CompletableFuture.failedStage(new NotAllowedException(refusal));
       }

@@ -100,7 +100,8 @@ final class BatchRequest {
     int besides = delivered == null ? 0 : delivered.getSerializedSize();
     return new Reply(
         number,
-        () -> response(number, markApplied(room.fitting(results(outcome, false), besides)), delivered),
+        () -> response(
+            number, markApplied(room.fitting(results(outcome, false), besides)), delivered),
         () -> response(number, results(outcome, true), delivered));
   }
 
@@ -110,7 +111,9 @@ final class BatchRequest {
       Refusal refusal = results.get(i).getRefusal();
       if (refusal.getReason() == Refusal.Reason.TOO_LARGE
           && !(steps.get(i).step() instanceof Step.Look)) {
-        results.set(i, Result.newBuilder().setRefusal(refusal.toBuilder().setApplied(true)).build());
+        results.set(
+            i,
+            Result.newBuilder().setRefusal(refusal.toBuilder().setApplied(true)).build());
       }
     }
     return results;
@@ -150,7 +153,8 @@ final class BatchRequest {
       results.add(
           small && result instanceof StepResult.State
               ? READ_AGAIN
-              : ResultCodec.encode(result, steps.get(i).key().type(), batch.getOperations(i).getOperation()));
+              : ResultCodec.encode(
+                  result, steps.get(i).key().type(), batch.getOperations(i).getOperation()));
     }
     return results;
   }

@@ -136,7 +136,9 @@ final class ObjectRequests {
   private CompletionStage<Response.Builder> answer(Request request, Asked asked) {
     return switch (request.getKindCase()) {
       case LIST ->
-        listings.names(request.getList()).thenApply(list -> Response.newBuilder().setList(list));
+        listings
+            .names(request.getList())
+            .thenApply(list -> Response.newBuilder().setList(list));
       case LIST_OBJECTS ->
         listings
             .objects(request.getListObjects().getPage())

@@ -288,7 +288,9 @@ final class SessionWatches {
       return begin(from, change, type, state);
     }
     int besides = change.getSerializedSize() + FrameRoom.FRAMING_BYTES;
-    return change.toBuilder().setValue(room.fitting(value(type, state), besides)).build();
+    return change.toBuilder()
+        .setValue(room.fitting(value(type, state), besides))
+        .build();
   }
 
   private static Change change(CrdtKey key) {
@@ -363,7 +365,8 @@ final class SessionWatches {
             watch.getCrdt().toBuilder().setObjectId(watch.getObjectId()).build());
         yield new WatchedNames.One(key.name(), key.type());
       }
-      case PREFIX -> new WatchedNames.Prefix(keys.checked("prefix", watch.getPrefix()), room.knowsCollections());
+      case PREFIX ->
+        new WatchedNames.Prefix(keys.checked("prefix", watch.getPrefix()), room.knowsCollections());
       case EVERYTHING, WHAT_NOT_SET -> new WatchedNames.Everything(room.knowsCollections());
     };
   }

@@ -29,7 +29,8 @@ final class ResultCodecTest {
     assertThat(all).hasExactlyElementsOfTypes(StepResult.class.getPermittedSubclasses());
     assertThat(all)
         .filteredOn(
-            result -> ResultCodec.encode(result, CrdtType.GSET, Operation.getDefaultInstance()).hasDone())
+            result -> ResultCodec.encode(result, CrdtType.GSET, Operation.getDefaultInstance())
+                .hasDone())
         .containsExactly(StepResult.DONE);
   }
 

@@ -145,7 +145,8 @@ public final class TableScans {
         first.put(stored.objectId(), stored.replicas());
       }
     }
-    List<Map.Entry<String, Integer>> examined = first.entrySet().stream().limit(limit).toList();
+    List<Map.Entry<String, Integer>> examined =
+        first.entrySet().stream().limit(limit).toList();
     return new ObjectPage(
         examined.stream()
             .filter(each -> count(new ObjectKey(function, each.getKey()), each.getValue()) > 0)

@@ -28,7 +28,8 @@ record ValueLimits(Limits limits, LimitCounts counts) {
       throw new RefusedException(
           Reason.LIMIT,
           "value",
-          "an element of a list or log can be nested at most " + MAX_ELEMENT_DEPTH + " levels deep");
+          "an element of a list or log can be nested at most " + MAX_ELEMENT_DEPTH
+              + " levels deep");
     }
   }
 

@@ -52,7 +52,8 @@ final class ViewReads {
         : StepResult.of(new Refused(
             Reason.LIMIT,
             "",
-            "the " + state.type().label() + " is larger than 1 MiB, so it cannot be read as one value;"
+            "the " + state.type().label()
+                + " is larger than 1 MiB, so it cannot be read as one value;"
                 + " scan it under its own type, or through the Redis port"));
   }
 

@@ -99,7 +99,8 @@ public final class StepCodec {
   public static Question question(Operation operation) {
     return operation.hasReadEnd()
         ? end(operation.getReadEnd().getPathList())
-        : question(operation.hasRenewing() ? operation.getRenewing().getRead() : operation.getRead());
+        : question(
+            operation.hasRenewing() ? operation.getRenewing().getRead() : operation.getRead());
   }
 
   private static Question end(List<io.miso.grpc.session.v1.Field> path) {
@@ -146,9 +147,7 @@ public final class StepCodec {
   public static Step stepOfBatch(Operation operation) {
     return operation.hasDelivery()
         ? new Step.Impossible(new Refused(
-            Reason.INVALID,
-            "delivery",
-            "set it on the batch, not on an operation of the batch"))
+            Reason.INVALID, "delivery", "set it on the batch, not on an operation of the batch"))
         : step(operation);
   }
 

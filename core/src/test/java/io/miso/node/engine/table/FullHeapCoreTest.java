@@ -69,6 +69,23 @@ final class FullHeapCoreTest {
   }
 
   @Test
+  void collections_canBeEmptied_butNotEnlarged() throws Exception {
+    Crdt<?> scores = after(CrdtType.SORTED_SET, new Update.AddScore(A, 1));
+    Crdt<?> list = after(CrdtType.LIST, new Update.Push(A, false));
+    Crdt<?> log = after(CrdtType.LOG, new Update.Append(Value.of("a longer entry"), 0));
+    fill(true);
+
+    assertRefused(scores, new Update.SetScore(Value.of("b"), 1));
+    assertRefused(list, new Update.Push(A, false));
+    assertRefused(log, new Update.Append(A, 0));
+    assertRefused(CrdtType.HYPER_LOG_LOG.empty(), new Update.SetAdd(A));
+    assertApplied(log, new Update.Append(A, 1), HERE);
+    assertApplied(list, new Update.Pop(true), HERE);
+    assertApplied(scores, new Update.Pop(true), THERE);
+    assertApplied(scores, new Update.SetRemove(A), THERE);
+  }
+
+  @Test
   void peersChangeThatNeedsNoMemory_isTaken_evenWithoutSpareReplicas() throws Exception {
     CrdtKey key = new CrdtKey(ObjectKey.defaultOf("f"), "counter", CrdtType.PNCOUNTER);
     Crdt<?> counter = after(CrdtType.PNCOUNTER, new Update.CounterAdd(1));

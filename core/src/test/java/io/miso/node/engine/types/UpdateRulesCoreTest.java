@@ -39,8 +39,8 @@ final class UpdateRulesCoreTest {
   private static final List<Update> EVERY_UPDATE = List.of(
       new Update.CounterAdd(1),
       new Update.CounterSubtract(1),
-      new Update.SetAdd(ONE),
-      new Update.SetRemove(ONE),
+      new Update.SetAdd(Value.of("a")),
+      new Update.SetRemove(Value.of("a")),
       new Update.RegisterAssign(ONE),
       new Update.FlagAssign(true),
       new Update.Delete(),
@@ -75,6 +75,8 @@ final class UpdateRulesCoreTest {
     Arrays.stream(CrdtType.values())
         .filter(CrdtType::isCellBased)
         .forEach(type -> accepted.put(type, Set.of(6)));
+    accepted.put(CrdtType.SORTED_SET, Set.of(3, 6));
+    accepted.put(CrdtType.HYPER_LOG_LOG, Set.of(2, 6));
     for (CrdtType type : CrdtType.values()) {
       for (int i = 0; i < EVERY_UPDATE.size(); i++) {
         assertThat(UpdateRules.accepts(type.empty(), EVERY_UPDATE.get(i)))
@@ -91,7 +93,9 @@ final class UpdateRulesCoreTest {
       for (Update update : EVERY_UPDATE) {
         if (UpdateRules.accepts(written, update) && !(update instanceof Update.RightsTransfer)) {
           Crdt<?> after = rules.apply(written, update, OTHER_REPLICA).state();
-          boolean isMaximum = type == CrdtType.MAX_REGISTER || type == CrdtType.MIN_REGISTER;
+          boolean isMaximum = type == CrdtType.MAX_REGISTER
+              || type == CrdtType.MIN_REGISTER
+              || type == CrdtType.HYPER_LOG_LOG;
           assertThat(Crdt.exceeds(after, written, OTHER_REPLICA))
               .as("%s %s", type, update)
               .isEqualTo(UpdateRules.writes(type, update) && !isMaximum);
