@@ -105,7 +105,7 @@ interface BoundedCounterContract {
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> here.transfer(nodeIdHere(), 1));
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
-        .isThrownBy(() -> here.transfer("there", 1));
+        .isThrownBy(() -> here.transfer("nobody", 1));
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> here.transfer(nodeIdThere(), 0))
         .returns("amount", MisoException.InvalidRequest::field);
