@@ -11,6 +11,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -27,8 +28,9 @@ final class CrdtKindTest {
         Arrays.stream(CrdtType.values()).filter(type -> !viewed.contains(type)).toList();
     assertThat(Arrays.stream(CrdtKind.values()).map(CrdtKind::label))
         .containsExactlyElementsOf(listed.stream().map(CrdtType::label).toList());
+    Iterator<CrdtType> types = listed.iterator();
     for (CrdtKind kind : CrdtKind.values()) {
-      CrdtType type = listed.get(kind.ordinal());
+      CrdtType type = types.next();
 
       assertThat(kind.has(CrdtKind.Trait.REVISION_1)).isEqualTo(type.isCellBased());
       assertThat(io.miso.grpc.session.v1.CrdtType.valueOf(kind.name()).getNumber())

@@ -28,6 +28,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** The Java side of the collections and of paged listings. The conformance scenarios cover the operations and their conflict rules. */
+@SuppressWarnings("try") // a watch is only closed
 interface CollectionContract {
 
   Pair pair();
