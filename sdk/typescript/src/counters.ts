@@ -104,7 +104,7 @@ export class BoundedCounter extends PNCounter {
 
   /** Ends {@link spreadContinuously} on all nodes. Each node keeps its rights. */
   stopSpreading(): Promise<void> {
-    return this.place.change(() => ({ $case: "spread", value: { mode: Mode.STOP } }), (result) => void countOf(result));
+    return this.place.apply(() => ({ $case: "spread", value: { mode: Mode.STOP } }));
   }
 
   /** Returns how much this node can subtract without requesting rights from other nodes. */
