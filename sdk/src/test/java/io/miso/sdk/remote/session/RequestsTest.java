@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.grpc.session.v1.Batch;
 import io.miso.grpc.session.v1.BatchOperation;
+import io.miso.grpc.session.v1.CrdtType;
 import io.miso.grpc.session.v1.DeleteObject;
 import io.miso.grpc.session.v1.Limits;
 import io.miso.grpc.session.v1.Request;
@@ -83,9 +84,10 @@ final class RequestsTest {
   }
 
   private static Request batch(int operations) {
+    BatchOperation operation =
+        BatchOperation.newBuilder().setType(CrdtType.GCOUNTER).build();
     return Request.newBuilder()
-        .setBatch(Batch.newBuilder()
-            .addAllOperations(Collections.nCopies(operations, BatchOperation.getDefaultInstance())))
+        .setBatch(Batch.newBuilder().addAllOperations(Collections.nCopies(operations, operation)))
         .build();
   }
 }
