@@ -107,18 +107,18 @@ final class RedisViewsTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyType_isListedAndReadAsItsView(Binding binding) {
+  void everyType_isListed_andCanBeReadAsItsView(Binding binding) {
     StatefulObject db = database(binding);
     writeEveryType();
 
     assertThat(db.list())
         .containsExactly(
             new CrdtEntry("hash", "OR_MAP"),
-            new CrdtEntry("list", "LWW_REGISTER"),
-            new CrdtEntry("sketch", "LWW_REGISTER"),
-            new CrdtEntry("stream", "LWW_REGISTER"),
+            new CrdtEntry("list", "LIST"),
+            new CrdtEntry("sketch", "HYPER_LOG_LOG"),
+            new CrdtEntry("stream", "APPEND_LOG"),
             new CrdtEntry("string", "LWW_REGISTER"),
-            new CrdtEntry("zset", "OR_MAP"));
+            new CrdtEntry("zset", "SORTED_SET"));
     assertThat(db.getLWWRegister("string").getValue()).contains("text");
     assertThat(db.getLWWRegister("sketch", ElementType.NUMBER).getValue()).contains(3L);
     assertThat(json(db, "list")).isEqualTo("[\"a\",\"b\"]");

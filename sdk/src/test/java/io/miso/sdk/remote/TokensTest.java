@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import io.miso.node.MisoNode;
 import io.miso.node.security.Authority;
 import io.miso.node.settings.NodeSettings;
+import io.miso.sdk.CrdtList;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoBuilder;
 import io.miso.sdk.MisoException;
@@ -111,6 +112,21 @@ final class TokensTest {
     assertThatExceptionOfType(MisoException.NotAllowed.class)
         .isThrownBy(() -> builder("books").tokenFile(reports).connect())
         .withMessageContaining("'reports' does not grant reading objects of 'books'");
+  }
+
+  @Test
+  void tokenThatOnlyReads_neitherPopsNorRenews() throws Exception {
+    try (Miso own = builder("queue").tokenFile(token("queue", List.of())).connect();
+        Miso other = builder("queue").tokenFile(token("audit", List.of("queue"))).connect()) {
+      own.statefulObject().getList("jobs").pushBack("a");
+      CrdtList<String> jobs = other.statefulObject().getList("jobs");
+
+      assertThatExceptionOfType(MisoException.NotAllowed.class).isThrownBy(jobs::popFront);
+      assertThatExceptionOfType(MisoException.NotAllowed.class)
+          .isThrownBy(() -> jobs.getAndRenew(Duration.ofHours(1)));
+      assertThat(jobs.first(1)).containsExactly("a");
+      assertThat(jobs.expiresAt()).isEmpty();
+    }
   }
 
   @Test
