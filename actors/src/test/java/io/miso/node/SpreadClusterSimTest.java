@@ -66,8 +66,8 @@ final class SpreadClusterSimTest {
           new BatchStep(STOCK, new Step.Change(SPREAD)));
 
       assertThat(cluster.await(cluster.node(0).operations().batch(SHOP, steps)))
-          .isEqualTo(
-              new BatchOutcome.Applied(List.of(new StepResult.Count(90), new StepResult.Count(45))));
+          .isEqualTo(new BatchOutcome.Applied(
+              List.of(new StepResult.Count(90), new StepResult.Count(45))));
       cluster.network().isolate(cluster.node(1));
       assertThat(rights(cluster)).containsExactly(45L, 45L, 0L);
     }
@@ -142,14 +142,15 @@ final class SpreadClusterSimTest {
     return Update.OfRights.transfer(node, amount);
   }
 
-  private Refused refusal(
-      SimulatedCluster cluster, int node, Update update) {
+  private Refused refusal(SimulatedCluster cluster, int node, Update update) {
     return ((StepResult.Refused) perform(cluster, node, update).get(0)).refused();
   }
 
   private List<StepResult> perform(SimulatedCluster cluster, int node, Update... updates) {
     return perform(
-        cluster, cluster.node(node), Arrays.stream(updates).<Step>map(Step.Change::new).toList());
+        cluster,
+        cluster.node(node),
+        Arrays.stream(updates).<Step>map(Step.Change::new).toList());
   }
 
   private List<StepResult> perform(SimulatedCluster cluster, SimulatedNode node, List<Step> steps) {

@@ -1,6 +1,8 @@
 package io.miso.crdt;
 
 import java.nio.ByteBuffer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,21 @@ public record LogId(long ms, long sequence) implements Comparable<LogId> {
 
   /** The bits of a sequence number that identify a node. The others leave room for two million ids per millisecond below 2^53. */
   private static final long NODE_MASK = (1L << 32) - 1;
+
+  private static final Pattern TEXT = Pattern.compile("([0-9]{1,20})-([0-9]{1,20})");
+
+  /** Parses the form of {@link #toString}. Returns null for any other text. */
+  public static @Nullable LogId parse(String text) {
+    Matcher parts = TEXT.matcher(text);
+    try {
+      return parts.matches()
+          ? new LogId(
+              Long.parseUnsignedLong(parts.group(1)), Long.parseUnsignedLong(parts.group(2)))
+          : null;
+    } catch (NumberFormatException beyond64Bits) {
+      return null;
+    }
+  }
 
   /** Returns the next higher id, or null for {@link #MAX}. */
   public @Nullable LogId next() {

@@ -24,7 +24,8 @@ class SpreadRightsTest {
 
   @Test
   void spread_givesOnlyTheReplicasOwnSurplus() {
-    BoundedCounter after = stock.increment(B, 19).state().spread(A, List.of(B, C)).state();
+    BoundedCounter after =
+        stock.increment(B, 19).state().spread(A, List.of(B, C)).state();
 
     assertThat(List.of(A, B, C)).map(after::rights).containsExactly(10L, 19L, 1L);
   }

@@ -7,7 +7,9 @@ import io.miso.app.object.ChangeCommand;
 import io.miso.app.object.DeleteCommand;
 import io.miso.app.object.ExpireCommand;
 import io.miso.app.object.ObjectsCommand;
+import io.miso.app.object.PopCommand;
 import io.miso.app.object.ReadCommand;
+import io.miso.app.object.RightsCommand;
 import io.miso.app.status.StatusCommand;
 import io.miso.app.status.TopCommand;
 import io.miso.app.terminal.Launcher;
@@ -60,8 +62,12 @@ final class Commands implements Runnable {
       "add",
       "assign",
       "remove",
+      "pop",
       "delete",
       "expire",
+      "rights",
+      "spread",
+      "transfer",
       "export",
       "import",
       "backup",
@@ -126,8 +132,12 @@ final class Commands implements Runnable {
       case "add" -> new ChangeCommand.Add();
       case "assign" -> new ChangeCommand.Assign();
       case "remove" -> new ChangeCommand.Remove();
+      case "pop" -> new PopCommand();
       case "delete" -> new DeleteCommand();
       case "expire" -> new ExpireCommand();
+      case "rights" -> new RightsCommand.Show();
+      case "spread" -> new RightsCommand.Spread();
+      case "transfer" -> new RightsCommand.Transfer();
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
       case "backup" -> new BackupCommand();

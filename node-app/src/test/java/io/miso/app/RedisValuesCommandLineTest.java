@@ -1,12 +1,9 @@
 package io.miso.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.app.redisimport.RedisNode;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,8 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RedisValuesCommandLineTest {
 
-  private record Result(int status, String output) {}
-
   private static final byte[] BINARY = {0, -1, '\n'};
 
   private RedisNode node;
@@ -47,29 +42,16 @@ final class RedisValuesCommandLineTest {
     node.close();
   }
 
-  private Result miso(String... words) {
+  private CommandResult miso(String... words) {
     return miso(node, words);
   }
 
-  private static Result miso(RedisNode node, String... words) {
-    String[] arguments = Stream.concat(
-            Stream.of(words), Stream.of("--node", LocalNodes.address(node.node())))
-        .toArray(String[]::new);
-    PrintStream out = System.out;
-    PrintStream err = System.err;
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (PrintStream both = new PrintStream(bytes, true, UTF_8)) {
-      System.setOut(both);
-      System.setErr(both);
-      return new Result(Commands.commandLine(arguments).execute(arguments), bytes.toString(UTF_8));
-    } finally {
-      System.setOut(out);
-      System.setErr(err);
-    }
+  private static CommandResult miso(RedisNode node, String... words) {
+    return CommandResult.of(node.node(), words);
   }
 
   @Test
-  void get_showsTheStoredTypes_evenBesideAListThatIsTooLarge() {
+  void get_showsTheStoredTypes_andTheFirstPageOfALargeList() {
     RedisNode.Client redis = node.client("shown");
     redis.call("SET", "greeting", "hello");
     redis.call("ZADD", "scores", "1.5", "ada");
@@ -77,7 +59,7 @@ final class RedisValuesCommandLineTest {
 
     assertThat(miso("get", "shown", "-o", "db0").output())
         .containsPattern("greeting +CountingRegister +hello")
-        .containsPattern("large +List +\\(too large to show\\)")
+        .containsPattern("large +List +\\[\"x+\"] \\(1 of 2\\)")
         .containsPattern("scores +SortedSet .*1\\.5");
     assertThat(miso("get", "shown", "greeting", "-o", "db0", "--json").output())
         .contains("\"type\":\"LWWRegister\"", "\"storedType\":\"CountingRegister\"");
@@ -89,7 +71,8 @@ final class RedisValuesCommandLineTest {
     redis.call("SET", "n", "40");
     redis.call("HSET", "hash", "n", "1");
 
-    assertThat(miso("add", "changed", "n", "2", "-o", "db0")).isEqualTo(new Result(0, "42\n"));
+    assertThat(miso("add", "changed", "n", "2", "-o", "db0"))
+        .isEqualTo(new CommandResult(0, "42\n"));
     assertThat(miso("add", "changed", "hash", "2", "--key", "n", "-o", "db0").output())
         .isEqualTo("3\n");
     assertThat(miso("expire", "changed", "hash", "1h", "-o", "db0").status()).isZero();
@@ -146,12 +129,12 @@ final class RedisValuesCommandLineTest {
       assertThat(miso(other, "import", "--dry-run", file).output()).contains("11 to change");
       assertThat(imported.call("DBSIZE")).isEqualTo(0L);
       for (int run = 0; run < 2; run++) {
-        Result result = miso(other, "import", file);
+        CommandResult result = miso(other, "import", file);
         assertThat(result.status()).as(result.output()).isZero();
         assertThat(contents(imported)).isEqualTo(contents(redis));
       }
       assertThat(miso(other, "get", "moved", "sketch", "-o", "db3", "--json").output())
-          .contains("\"storedType\":\"HyperLogLog\"");
+          .contains("\"type\":\"HyperLogLog\",\"value\":3");
     }
   }
 
@@ -164,7 +147,8 @@ final class RedisValuesCommandLineTest {
 
     Path file = directory.resolve("export");
     try (RedisNode other = new RedisNode(Map.of())) {
-      Result export = miso("export", "saved", "-o", file.toString(), "--redis", portOf(other));
+      CommandResult export =
+          miso("export", "saved", "-o", file.toString(), "--redis", portOf(other));
       assertThat(export.status()).isEqualTo(1);
       assertThat(export.output())
           .contains("1 Redis value in object 'db0'", "is not the Redis port of the node")
@@ -206,7 +190,7 @@ final class RedisValuesCommandLineTest {
         "'name':'set','type':'Redis','value':[['SET','text']]",
         "'name':'expired','type':'Redis','value':[['SET','old']],'expiresAt':'2001-01-01T00:00:00Z'");
 
-    Result usual = miso("import", file);
+    CommandResult usual = miso("import", file);
     assertThat(usual.status()).isEqualTo(1);
     assertThat(usual.output()).contains("is a Redis value", "is a ORSet", "1 expired, 2 refused");
     assertThat(redis.call("MGET", "n", "set", "surplus", "expired"))
@@ -221,7 +205,7 @@ final class RedisValuesCommandLineTest {
   @Test
   void import_reportsAValueThatTheNodeRefuses_andWritesTheRest(@TempDir Path directory)
       throws IOException {
-    Result result = miso(
+    CommandResult result = miso(
         "import",
         file(
             directory,
@@ -238,7 +222,7 @@ final class RedisValuesCommandLineTest {
   @ValueSource(strings = {"[['FLUSHALL']]", "[['XGROUP']]", "[[]]", "[]", "[['SET',1]]", "'a'"})
   void fileWithAnInvalidRedisValue_changesNothing(String value, @TempDir Path directory)
       throws IOException {
-    Result result = miso(
+    CommandResult result = miso(
         "import",
         file(
             directory,

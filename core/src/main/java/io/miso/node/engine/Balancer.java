@@ -81,8 +81,8 @@ final class Balancer {
   void postpone(Replica replica) {
     Entry entry = pending.get(replica);
     if (entry != null) {
-      entry.postponedUntilMs =
-          shard.clock.steadyMillis() + shard.scope.settings().restore().timeout().toMillis();
+      entry.postponedUntilMs = shard.clock.steadyMillis()
+          + shard.scope.settings().restore().timeout().toMillis();
     }
   }
 

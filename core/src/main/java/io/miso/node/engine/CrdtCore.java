@@ -210,8 +210,14 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
   public void invite(NodeId peer, Consumer<@Nullable ReplicaId> answered) {
     Actor own = activate();
     replica.share();
-    shard.scope.durability().whenSaved(() -> shard.scope.replication()
-        .inviteToRights(peer, replica.key(), id -> tellIfActive(own, () -> answered.accept(id))));
+    shard
+        .scope
+        .durability()
+        .whenSaved(() -> shard
+            .scope
+            .replication()
+            .inviteToRights(
+                peer, replica.key(), id -> tellIfActive(own, () -> answered.accept(id))));
   }
 
   @Override

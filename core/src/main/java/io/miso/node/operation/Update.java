@@ -2,9 +2,11 @@ package io.miso.node.operation;
 
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Field;
+import io.miso.crdt.LogId;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.Value;
 import io.miso.node.identity.NodeId;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -23,6 +25,7 @@ public sealed interface Update
         Update.OfScores,
         Update.OfList,
         Update.OfLog,
+        Update.OfSketch,
         Update.OfOrdered,
         Update.OfAnyType {
 
@@ -78,7 +81,8 @@ public sealed interface Update
       return node.matches("[0-9a-fA-F]{32}")
           ? new RightsTransfer(
               new NodeId(
-                  Long.parseUnsignedLong(node, 0, 16, 16), Long.parseUnsignedLong(node, 16, 32, 16)),
+                  Long.parseUnsignedLong(node, 0, 16, 16),
+                  Long.parseUnsignedLong(node, 16, 32, 16)),
               amount)
           : new RightsTransferByName(node, amount);
     }
@@ -326,7 +330,8 @@ public sealed interface Update
   sealed interface OfLog extends Update {
     /** One constant per record of the family. */
     enum Kind {
-      APPEND
+      APPEND,
+      APPEND_COPIES
     }
 
     Kind kind();
@@ -341,6 +346,39 @@ public sealed interface Update
     @Override
     public Kind kind() {
       return Kind.APPEND;
+    }
+  }
+
+  /** Adds entries of another log under their own ids. It skips those whose id is not above the last one, and so is idempotent. */
+  record AppendCopies(List<Entry> entries) implements OfLog {
+    /** An element with its id. */
+    public record Entry(LogId id, Value element) {}
+
+    @Override
+    public Kind kind() {
+      return Kind.APPEND_COPIES;
+    }
+  }
+
+  /** An update of the registers of a HyperLogLog. */
+  sealed interface OfSketch extends Update {
+    /** One constant per record of the family. */
+    enum Kind {
+      MERGE
+    }
+
+    Kind kind();
+  }
+
+  /**
+   * Raises each register of a HyperLogLog to at least the given value.
+   *
+   * @param registers one byte per register
+   */
+  record MergeRegisters(Value registers) implements OfSketch {
+    @Override
+    public Kind kind() {
+      return Kind.MERGE;
     }
   }
 

@@ -1,9 +1,11 @@
 package io.miso.app.export;
 
 import io.miso.sdk.Element;
+import io.miso.sdk.LogEntry;
 import io.miso.sdk.binding.CrdtKind;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +27,18 @@ public sealed interface Content {
 
   /** The value of a map. */
   record Entries(Map<Field, Content> all) implements Content {}
+
+  /** The value of a sorted set. */
+  record Scores(Map<Element, Double> all) implements Content {}
+
+  /** The value of a list. */
+  record Sequence(List<Element> all) implements Content {}
+
+  /** The value of a log, ascending by id. */
+  record Log(List<LogEntry<Element>> all) implements Content {}
+
+  /** The value of a HyperLogLog: one byte per register. */
+  record Sketch(Element.Bytes registers) implements Content {}
 
   /** Identifies a value in a map by key and type. */
   record Field(Element key, CrdtKind kind) {}

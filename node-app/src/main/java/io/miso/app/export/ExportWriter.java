@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
 import io.miso.app.export.Content.ExportedCrdt;
 import io.miso.app.terminal.Printable;
 import io.miso.sdk.Element;
+import io.miso.sdk.LogEntry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -127,11 +128,15 @@ public final class ExportWriter implements AutoCloseable {
     } else if (content instanceof Content.Flag flag) {
       json.writeBoolean(flag.on());
     } else if (content instanceof Content.Elements elements) {
-      json.writeStartArray();
-      for (Element element : elements.all()) {
-        element(element);
-      }
-      json.writeEndArray();
+      value(List.copyOf(elements.all()));
+    } else if (content instanceof Content.Sequence sequence) {
+      value(sequence.all());
+    } else if (content instanceof Content.Scores scores) {
+      scores(scores);
+    } else if (content instanceof Content.Log log) {
+      log(log);
+    } else if (content instanceof Content.Sketch sketch) {
+      bytes(SketchBytes.compress(sketch.registers().toArray()));
     } else if (content instanceof Content.One one) {
       value(one.element().orElse(null));
     } else if (content instanceof Content.Entries entries) {
@@ -139,6 +144,31 @@ public final class ExportWriter implements AutoCloseable {
     } else {
       throw new IllegalArgumentException("unknown content: " + content.getClass());
     }
+  }
+
+  private void scores(Content.Scores scores) throws IOException {
+    json.writeStartArray();
+    for (Map.Entry<Element, Double> scored : scores.all().entrySet()) {
+      json.writeStartObject();
+      json.writeFieldName("member");
+      element(scored.getKey());
+      json.writeFieldName("score");
+      real(scored.getValue());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+
+  private void log(Content.Log log) throws IOException {
+    json.writeStartArray();
+    for (LogEntry<Element> entry : log.all()) {
+      json.writeStartObject();
+      json.writeStringField("id", entry.id());
+      json.writeFieldName("element");
+      element(entry.element());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
   }
 
   private void entries(Content.Entries entries, Expiry expiry) throws IOException {

@@ -8,6 +8,7 @@ import io.miso.app.value.ValueLines;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.sdk.Element;
+import io.miso.sdk.LogEntry;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
 import io.miso.sdk.binding.CrdtKind;
@@ -171,7 +172,7 @@ final class LineReading {
 
   private CrdtKind kind(Map<String, @Nullable Object> members) throws Malformed {
     String name = name(members, "type").strip();
-    if (TypeViews.named(name).isPresent()) {
+    if (TypeViews.named(name).isPresent() && ValueLines.kind(name).isEmpty()) {
       throw new Malformed(
           line,
           "a " + name + " is a Redis value, which cannot be imported in this form."
@@ -219,9 +220,75 @@ final class LineReading {
       case REGISTER ->
         new Content.One(value == null ? Optional.empty() : Optional.of(element(value, where)));
       case MAP -> entries(list(value, where), where);
-      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
-        throw new Malformed(line, where + " of a " + kind.label() + " cannot be imported");
+      case SORTED_SET -> scores(list(value, where), where);
+      case LIST -> {
+        List<Element> elements = new ArrayList<>();
+        for (Object item : list(value, where)) {
+          elements.add(element(item, where));
+        }
+        yield new Content.Sequence(elements);
+      }
+      case LOG -> log(list(value, where), where);
+      case HYPER_LOG_LOG -> sketch(value, where);
     };
+  }
+
+  private Content.Scores scores(List<?> items, String where) throws Malformed {
+    Map<Element, Double> scores = new LinkedHashMap<>();
+    for (Object item : items) {
+      String place = where + "[" + scores.size() + "]";
+      Map<String, @Nullable Object> scored = pair(item, place, "member", "score");
+      Element member = element(scored.get("member"), place + ".member");
+      if (member.kind() != Element.Kind.STRING && member.kind() != Element.Kind.BYTES) {
+        throw new Malformed(line, place + ".member must be a string or {\"base64\":...}");
+      }
+      if (!(exact(scored.get("score"), place + ".score") instanceof Number score)
+          || Double.isNaN(score.doubleValue())) {
+        throw new Malformed(line, place + ".score must be a number");
+      }
+      if (scores.put(member, score.doubleValue()) != null) {
+        throw new Malformed(line, place + " has the same member as an earlier entry");
+      }
+    }
+    return new Content.Scores(scores);
+  }
+
+  private Content.Log log(List<?> items, String where) throws Malformed {
+    List<LogEntry<Element>> entries = new ArrayList<>();
+    EntryId last = EntryId.MIN;
+    for (Object item : items) {
+      String place = where + "[" + entries.size() + "]";
+      Map<String, @Nullable Object> entry = pair(item, place, "id", "element");
+      EntryId id = entry.get("id") instanceof String text ? EntryId.parse(text) : null;
+      if (id == null || !id.isAfter(last)) {
+        throw new Malformed(
+            line, place + ".id must be an id such as \"1700000000000-0\", and above " + last);
+      }
+      entries.add(new LogEntry<>(id.toString(), element(entry.get("element"), place + ".element")));
+      last = id;
+    }
+    return new Content.Log(entries);
+  }
+
+  private Content.Sketch sketch(@Nullable Object value, String where) throws Malformed {
+    String expected =
+        where + " of a HyperLogLog must be its compressed registers as {\"base64\":...}";
+    if (!(exact(value, where) instanceof Element.Bytes compressed)) {
+      throw new Malformed(line, expected);
+    }
+    try {
+      return new Content.Sketch(Element.of(SketchBytes.expand(compressed.toArray())));
+    } catch (IOException e) {
+      throw new Malformed(line, expected + ": " + e.getMessage());
+    }
+  }
+
+  private Map<String, @Nullable Object> pair(
+      @Nullable Object item, String where, String first, String second) throws Malformed {
+    if (!(item instanceof Map<?, ?> raw && raw.keySet().equals(Set.of(first, second)))) {
+      throw new Malformed(line, where + " must be an object with " + first + " and " + second);
+    }
+    return members(raw);
   }
 
   private Content.Count count(@Nullable Object value, String where) throws Malformed {

@@ -5,6 +5,7 @@ import io.miso.app.object.FunctionObject.Place;
 import io.miso.app.terminal.Output;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
+import io.miso.app.value.CollectionLines;
 import io.miso.app.value.ElementLine;
 import io.miso.app.value.ElementWord;
 import io.miso.app.value.ElementWord.Kinds;
@@ -14,9 +15,11 @@ import io.miso.app.value.ValueLines;
 import io.miso.node.operation.TypeViews.StoredType;
 import io.miso.sdk.Element;
 import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.binding.CrdtKind.Family;
 import io.miso.sdk.binding.CrdtKind.Trait;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -25,6 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -42,7 +46,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
       index = "1",
       paramLabel = "NAME",
       converter = FunctionArguments.Name.class,
-      description = "Name of the counter, set, register, flag or map.")
+      description = "Name of the CRDT.")
   String name = "";
 
   @Parameters(
@@ -114,6 +118,17 @@ public abstract class ChangeCommand implements Callable<Integer> {
     return 0;
   }
 
+  /** Prints what the write returned: as one line of text, or as the member {@code result} of the JSON. */
+  int reportResult(FunctionObject object, TypedPlace<?> place, Object result) {
+    output.print(() -> List.of(result.toString()), () -> {
+      Map<String, @Nullable Object> members =
+          ValueLines.members(object.object(), name, path.keys, place.kind(), place.read());
+      members.put("result", result);
+      return List.of(members);
+    });
+    return 0;
+  }
+
   /** Converts amounts to numbers, so that the parser treats them as such too. */
   static final class Word implements ITypeConverter<Object> {
     @Override
@@ -131,11 +146,32 @@ public abstract class ChangeCommand implements Callable<Integer> {
   @Command(
       name = "add",
       description = {
-        "Add to a counter and print its new value, or add an element to a set.",
-        "Creates a PNCounter if NAME does not exist. A negative amount subtracts. To create a set, pass --type ORSet, GSet or RWSet.",
+        "Add to a counter and print its new value, or add an element to a set, sorted set, list, log or HyperLogLog.",
+        "Creates a PNCounter if NAME does not exist. A negative amount subtracts. To create another type, pass --type.",
         "Registers the function with the node for ten minutes."
       })
   public static final class Add extends ChangeCommand {
+    @Option(
+        names = "--score",
+        paramLabel = "AMOUNT",
+        description =
+            "For a sorted set: add this to the score of the member VALUE, and print the new score.")
+    private @Nullable Double score;
+
+    @Option(names = "--front", description = "For a list: add at the front instead of the back.")
+    private boolean front;
+
+    @Option(
+        names = "--max-length",
+        paramLabel = "N",
+        description = "For a log: remove the oldest entries beyond this number.")
+    private @Nullable Integer maxLength;
+
+    @Option(
+        names = "--if-absent",
+        description =
+            "For a set: print true if the element is new on this node, and false otherwise.")
+    private boolean ifAbsent;
 
     @Override
     public Integer call() {
@@ -156,18 +192,63 @@ public abstract class ChangeCommand implements Callable<Integer> {
       Place<?> place = object.toWrite(name, path);
       Optional<CrdtKind> asked =
           path.type().or(() -> object.redisType(name).flatMap(this::counterView));
-      TypedPlace<?> typed = place.as(place.kind(asked).orElseGet(() -> counter(place)));
+      TypedPlace<?> typed =
+          place.as(place.kind(asked).or(this::impliedKind).orElseGet(() -> counter(place)));
+      TypeOptions.require(typed, "--score", score != null, Family.SORTED_SET);
+      TypeOptions.require(typed, "--front", front, Family.LIST);
+      TypeOptions.require(typed, "--max-length", maxLength != null, Family.LOG);
+      TypeOptions.require(typed, "--if-absent", ifAbsent, Family.SET);
       return switch (typed.kind().family()) {
         case COUNTER -> report(object, typed, List.of(Long.toString(typed.add(checkedAmount()))));
-        case SET -> {
-          typed.add(element(typed::kinds));
+        case SET -> addToSet(object, typed, element(typed::kinds));
+        case SORTED_SET -> {
+          double amount = TypeOptions.score(typed, score);
+          double sum = typed.sortedSet().add(element(typed::kinds), amount);
+          yield reportResult(object, typed, CollectionLines.score(sum));
+        }
+        case LIST -> {
+          Element element = element(typed::kinds);
+          yield reportResult(
+              object,
+              typed,
+              front ? typed.list().pushFront(element) : typed.list().pushBack(element));
+        }
+        case LOG -> reportResult(object, typed, typed.log(cap()).append(element(typed::kinds)));
+        case HYPER_LOG_LOG -> {
+          typed.hyperLogLog().add(element(typed::kinds));
           yield report(object, typed, List.of());
         }
-        case FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        case FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP ->
           throw new UserFailure(
               typed.label() + " has type " + typed.kind().label()
                   + ", which does not support 'add'. Use 'assign' for a register or flag, or --key for a map");
       };
+    }
+
+    private int addToSet(FunctionObject object, TypedPlace<?> set, Element element) {
+      if (ifAbsent) {
+        return reportResult(object, set, set.set().addIfAbsent(element));
+      }
+      set.add(element);
+      return report(object, set, List.of());
+    }
+
+    /** Returns the only type that has one of the given options. */
+    private Optional<CrdtKind> impliedKind() {
+      if (score != null) {
+        return Optional.of(CrdtKind.SORTED_SET);
+      }
+      if (front) {
+        return Optional.of(CrdtKind.LIST);
+      }
+      return maxLength == null ? Optional.empty() : Optional.of(CrdtKind.APPEND_LOG);
+    }
+
+    private int cap() {
+      if (maxLength != null && maxLength < 1) {
+        throw new Misuse("--max-length must be at least 1, not " + maxLength);
+      }
+      return maxLength == null ? 0 : maxLength;
     }
 
     /** A Redis string and a field of a Redis hash are listed as registers, but can be incremented. */
@@ -179,10 +260,13 @@ public abstract class ChangeCommand implements Callable<Integer> {
     }
 
     private CrdtKind counter(Place<?> place) {
-      if (amount().isEmpty()) {
+      if (amount().isEmpty() || ifAbsent) {
         throw new Misuse(place.label()
-            + " does not exist. To create a set, pass --type ORSet (or GSet, RWSet). A counter needs an integer, not "
-            + word());
+            + " does not exist. To create a set, pass --type ORSet (or GSet, RWSet)"
+            + (ifAbsent
+                ? ""
+                : ". Other types are List, Log, SortedSet and HyperLogLog. A counter needs an integer, not "
+                    + word()));
       }
       return CrdtKind.PNCOUNTER;
     }
@@ -205,11 +289,22 @@ public abstract class ChangeCommand implements Callable<Integer> {
   @Command(
       name = "assign",
       description = {
-        "Assign a value to a register, or true or false to a flag.",
+        "Assign a value to a register, true or false to a flag, or a score to a member of a sorted set.",
         "To create one, pass --type. A MaxRegister keeps the greatest value assigned, a MinRegister the smallest.",
         "Registers the function with the node for ten minutes."
       })
   public static final class Assign extends ChangeCommand {
+    @Option(
+        names = "--score",
+        paramLabel = "SCORE",
+        description = "For a sorted set: the score of the member VALUE.")
+    private @Nullable Double score;
+
+    @Option(
+        names = "--if-absent",
+        description =
+            "For a register: assign only if it has no value on this node, and print whether it did.")
+    private boolean ifAbsent;
 
     @Override
     int change(FunctionObject object) {
@@ -217,17 +312,26 @@ public abstract class ChangeCommand implements Callable<Integer> {
       TypedPlace<?> typed = place.as(
           place
               .kind(path.type())
+              .or(() -> Optional.ofNullable(score).map(given -> CrdtKind.SORTED_SET))
               .orElseThrow(
                   () -> new Misuse(
                       place.label()
                           + " does not exist, or is a flag that is false. Pass its --type, such as LWWRegister or EWFlag")));
+      TypeOptions.require(typed, "--score", score != null, Family.SORTED_SET);
+      TypeOptions.require(
+          typed, "--if-absent", ifAbsent, Family.REGISTER, Family.MULTI_VALUE_REGISTER);
+      if (ifAbsent) {
+        return reportResult(object, typed, typed.assignIfAbsent(element(typed::kinds)));
+      }
       Runnable assignment = switch (typed.kind().family()) {
         case FLAG -> () -> typed.assign(truth());
         case REGISTER, MULTI_VALUE_REGISTER -> () -> typed.assign(element(typed::kinds));
-        case COUNTER, SET, MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        case SORTED_SET ->
+          () -> typed.sortedSet().put(element(typed::kinds), TypeOptions.score(typed, score));
+        case COUNTER, SET, MAP, LIST, LOG, HYPER_LOG_LOG ->
           throw new UserFailure(
               typed.label() + " has type " + typed.kind().label()
-                  + ", which does not support 'assign'. Use 'add' for a counter or set, or --key for a map");
+                  + ", which does not support 'assign'. Use 'add' for a counter, set, list, log or HyperLogLog, or --key for a map");
       };
       assignment.run();
       return report(object, typed, List.of());
@@ -246,7 +350,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
   @Command(
       name = "remove",
       description = {
-        "Remove an element from a set, or a key and its values from a map.",
+        "Remove an element from a set or sorted set, or a key and its values from a map.",
         "A concurrent addition on another node wins, except in an RWSet.",
         "Registers the function with the node for ten minutes."
       })
@@ -256,8 +360,8 @@ public abstract class ChangeCommand implements Callable<Integer> {
     int change(FunctionObject object) {
       TypedPlace<?> place = object.existing(name, path);
       boolean canRemove = switch (place.kind().family()) {
-        case SET, MAP -> !place.kind().has(Trait.MONOTONIC);
-        case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> false;
+        case SET, SORTED_SET, MAP -> !place.kind().has(Trait.MONOTONIC);
+        case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, LIST, LOG, HYPER_LOG_LOG -> false;
       };
       if (!canRemove) {
         throw new UserFailure(place.label() + " has type " + place.kind().label()

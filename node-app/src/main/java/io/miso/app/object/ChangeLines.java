@@ -73,7 +73,7 @@ final class ChangeLines implements Watcher<CrdtChange> {
       }
     } catch (MisoException.LimitExceeded e) {
       if (asked == null) {
-        // One value that is too large, such as a Redis list, must not end the watch of the others.
+        // One value that is too large must not end the watch of the others.
         System.err.println(Printable.of("miso: cannot show '" + name + "': " + e.getMessage()));
       } else {
         end.completeExceptionally(e);

@@ -30,7 +30,7 @@ public final class DeleteCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "NAME",
       converter = FunctionArguments.Name.class,
-      description = "Name of the counter, set, register, flag or map.")
+      description = "Name of the CRDT.")
   private @Nullable String name;
 
   /** Required for a whole object, so that a forgotten NAME does not delete everything. */

@@ -35,7 +35,7 @@ public final class ExpireCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "NAME",
       converter = FunctionArguments.Name.class,
-      description = "Name of the counter, set, register, flag or map.")
+      description = "Name of the CRDT.")
   private @Nullable String name;
 
   /** Null if the expiry time is only shown. */

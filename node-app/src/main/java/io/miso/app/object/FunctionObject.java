@@ -179,9 +179,15 @@ record FunctionObject(Address address, StatefulObject object, ObjectNames names)
             () -> new UserFailure(label + " has a type that this release does not know: " + type));
   }
 
-  /** Returns the type of a value that the Redis port created, or nothing for any other value. */
+  /** Returns the type of a Redis string or hash, which commands use through a view; nothing for any other value. */
   Optional<StoredType> redisType(String name) {
-    return entry(name).flatMap(entry -> TypeViews.named(entry.type()));
+    return entry(name).flatMap(FunctionObject::redisType);
+  }
+
+  static Optional<StoredType> redisType(CrdtEntry entry) {
+    return ValueLines.kind(entry.type()).isPresent()
+        ? Optional.empty()
+        : TypeViews.named(entry.type());
   }
 
   private Optional<CrdtEntry> entry(String name) {

@@ -10,7 +10,6 @@ import io.miso.app.value.ValueLines;
 import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.TypeViews.StoredType;
 import io.miso.sdk.CrdtEntry;
-import io.miso.sdk.MisoException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,8 +31,7 @@ public abstract class ReadCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "NAME",
       converter = FunctionArguments.Name.class,
-      description =
-          "Name of the counter, set, register, flag or map. Default: everything in the object.")
+      description = "Name of the CRDT. Default: everything in the object.")
   private @Nullable String name;
 
   @Mixin
@@ -57,26 +55,58 @@ public abstract class ReadCommand implements Callable<Integer> {
   @Command(
       name = "get",
       description = {
-        "Print a value of any type: one line per element of a set or register, or per key of a map.",
+        "Print a value of any type: one line per element of a collection or register, or per key of a map.",
         "Objects, arrays and strings with line breaks are printed as JSON.",
         "Registers the function with the node for ten minutes."
       })
   public static final class Get extends ReadCommand {
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "For a set, sorted set, list or log: print only the first N elements.")
+    private @Nullable Integer limit;
+
+    @Option(
+        names = "--reverse",
+        description =
+            "For a set, sorted set, list or log: start with the last element, the highest score or the newest entry.")
+    private boolean reverse;
+
     @Override
     public Integer call() {
       @Nullable String asked = name();
+      if (limit != null && limit < 1) {
+        throw new Misuse("--limit must be at least 1, not " + limit);
+      }
+      if (asked == null && selects()) {
+        throw new Misuse("--limit and --reverse require a NAME");
+      }
       return FunctionObject.use(where, object -> asked == null ? all(object) : one(object, asked));
     }
 
     private int one(FunctionObject object, String name) {
       TypedPlace<?> place = object.existing(name, path);
-      Object value = place.read();
+      Object value = read(place);
       output.print(
           () -> ValueLines.of(value),
           () -> List.of(withStoredType(
               ValueLines.members(object.object(), name, path.keys, place.kind(), value),
               object.redisType(name))));
       return 0;
+    }
+
+    private boolean selects() {
+      return reverse || limit != null;
+    }
+
+    private Object read(TypedPlace<?> place) {
+      if (selects() && !place.isScannable()) {
+        throw new Misuse(place.label() + " has type " + place.kind().label()
+            + ", which does not support --limit or --reverse");
+      }
+      return selects() || (place.isScannable() && ValueLines.isCollection(place.kind()))
+          ? place.scan(reverse, limit == null ? Integer.MAX_VALUE : limit)
+          : place.read();
     }
 
     private int all(FunctionObject object) {
@@ -89,31 +119,15 @@ public abstract class ReadCommand implements Callable<Integer> {
 
     private static Map<String, @Nullable Object> members(FunctionObject object, CrdtEntry entry) {
       TypedPlace<?> place = object.at(entry);
-      Optional<Object> value = readIfItFits(place, entry);
-      Map<String, @Nullable Object> members = ValueLines.members(
-          object.object(), entry.name(), List.of(), place.kind(), value.orElse(null));
-      if (value.isEmpty()) {
-        members.put("tooLarge", true);
-      }
-      return withStoredType(members, TypeViews.named(entry.type()));
+      return withStoredType(
+          ValueLines.members(object.object(), entry.name(), List.of(), place.kind(), place.read()),
+          FunctionObject.redisType(entry));
     }
 
     private static Map<String, @Nullable Object> withStoredType(
         Map<String, @Nullable Object> members, Optional<StoredType> stored) {
       stored.ifPresent(type -> members.put("storedType", type.label()));
       return members;
-    }
-
-    /** Returns nothing for a Redis list or stream that is too large for one value, so that it does not hide the rest of the object. */
-    private static Optional<Object> readIfItFits(TypedPlace<?> place, CrdtEntry entry) {
-      try {
-        return Optional.of(place.read());
-      } catch (MisoException.LimitExceeded e) {
-        if (TypeViews.named(entry.type()).isEmpty()) {
-          throw e;
-        }
-        return Optional.empty();
-      }
     }
 
     private static List<String> table(FunctionObject object, List<CrdtEntry> entries) {
@@ -125,7 +139,7 @@ public abstract class ReadCommand implements Callable<Integer> {
             TypeViews.named(entry.type())
                 .map(StoredType::label)
                 .orElse(place.kind().label()),
-            readIfItFits(place, entry).map(ValueLines::inOne).orElse("(too large to show)"));
+            ValueLines.inOne(place.read()));
       }
       return table.isEmpty() ? List.of() : table.lines("");
     }

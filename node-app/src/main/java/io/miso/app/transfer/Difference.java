@@ -57,7 +57,9 @@ final class Difference {
             && (isMonotonic || ((Content.One) wanted).element().isEmpty());
       case MULTI_VALUE_REGISTER ->
         elements(wanted).isEmpty() && !elements(present).isEmpty();
-      case FLAG, MAP, SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> false;
+      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        CollectionDifference.needsDeletion(present, wanted);
+      case FLAG, MAP -> false;
     };
   }
 
@@ -95,6 +97,19 @@ final class Difference {
             inner.find(at, present, crdt.content());
           }
         });
+  }
+
+  /** Like {@link #of}, for a sorted set, list, log or HyperLogLog. */
+  void ofCollection(
+      CollectionAccess access, ExportedCrdt crdt, @Nullable Content present, Expiry presentExpiry) {
+    withExpiry(
+        new At<String>(crdts -> crdts, crdt.name(), crdt.kind(), Weight.of(crdt.name())),
+        present != null,
+        presentExpiry.crdt(),
+        crdt.expiry().crdt(),
+        crdt.expiry().isRecorded(),
+        inner ->
+            new CollectionDifference(access, crdt, isExact, inner.changes, notes).find(present));
   }
 
   /**
@@ -141,7 +156,7 @@ final class Difference {
         () -> assignOneOfSeveral(at, elements(present), elements(wanted));
       case MAP -> () -> entries(at, present, wanted, Expiry.NONE, Expiry.NONE);
       case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
-        throw new IllegalArgumentException("cannot import a " + at.kind().label());
+        throw new IllegalArgumentException("a map cannot hold a " + at.kind().label());
     };
     search.run();
   }

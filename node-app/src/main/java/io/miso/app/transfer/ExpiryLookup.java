@@ -82,7 +82,9 @@ record ExpiryLookup(StatefulObject object, Function<Set<String>, List<CrdtEntry>
     return switch (place.kind().family()) {
       case SET -> place.set().sizeAsync().thenApply(size -> size > 0);
       case MAP -> place.map().sizeAsync().thenApply(size -> size > 0);
-      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG ->
+        throw new IllegalArgumentException("a " + place.kind().label() + " is not read in a batch");
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER ->
         place
             .readAsync()
             .thenApply(value -> !ObjectSnapshot.isBlank(ObjectSnapshot.content(value)));

@@ -11,6 +11,7 @@ import io.miso.app.terminal.FileError;
 import io.miso.app.terminal.Launcher;
 import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
+import io.miso.app.value.ValueLines;
 import io.miso.grpc.node.v1.ObjectEntry;
 import io.miso.node.operation.TypeViews;
 import io.miso.sdk.CrdtEntry;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Exports the data of functions from a node. */
 final class Exporter {
@@ -144,7 +146,11 @@ final class Exporter {
       List<CrdtEntry> ofSdk =
           types.stream().filter(each -> TypeViews.named(each.type()).isEmpty()).toList();
       if (ofSdk.isEmpty()) {
-        redis.add(types.get(0));
+        if (CollectionAccess.isRedisValue(names.object(), types.get(0))) {
+          redis.add(types.get(0));
+        } else {
+          writeCollection(names, name, ValueLines.kind(types.get(0).type()).orElseThrow());
+        }
         continue;
       }
       if (group.size() >= ObjectSnapshot.MAX_CRDTS) {
@@ -163,6 +169,37 @@ final class Exporter {
       written++;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write the output: " + FileError.reason(e), e);
+    }
+  }
+
+  private void writeCollection(ObjectNames names, String name, CrdtKind kind) throws IOException {
+    Optional<ObjectSnapshot.Reading> reading;
+    try {
+      reading = new CollectionAccess(names).read(name, kind);
+    } catch (MisoException.Unavailable damaged) {
+      if (!NodeConnection.answers(address)) {
+        throw damaged;
+      }
+      reading =
+          Optional.of(new ObjectSnapshot.Reading.Untold(String.valueOf(damaged.getMessage())));
+    }
+    if (reading.isPresent()) {
+      write(names.object(), name, kind, reading.get());
+    }
+  }
+
+  private void write(
+      StatefulObject object, String name, CrdtKind kind, ObjectSnapshot.Reading reading)
+      throws IOException {
+    if (reading instanceof ObjectSnapshot.Reading.Shown shown) {
+      writer.write(new ExportedCrdt(
+          0, object.function(), object.id(), name, kind, shown.content(), shown.expiry()));
+      written++;
+      alone += shown.isAlone() ? 1 : 0;
+    } else if (reading instanceof ObjectSnapshot.Reading.Untold reason) {
+      leaveOut(object, name, reason.reason());
+    } else {
+      throw new IllegalStateException("unknown reading: " + reading);
     }
   }
 
@@ -191,18 +228,10 @@ final class Exporter {
         unknown -> leaveOut(
             object, unknown.name(), "this release does not know the type " + unknown.type()));
     long before = alone;
-    ObjectSnapshot.read(new ExpiryLookup(names), kinds, (name, kind, reading) -> {
-      if (reading instanceof ObjectSnapshot.Reading.Shown shown) {
-        writer.write(new ExportedCrdt(
-            0, object.function(), object.id(), name, kind, shown.content(), shown.expiry()));
-        written++;
-        alone += shown.isAlone() ? 1 : 0;
-      } else if (reading instanceof ObjectSnapshot.Reading.Untold reason) {
-        leaveOut(object, name, reason.reason());
-      } else {
-        throw new IllegalStateException("unknown reading: " + reading);
-      }
-    });
+    ObjectSnapshot.read(
+        new ExpiryLookup(names),
+        kinds,
+        (name, kind, reading) -> write(object, name, kind, reading));
     if (alone > before) {
       progress.note("object '" + object.id() + "' of '" + object.function()
           + "' is too large for one snapshot: " + Plural.of(alone - before, "large CRDT")

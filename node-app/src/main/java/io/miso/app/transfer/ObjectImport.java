@@ -10,6 +10,7 @@ import io.miso.app.process.Stopwatch;
 import io.miso.app.redisimport.NodePort;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.transfer.ObjectSnapshot.Reading.Shown;
+import io.miso.app.value.ValueLines;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.sdk.MisoException;
@@ -162,16 +163,21 @@ final class ObjectImport implements Closeable {
         now = null;
         found[0]++;
       }
-      new Difference(
-              choice.isExact(),
-              change -> {
-                found[0]++;
-                if (!choice.isDryRun()) {
-                  changes.add(crdt, change);
-                }
-              },
-              note -> notes.accept("line " + crdt.line() + ": '" + crdt.name() + "' " + note))
-          .of(crdt, now, shown == null ? Expiry.NONE : shown.expiry());
+      Difference difference = new Difference(
+          choice.isExact(),
+          change -> {
+            found[0]++;
+            if (!choice.isDryRun()) {
+              changes.add(crdt, change);
+            }
+          },
+          note -> notes.accept("line " + crdt.line() + ": '" + crdt.name() + "' " + note));
+      Expiry expiry = shown == null ? Expiry.NONE : shown.expiry();
+      if (ValueLines.isCollection(crdt.kind())) {
+        difference.ofCollection(new CollectionAccess(stored), crdt, now, expiry);
+      } else {
+        difference.of(crdt, now, expiry);
+      }
       if (found[0] == 0) {
         tally.same++;
       } else {
@@ -202,6 +208,7 @@ final class ObjectImport implements Closeable {
         unknown ->
             TypeViews.named(unknown.type()).ifPresent(type -> redisValues.add(unknown.name())));
     Map<String, CrdtKind> reading = new LinkedHashMap<>();
+    Map<String, CrdtKind> collections = new LinkedHashMap<>();
     Map<String, ExportedCrdt> crdts = new HashMap<>();
     for (ExportedCrdt crdt : waiting) {
       crdts.put(crdt.name(), crdt);
@@ -215,7 +222,8 @@ final class ObjectImport implements Closeable {
             "is a Redis value on the node and a " + crdt.kind().label()
                 + " in the file. Use --exact to replace it");
       } else if (kind == crdt.kind()) {
-        reading.put(crdt.name(), kind);
+        (ValueLines.isCollection(crdt.kind()) ? collections : reading)
+            .put(crdt.name(), crdt.kind());
       } else if (kind != null && choice.isExact()) {
         delete(crdt.name());
       } else if (kind != null) {
@@ -226,7 +234,7 @@ final class ObjectImport implements Closeable {
       }
     }
     Map<String, Shown> present = new HashMap<>();
-    ObjectSnapshot.read(new ExpiryLookup(stored), reading, (name, kind, shown) -> {
+    ObjectSnapshot.Receiver receiver = (name, kind, shown) -> {
       if (shown instanceof Shown content) {
         present.put(name, content);
       } else if (shown instanceof ObjectSnapshot.Reading.Untold untold) {
@@ -236,7 +244,15 @@ final class ObjectImport implements Closeable {
       } else {
         throw new IllegalStateException("unknown reading: " + shown);
       }
-    });
+    };
+    for (Map.Entry<String, CrdtKind> each : collections.entrySet()) {
+      Optional<ObjectSnapshot.Reading> value =
+          new CollectionAccess(stored).read(each.getKey(), each.getValue());
+      if (value.isPresent()) {
+        receiver.take(each.getKey(), each.getValue(), value.get());
+      }
+    }
+    ObjectSnapshot.read(new ExpiryLookup(stored), reading, receiver);
     return present;
   }
 

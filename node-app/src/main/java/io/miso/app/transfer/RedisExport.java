@@ -5,9 +5,9 @@ import io.miso.app.export.RedisValue;
 import io.miso.app.redisimport.NodePort;
 import io.miso.app.redisimport.RedisValueReader;
 import io.miso.app.terminal.UserFailure;
-import io.miso.crdt.CrdtType;
 import io.miso.node.operation.ObjectKey;
 import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.binding.CrdtKind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class RedisExport implements Closeable {
   /** Exports a value, now or at a later {@link #flush}. */
   void add(CrdtEntry entry) throws IOException {
     waiting.add(entry.name());
-    if (entry.type().equals(CrdtType.HYPER_LOG_LOG.name())) {
+    if (entry.type().equals(CrdtKind.HYPER_LOG_LOG.name())) {
       sketches.add(entry.name());
     }
     if (waiting.size() == RedisValueReader.MAX_NAMES) {

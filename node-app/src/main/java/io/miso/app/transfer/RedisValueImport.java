@@ -4,6 +4,7 @@ import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.RedisValue;
 import io.miso.app.redisimport.NodePort;
 import io.miso.app.redisimport.RedisValueWriter;
+import io.miso.app.value.ValueLines;
 import io.miso.node.operation.ObjectKey;
 import io.miso.sdk.binding.CrdtKind;
 import java.io.Closeable;
@@ -76,7 +77,7 @@ final class RedisValueImport implements Closeable {
     bytes = 0;
   }
 
-  /** Refuses the waiting values whose names have a type of the SDKs on the node, and returns the others. */
+  /** Refuses the waiting values whose names have a type on the node that Redis clients cannot create, and returns the others. */
   private List<RedisValue> withoutTypeConflicts() {
     Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(
         stored.find(waiting.stream().map(RedisValue::name).collect(Collectors.toSet())),
@@ -84,7 +85,7 @@ final class RedisValueImport implements Closeable {
     List<RedisValue> accepted = new ArrayList<>();
     for (RedisValue value : waiting) {
       CrdtKind kind = kinds.get(value.name());
-      if (kind == null) {
+      if (kind == null || ValueLines.isCollection(kind)) {
         accepted.add(value);
       } else {
         refuse(

@@ -2,6 +2,7 @@ package io.miso.app.transfer;
 
 import io.miso.app.export.Content;
 import io.miso.sdk.Element;
+import io.miso.sdk.LogEntry;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,16 @@ final class Weight {
       return of(one.element().orElse(null));
     } else if (value instanceof Content.Entries entries) {
       return of(entries.all());
+    } else if (value instanceof Content.Scores scores) {
+      return of(scores.all());
+    } else if (value instanceof Content.Sequence list) {
+      return of(list.all());
+    } else if (value instanceof Content.Log log) {
+      return of(log.all());
+    } else if (value instanceof LogEntry<?> entry) {
+      return of(entry.id()) + of(entry.element());
+    } else if (value instanceof Content.Sketch sketch) {
+      return of(sketch.registers());
     } else if (value instanceof Content.Field field) {
       return of(field.key());
     } else if (value instanceof Collection<?> items) {

@@ -4,22 +4,31 @@ import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.app.value.ElementWord.Kinds;
 import io.miso.sdk.CrdtFlag;
+import io.miso.sdk.CrdtList;
+import io.miso.sdk.CrdtLog;
 import io.miso.sdk.CrdtSet;
+import io.miso.sdk.CrdtSortedSet;
 import io.miso.sdk.Crdts;
 import io.miso.sdk.Element;
+import io.miso.sdk.ElementType;
 import io.miso.sdk.Expiring;
+import io.miso.sdk.HyperLogLog;
 import io.miso.sdk.MVRegister;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.ORMap;
 import io.miso.sdk.ORSet;
 import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.PNCounter;
+import io.miso.sdk.Page;
+import io.miso.sdk.Paged;
 import io.miso.sdk.SingleValueRegister;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtKind.Family;
 import io.miso.sdk.binding.CrdtKind.Trait;
 import io.miso.sdk.binding.proxy.Families;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +42,8 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
 
   /**
    * Reads the value: a {@code Long}, a {@code Boolean}, a {@code Set} of elements for a set or a
-   * multi-value register, an {@code Optional} element for any other register, or a
-   * {@code MapValue}.
+   * multi-value register, an {@code Optional} element for any other register, a
+   * {@code MapValue}, or one {@code Page} of a sorted set, list or log.
    */
   public Object read() {
     return awaited(readAsync());
@@ -44,6 +53,43 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
   public CompletionStage<?> readAsync() {
     requirePossible();
     return Families.read(around, key, kind);
+  }
+
+  /** Returns true if the value has an order, and can be read with {@link #scan}. */
+  public boolean isScannable() {
+    return switch (kind.family()) {
+      case SET, SORTED_SET, LIST, LOG -> true;
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, HYPER_LOG_LOG -> false;
+    };
+  }
+
+  /** Reads up to {@code limit} items, in as many requests as that takes. */
+  public Page<?> scan(boolean reverse, int limit) {
+    return switch (kind.family()) {
+      case SET ->
+        page(
+            (reverse ? set().scan().reverse() : set().scan()).limit(limit),
+            set().size());
+      case SORTED_SET ->
+        page(
+            (reverse ? sortedSet().scan().reverse() : sortedSet().scan()).limit(limit),
+            sortedSet().size());
+      case LIST ->
+        page(
+            (reverse ? list().scan().reverse() : list().scan()).limit(limit),
+            list().size());
+      case LOG ->
+        page(
+            (reverse ? log(0).scan().reverse() : log(0).scan()).limit(limit),
+            log(0).size());
+      case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, MAP, HYPER_LOG_LOG ->
+        throw isNot("a set, a sorted set, a list or a log");
+    };
+  }
+
+  private static <T> Page<T> page(Paged<T> scan, int size) {
+    List<T> items = scan.stream().toList();
+    return new Page<>(items, Math.max(size, items.size()));
   }
 
   /**
@@ -65,7 +111,9 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
       case MULTI_VALUE_REGISTER -> Kinds.of(multiValueRegister().getValue());
       case REGISTER -> Kinds.of(register().getValue().stream().toList());
       case MAP -> Kinds.of(map().keys());
-      case COUNTER, FLAG, SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> throw isNot("a set, a register or a map");
+      case LIST, LOG -> CollectionLines.kinds((Page<?>) read());
+      case SORTED_SET, HYPER_LOG_LOG -> Kinds.TEXT_ALONE;
+      case COUNTER, FLAG -> throw isNot("a type with elements");
     };
   }
 
@@ -94,6 +142,9 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
    * in an RWSet, which stores every removal.
    */
   public boolean remove(Element element) {
+    if (kind.family() == Family.SORTED_SET) {
+      return sortedSet().remove(element);
+    }
     boolean there = kind.family() == Family.MAP
         ? map().contains(element)
         : kind.has(Trait.STORES_REMOVALS) || set().contains(element);
@@ -146,6 +197,37 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
 
   public ORMap<Element> map() {
     return proxy(Family.MAP);
+  }
+
+  public CrdtSortedSet<Element> sortedSet() {
+    return proxy(Family.SORTED_SET);
+  }
+
+  public CrdtList<Element> list() {
+    return proxy(Family.LIST);
+  }
+
+  /** @param maxLength 0 for no cap */
+  public CrdtLog<Element> log(int maxLength) {
+    requirePossible();
+    return ((ObjectCrdts) around).getLog(String.valueOf(key), maxLength, ElementType.ELEMENT);
+  }
+
+  public HyperLogLog<Element> hyperLogLog() {
+    return proxy(Family.HYPER_LOG_LOG);
+  }
+
+  /** Removes and returns some element of an ORSet or RWSet. */
+  public Optional<Element> pop() {
+    ORSet<Element> set = proxy(Family.SET);
+    return set.pop();
+  }
+
+  /** Assigns a register that has no value on this node. Returns true if it did. */
+  public boolean assignIfAbsent(Element value) {
+    return kind.family() == Family.MULTI_VALUE_REGISTER
+        ? multiValueRegister().assignIfAbsent(value)
+        : register().assignIfAbsent(value);
   }
 
   private SingleValueRegister<Element> register() {

@@ -6,6 +6,7 @@ import io.miso.app.value.ElementWord.Kinds;
 import io.miso.sdk.Element;
 import io.miso.sdk.MapValue;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.Page;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.proxy.Families;
@@ -25,10 +26,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ValueLines {
 
+  /** The name under which the node service lists a log. */
+  private static final String STORED_LOG = "LOG";
+
   private ValueLines() {}
 
   @SuppressWarnings("unchecked")
   public static List<String> of(Object value) {
+    if (value instanceof Page<?> page) {
+      return CollectionLines.of(page);
+    }
     if (value instanceof Collection<?> elements) {
       return ElementLine.all((Collection<Element>) elements);
     }
@@ -42,11 +49,17 @@ public final class ValueLines {
 
   /** Formats a whole value on one line. */
   public static String inOne(Object value) {
+    if (value instanceof Page<?> page) {
+      return CollectionLines.inOne(page);
+    }
     return value instanceof Optional<?> ? String.join("", of(value)) : JsonLine.of(json(value));
   }
 
   @SuppressWarnings("unchecked")
   static @Nullable Object json(Object value) {
+    if (value instanceof Page<?> page) {
+      return CollectionLines.json(page);
+    }
     if (value instanceof Optional<?> element) {
       return element.orElse(null);
     }
@@ -55,9 +68,20 @@ public final class ValueLines {
 
   /** Returns the type with this name, as nodes or files spell it. */
   public static Optional<CrdtKind> kind(String type) {
+    if (type.equals(STORED_LOG)) {
+      return Optional.of(CrdtKind.APPEND_LOG);
+    }
     return List.of(CrdtKind.values()).stream()
         .filter(kind -> kind.name().equals(type) || kind.label().equals(type))
         .findFirst();
+  }
+
+  /** Returns true for a sorted set, list, log or HyperLogLog. */
+  public static boolean isCollection(CrdtKind kind) {
+    return switch (kind.family()) {
+      case SORTED_SET, LIST, LOG, HYPER_LOG_LOG -> true;
+      case COUNTER, FLAG, SET, REGISTER, MULTI_VALUE_REGISTER, MAP -> false;
+    };
   }
 
   private static List<String> table(MapValue<Element> map) {
@@ -105,6 +129,9 @@ public final class ValueLines {
     }
     members.put("type", kind.label());
     members.put("value", value == null ? null : json(value));
+    if (value instanceof Page<?> page) {
+      members.put("size", page.totalSize());
+    }
     return members;
   }
 

@@ -1,7 +1,9 @@
 package io.miso.app.export;
 
 import io.miso.app.export.Content.ExportedCrdt;
+import io.miso.crdt.HyperLogLog;
 import io.miso.sdk.Element;
+import io.miso.sdk.LogEntry;
 import io.miso.sdk.binding.CrdtKind;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** CRDTs of all types with what is likely to be misread, from one seed. */
@@ -89,6 +92,21 @@ final class RandomContent {
       case LWW_REGISTER, MAX_REGISTER, MIN_REGISTER ->
         new Content.One(random.nextInt(4) == 0 ? Optional.empty() : Optional.of(element()));
       case OR_MAP -> entries(depth);
+      case SORTED_SET -> {
+        double score = real();
+        yield new Content.Scores(
+            Map.of(Element.of(text()), Double.isNaN(score) ? 0 : score, Element.of(bytes()), 2.0));
+      }
+      case LIST -> new Content.Sequence(List.of(element(), element()));
+      case APPEND_LOG ->
+        new Content.Log(IntStream.range(0, random.nextInt(4))
+            .mapToObj(i -> new LogEntry<>("7-" + i, element()))
+            .toList());
+      case HYPER_LOG_LOG -> {
+        byte[] registers = new byte[HyperLogLog.REGISTERS];
+        registers[random.nextInt(registers.length)] = HyperLogLog.MAX_VALUE;
+        yield new Content.Sketch(Element.of(registers));
+      }
     };
   }
 
@@ -96,7 +114,7 @@ final class RandomContent {
     Map<Content.Field, Content> entries = new LinkedHashMap<>();
     for (int i = depth == DEEPEST ? 0 : random.nextInt(4); i > 0; i--) {
       CrdtKind kind = KINDS.get(random.nextInt(KINDS.size()));
-      if (kind != CrdtKind.BOUNDED_COUNTER) {
+      if (!kind.has(CrdtKind.Trait.NOT_IN_MAPS)) {
         entries.put(new Content.Field(element(), kind), content(kind, depth + 1));
       }
     }

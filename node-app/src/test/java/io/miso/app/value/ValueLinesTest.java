@@ -66,6 +66,10 @@ final class ValueLinesTest {
     object.getMaxRegister("MAX_REGISTER", ElementType.NUMBER).assign(7);
     object.getMinRegister("MIN_REGISTER", ElementType.NUMBER).assign(0.5);
     object.getORMap("OR_MAP").getPNCounter("milk").add(2);
+    object.getSortedSet("SORTED_SET").put("ada", 1.5);
+    object.getList("LIST").pushBack("f");
+    String id = object.getLog("APPEND_LOG").append("g");
+    object.getHyperLogLog("HYPER_LOG_LOG").add("h");
     List<List<String>> lines =
         List.of(CrdtKind.values()).stream().map(kind -> shown(kind.name())).toList();
     assertThat(lines)
@@ -82,7 +86,11 @@ final class ValueLinesTest {
             List.of("7"),
             List.of("0.5"),
             List.of("c"),
-            List.of("3"));
+            List.of("3"),
+            List.of("SCORE  MEMBER", "1.5    ada"),
+            List.of("f"),
+            List.of("ID" + " ".repeat(id.length()) + "ELEMENT", id + "  g"),
+            List.of("1"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.miso.grpc.common.CRDTSetType;
 import io.miso.grpc.common.ServerlessFunctionBaseInformation;
 import io.miso.grpc.common.SetGenericType;
 import io.miso.grpc.common.StatefulObjectBaseInformation;
+import io.miso.grpc.node.v1.CollectionAddress;
 import io.miso.grpc.node.v1.CrdtSelector;
 import io.miso.grpc.node.v1.FieldSelector;
 import io.miso.grpc.node.v1.ObjectAddress;
@@ -69,6 +70,12 @@ final class Requests {
     ObjectKey object = object(function, "function", crdt.getObjectId(), "crdt.object_id");
     String name = checked("crdt.name", crdt.getName());
     return new CrdtKey(object, name, typeNamed("crdt.type", crdt.getType()));
+  }
+
+  CrdtKey crdt(CollectionAddress address, CrdtType type) {
+    ObjectKey object =
+        object(address.getFunction(), "function", address.getObjectId(), "object_id");
+    return new CrdtKey(object, checked("name", address.getName()), type);
   }
 
   /**

@@ -25,6 +25,8 @@ import io.miso.grpc.middleware.StatefulObjectService;
 import io.miso.grpc.middleware.StatefulObjectServiceHandlerFactory;
 import io.miso.grpc.node.v1.BackupService;
 import io.miso.grpc.node.v1.BackupServiceHandlerFactory;
+import io.miso.grpc.node.v1.CollectionService;
+import io.miso.grpc.node.v1.CollectionServiceHandlerFactory;
 import io.miso.grpc.node.v1.ExpiryService;
 import io.miso.grpc.node.v1.ExpiryServiceHandlerFactory;
 import io.miso.grpc.node.v1.NodeService;
@@ -102,6 +104,10 @@ public final class UnaryServices {
         ExpiryService.description,
         ExpiryServiceHandlerFactory::partial,
         new ExpiryEndpoint(crdts, requests, ofCaller));
+    all.add(
+        CollectionService.description,
+        CollectionServiceHandlerFactory::partial,
+        new CollectionEndpoint(crdts, requests));
     all.add(
         BackupService.description,
         BackupServiceHandlerFactory::partial,

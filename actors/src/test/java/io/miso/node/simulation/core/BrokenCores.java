@@ -471,20 +471,20 @@ final class BrokenCores {
       sound.askForRights(question, answered);
     }
 
-  @Override
-  public void inviteToRights(NodeId peer, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
-    sound.inviteToRights(peer, key, answered);
-  }
+    @Override
+    public void inviteToRights(NodeId peer, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
+      sound.inviteToRights(peer, key, answered);
+    }
 
-  @Override
-  public Participants participants(String function, boolean onlyConnected) {
-    return sound.participants(function, onlyConnected);
-  }
+    @Override
+    public Participants participants(String function, boolean onlyConnected) {
+      return sound.participants(function, onlyConnected);
+    }
 
-  @Override
-  public List<NodeId> peersNamed(String name) {
-    return sound.peersNamed(name);
-  }
+    @Override
+    public List<NodeId> peersNamed(String name) {
+      return sound.peersNamed(name);
+    }
 
     @Override
     public void offerRights(NodeId peer, CrdtKey key) {

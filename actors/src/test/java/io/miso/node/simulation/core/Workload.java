@@ -223,7 +223,8 @@ final class Workload {
   }
 
   private Update moveOfRights() {
-    NodeLife receiver = world.places().get(random.nextInt(world.places().size())).life();
+    NodeLife receiver =
+        world.places().get(random.nextInt(world.places().size())).life();
     int kind = random.nextInt(8);
     if (kind < 2 && receiver != null) {
       String node = kind == 0 ? receiver.toString() : receiver.identity().id().hex();

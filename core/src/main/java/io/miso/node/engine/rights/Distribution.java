@@ -60,7 +60,11 @@ final class Distribution {
 
   /** @param ended runs when a wait ends */
   Distribution(
-      ReplicaUpdater replica, NodeClock clock, long timeoutMs, SpreadEffects effects, Runnable ended) {
+      ReplicaUpdater replica,
+      NodeClock clock,
+      long timeoutMs,
+      SpreadEffects effects,
+      Runnable ended) {
     this.replica = replica;
     this.clock = clock;
     this.effects = effects;

@@ -72,7 +72,10 @@ final class Refill {
     List<Surplus> sources = rightsOf(participants.others(), skipped);
     ReplicaId self = replica.replica();
     BigInteger own = self == null ? BigInteger.ZERO : counter.exactRights(self);
-    long nodes = 1 + participants.runners().stream().filter(node -> !skipped.contains(node)).count();
+    long nodes = 1
+        + participants.runners().stream()
+            .filter(node -> !skipped.contains(node))
+            .count();
     BigInteger share = own.add(sum(runners))
         .add(sum(sources))
         .divide(BigInteger.valueOf(nodes))
@@ -100,7 +103,8 @@ final class Refill {
     List<Surplus> rights = new ArrayList<>();
     counter.replicas().descendingSet().forEach(id -> {
       NodeId node = new NodeId(id.nodeHigh(), id.nodeLow());
-      boolean isLatest = rights.isEmpty() || !rights.get(rights.size() - 1).node().equals(node);
+      boolean isLatest =
+          rights.isEmpty() || !rights.get(rights.size() - 1).node().equals(node);
       if (isLatest && nodes.contains(node) && !skipped.contains(node)) {
         rights.add(Surplus.above(BigInteger.ZERO, node, id, counter));
       }

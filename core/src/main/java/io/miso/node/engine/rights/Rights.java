@@ -61,10 +61,11 @@ public final class Rights {
     this.effects = effects;
     this.fetch = new RightsFetch(copy, clock, timeoutMs, effects);
     this.refill = new Refill(copy, SPREAD_TIMEOUTS * timeoutMs, spreading);
-    this.distribution = new Distribution(copy, clock, SPREAD_TIMEOUTS * timeoutMs, spreading, () -> {
-      end();
-      spreading.resume();
-    });
+    this.distribution =
+        new Distribution(copy, clock, SPREAD_TIMEOUTS * timeoutMs, spreading, () -> {
+          end();
+          spreading.resume();
+        });
   }
 
   /**
@@ -129,7 +130,9 @@ public final class Rights {
   /** Leaves out the transfers that will be refused, so that they fetch no rights. */
   private List<Update> wellAddressed(List<Update> updates) {
     return updates.stream().anyMatch(distribution::isMisaddressed)
-        ? updates.stream().filter(update -> !distribution.isMisaddressed(update)).toList()
+        ? updates.stream()
+            .filter(update -> !distribution.isMisaddressed(update))
+            .toList()
         : updates;
   }
 
@@ -184,8 +187,7 @@ public final class Rights {
     if (!handedOver.isDone() && !fetch.hasAny()) {
       handedOver.complete(null);
     }
-    if (!fetch.isOpen()
-        && updates.stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
+    if (!fetch.isOpen() && updates.stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
       fetch.lookAhead();
     }
   }

@@ -269,7 +269,9 @@ public final class RightsFetch {
     place = source.place();
     long total = plus(source.given(), missing);
     effects.ask(
-        new RightsQuestion(place.node(), copy.key(), place.era(), copy.claim(), total, OptionalLong.empty()), ++number);
+        new RightsQuestion(
+            place.node(), copy.key(), place.era(), copy.claim(), total, OptionalLong.empty()),
+        ++number);
   }
 
   /**

@@ -113,7 +113,8 @@ final class BoundedCounterType extends CounterType<BoundedCounter> {
   private static Mutation<BoundedCounter> give(
       BoundedCounter counter, Update.RightsGift gift, ReplicaId replica, WriteScope scope) {
     return gift.keep().isPresent()
-        ? counter.giveSurplus(replica, gift.to(), gift.era(), gift.total(), gift.keep().getAsLong())
+        ? counter.giveSurplus(
+            replica, gift.to(), gift.era(), gift.total(), gift.keep().getAsLong())
         : counter.give(replica, gift.to(), gift.era(), gift.total());
   }
 
@@ -140,7 +141,10 @@ final class BoundedCounterType extends CounterType<BoundedCounter> {
   }
 
   private static Mutation<BoundedCounter> transferByName(
-      BoundedCounter counter, Update.RightsTransferByName transfer, ReplicaId replica, WriteScope scope)
+      BoundedCounter counter,
+      Update.RightsTransferByName transfer,
+      ReplicaId replica,
+      WriteScope scope)
       throws RefusedException {
     NodeId to = nodeNamed(transfer.to(), scope.recipients());
     return transfer(counter, to, "'" + transfer.to() + "'", transfer.amount(), replica, scope);
@@ -177,7 +181,12 @@ final class BoundedCounterType extends CounterType<BoundedCounter> {
 
   /** Transfers rights to the id that the other node has just reported, or else to its latest id in the counter. */
   private static Mutation<BoundedCounter> transfer(
-      BoundedCounter counter, NodeId to, String label, long amount, ReplicaId replica, WriteScope scope)
+      BoundedCounter counter,
+      NodeId to,
+      String label,
+      long amount,
+      ReplicaId replica,
+      WriteScope scope)
       throws RefusedException {
     positive("amount", amount);
     if (isOn(to, replica)) {

@@ -2,7 +2,9 @@ package io.miso.node.engine.types;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.miso.crdt.HyperLogLog;
+import io.miso.node.engine.types.UpdateRules.RefusedException;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
@@ -20,12 +22,28 @@ final class HyperLogLogType extends CellType<HyperLogLog> {
         return state.add(replica, List.of(ByteStrings.bytes(update.element())));
       });
 
+  private final UpdateHandler<HyperLogLog> merge =
+      UpdateHandler.<HyperLogLog, Update.MergeRegisters>of(
+          Effect.WRITE, (state, update, replica, scope) -> {
+            try {
+              return state.merge(replica, ByteStrings.bytes(update.registers()));
+            } catch (IllegalArgumentException e) {
+              throw new RefusedException(
+                  Reason.INVALID, "registers", String.valueOf(e.getMessage()));
+            }
+          });
+
   HyperLogLogType() {
     super(HyperLogLog.empty());
   }
 
   @Override
   public @Nullable UpdateHandler<HyperLogLog> handler(Update update) {
+    if (update instanceof Update.OfSketch sketch) {
+      return switch (sketch.kind()) {
+        case MERGE -> merge;
+      };
+    }
     if (!(update instanceof Update.OfSet set)) {
       return null;
     }

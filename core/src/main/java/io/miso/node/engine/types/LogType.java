@@ -18,19 +18,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The log. Its entries are those of a Redis stream; see {@link LogPayloads}. */
 final class LogType extends CellType<AppendLog> {
 
-  private static final Pattern ID = Pattern.compile("([0-9]{1,20})-([0-9]{1,20})");
-
   private final UpdateHandler<AppendLog> append = UpdateHandler.<AppendLog, Update.Append>of(
       Effect.WRITE,
       LogType::append,
       (update, before, after) -> new StepResult.Element(Value.of(after.lastId().toString())));
+
+  private final UpdateHandler<AppendLog> appendCopies =
+      UpdateHandler.of(Effect.WRITE, LogType::appendCopies);
 
   LogType() {
     super(AppendLog.empty());
@@ -43,6 +42,7 @@ final class LogType extends CellType<AppendLog> {
     }
     return switch (log.kind()) {
       case APPEND -> append;
+      case APPEND_COPIES -> appendCopies;
     };
   }
 
@@ -67,6 +67,21 @@ final class LogType extends CellType<AppendLog> {
     }
     Mutation<AppendLog> trimmed = appended.state().trim(replica, excess);
     return new Mutation<>(trimmed.state(), appended.delta().join(trimmed.delta()));
+  }
+
+  private static Mutation<AppendLog> appendCopies(
+      AppendLog state, Update.AppendCopies update, ReplicaId replica, WriteScope scope)
+      throws RefusedException {
+    Mutation<AppendLog> all = new Mutation<>(state, AppendLog.empty());
+    for (Update.AppendCopies.Entry entry : update.entries()) {
+      scope.limits().checkNestedElement(entry.element());
+      if (entry.id().isAfter(all.state().lastId())) {
+        Mutation<AppendLog> one =
+            all.state().append(replica, entry.id(), LogPayloads.of(entry.element()));
+        all = new Mutation<>(one.state(), all.delta().join(one.delta()));
+      }
+    }
+    return all;
   }
 
   /** Returns the last page, oldest first. */
@@ -106,17 +121,12 @@ final class LogType extends CellType<AppendLog> {
   }
 
   private static LogId id(String text) throws RefusedException {
-    Matcher parts = ID.matcher(text);
-    try {
-      if (parts.matches()) {
-        return new LogId(
-            Long.parseUnsignedLong(parts.group(1)), Long.parseUnsignedLong(parts.group(2)));
-      }
-    } catch (NumberFormatException beyond64Bits) {
-      throw new RefusedException(Reason.INVALID, "after", "each part of an id must be below 2^64");
+    LogId id = LogId.parse(text);
+    if (id == null) {
+      throw new RefusedException(
+          Reason.INVALID, "after", "must be the id of an entry, such as 1700000000000-0");
     }
-    throw new RefusedException(
-        Reason.INVALID, "after", "must be the id of an entry, such as 1700000000000-0");
+    return id;
   }
 
   private static OperationResult.Items page(

@@ -68,7 +68,12 @@ public final class UpdateRules {
       HeapRoom room) {
     this.room = room;
     this.scope = new WriteScope(
-        new ValueLimits(limits, counts), clock, beginsAtMs, limits.mapDepth(), WriteScope.UNTIMED, Recipients.NONE);
+        new ValueLimits(limits, counts),
+        clock,
+        beginsAtMs,
+        limits.mapDepth(),
+        WriteScope.UNTIMED,
+        Recipients.NONE);
   }
 
   /** Applies an update without recording its time. */

@@ -373,7 +373,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
       case RIGHTS_ANSWER ->
         scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
       case RIGHTS_INVITATION -> {
-        List<Incoming> states = new ArrayList<>(decode(frame.getRightsInvitation().getUpdatesList()));
+        List<Incoming> states =
+            new ArrayList<>(decode(frame.getRightsInvitation().getUpdatesList()));
         // A full node takes no new CRDT, and so declines the invitation.
         states.removeIf(
             state -> scope.heap().isFull() && scope.objects().table().here(state.key()) == null);

@@ -79,20 +79,30 @@ final class BoundedCounterUpdatesCoreTest {
         "here", List.of(third),
         "offline", List.of(third));
     Recipients recipients = new Recipients(
-        "here", name -> peers.getOrDefault(name, List.of()), Map.of(OTHER, OTHER_REPLICA), List.of());
+        "here",
+        name -> peers.getOrDefault(name, List.of()),
+        Map.of(OTHER, OTHER_REPLICA),
+        List.of());
 
-    Crdt<?> after =
-        rules.moveRights(counter, Update.OfRights.transfer("kiosk", 2), REPLICA, recipients).state();
+    Crdt<?> after = rules
+        .moveRights(counter, Update.OfRights.transfer("kiosk", 2), REPLICA, recipients)
+        .state();
     assertThat(((BoundedCounter) after).rights(OTHER_REPLICA)).isEqualTo(2);
     Map.of(
-            "twin", "ambiguous node name 'twin': it belongs to " + OTHER + " and " + third,
-            "here", "it belongs to this node and " + third,
-            "nobody", "unknown node 'nobody'",
-            "offline", "'offline': it has never used this counter",
-            "n".repeat(5_000), "a node name must have 1 to")
+            "twin",
+            "ambiguous node name 'twin': it belongs to " + OTHER + " and " + third,
+            "here",
+            "it belongs to this node and " + third,
+            "nobody",
+            "unknown node 'nobody'",
+            "offline",
+            "'offline': it has never used this counter",
+            "n".repeat(5_000),
+            "a node name must have 1 to")
         .forEach((name, message) -> assertThat(catchThrowableOfType(
                 UpdateRules.RefusedException.class,
-                () -> rules.moveRights(counter, Update.OfRights.transfer(name, 2), REPLICA, recipients)))
+                () -> rules.moveRights(
+                    counter, Update.OfRights.transfer(name, 2), REPLICA, recipients)))
             .hasMessageContaining(message)
             .returns("to_node_id", thrown -> thrown.refused().field()));
   }

@@ -35,6 +35,8 @@ final class DataTypesTest {
       new Update.AddScore(ONE, 1),
       new Update.Push(ONE, true),
       new Update.Append(ONE, 0),
+      new Update.AppendCopies(List.of()),
+      new Update.MergeRegisters(ONE),
       new Update.Pop(true),
       new Update.SetRemove(ONE),
       new Update.RegisterAssign(ONE),

@@ -15,11 +15,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Converts elements to and from protocol values, without loss in either direction. */
-final class ElementCodec {
+public final class ElementCodec {
 
   private ElementCodec() {}
 
-  static Value encode(Element element) {
+  public static Value encode(Element element) {
     return value(PlainValues.of(element));
   }
 

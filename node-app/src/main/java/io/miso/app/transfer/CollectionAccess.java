@@ -1,0 +1,140 @@
+package io.miso.app.transfer;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.miso.app.connection.ObjectNames;
+import io.miso.app.export.Content;
+import io.miso.app.export.Expiry;
+import io.miso.app.transfer.ObjectSnapshot.Reading;
+import io.miso.app.value.TypedPlace;
+import io.miso.app.value.ValueLines;
+import io.miso.grpc.node.v1.AppendEntriesRequest;
+import io.miso.grpc.node.v1.CollectionAddress;
+import io.miso.grpc.node.v1.CollectionServiceGrpc;
+import io.miso.grpc.node.v1.CollectionServiceGrpc.CollectionServiceBlockingStub;
+import io.miso.grpc.node.v1.MergeRegistersRequest;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.TypeViews;
+import io.miso.sdk.CrdtEntry;
+import io.miso.sdk.Element;
+import io.miso.sdk.LogEntry;
+import io.miso.sdk.MisoException;
+import io.miso.sdk.StatefulObject;
+import io.miso.sdk.binding.CrdtKind;
+import io.miso.sdk.remote.session.ElementCodec;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Reads the sorted sets, lists, logs and HyperLogLogs of one object completely, and writes what the SDK cannot: log ids and registers. */
+record CollectionAccess(ObjectNames names) {
+
+  /** The statuses with which a node refuses one value, and not the whole command. */
+  private static final Set<Status.Code> REFUSALS = Set.of(
+      Status.Code.INVALID_ARGUMENT,
+      Status.Code.FAILED_PRECONDITION,
+      Status.Code.RESOURCE_EXHAUSTED);
+
+  /** Returns true if a value is exported through the Redis port, which also keeps the consumer groups of a stream. */
+  static boolean isRedisValue(StatefulObject object, CrdtEntry entry) {
+    return TypeViews.named(entry.type()).isPresent()
+        && (ValueLines.kind(entry.type()).isEmpty()
+            || new ObjectKey(object.function(), object.id()).isDatabase());
+  }
+
+  /** Reads a value in pages. Returns nothing if it no longer exists. */
+  Optional<Reading> read(String name, CrdtKind kind) {
+    TypedPlace<String> place = new TypedPlace<>(names.object(), name, kind, name);
+    try {
+      // The time is read first, so that data which expires meanwhile does not look permanent.
+      Optional<Instant> before = place.expiring().expiresAt();
+      Optional<Content> content = content(place);
+      Optional<Instant> after = place.expiring().expiresAt();
+      Optional<Instant> time =
+          after.isEmpty() && before.isPresent() && !exists(name) ? before : after;
+      return content.map(
+          value -> new Reading.Shown(value, new Expiry(time, Map.of(), true), false));
+    } catch (MisoException.WrongType
+        | MisoException.LimitExceeded
+        | MisoException.InvalidRequest e) {
+      return Optional.of(new Reading.Untold(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private boolean exists(String name) {
+    return !names.find(Set.of(name)).isEmpty();
+  }
+
+  private Optional<Content> content(TypedPlace<String> place) {
+    return switch (place.kind().family()) {
+      case SORTED_SET -> {
+        Map<Element, Double> scores = new LinkedHashMap<>();
+        place.sortedSet().scan().forEach(scored -> scores.put(scored.member(), scored.score()));
+        yield scores.isEmpty() ? Optional.empty() : Optional.of(new Content.Scores(scores));
+      }
+      case LIST -> ifAny(place.list().scan().stream().toList(), Content.Sequence::new);
+      case LOG -> ifAny(place.log(0).scan().stream().toList(), Content.Log::new);
+      case HYPER_LOG_LOG -> {
+        ByteString registers =
+            ask(stub -> stub.getRegisters(address(place.key()))).getRegisters();
+        yield registers.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new Content.Sketch(Element.of(registers.toByteArray())));
+      }
+      case COUNTER, FLAG, SET, REGISTER, MULTI_VALUE_REGISTER, MAP ->
+        throw new IllegalArgumentException("not a collection: " + place.kind());
+    };
+  }
+
+  private static <T> Optional<Content> ifAny(List<T> items, Function<List<T>, Content> content) {
+    return items.isEmpty() ? Optional.empty() : Optional.of(content.apply(items));
+  }
+
+  /** Raises the registers of a HyperLogLog, and sets its expiry time if one is given. */
+  void merge(String name, Content.Sketch sketch, Optional<Instant> expiresAt) {
+    var unused = ask(stub -> stub.mergeRegisters(MergeRegistersRequest.newBuilder()
+        .setAddress(address(name))
+        .setRegisters(ByteString.copyFrom(sketch.registers().toArray()))
+        .setExpiresAtMs(expiresAt.map(Instant::toEpochMilli).orElse(0L))
+        .build()));
+  }
+
+  /** Appends those entries that are above the log's last id, and sets its expiry time if one is given. */
+  void append(String name, List<LogEntry<Element>> entries, Optional<Instant> expiresAt) {
+    AppendEntriesRequest.Builder request = AppendEntriesRequest.newBuilder()
+        .setAddress(address(name))
+        .setExpiresAtMs(expiresAt.map(Instant::toEpochMilli).orElse(0L));
+    entries.forEach(entry -> request
+        .addEntriesBuilder()
+        .setId(entry.id())
+        .setElement(ElementCodec.encode(entry.element())));
+    var unused = ask(stub -> stub.appendEntries(request.build()));
+  }
+
+  private CollectionAddress address(String name) {
+    return CollectionAddress.newBuilder()
+        .setFunction(names.object().function())
+        .setObjectId(names.object().id())
+        .setName(name)
+        .build();
+  }
+
+  private <T> T ask(Function<CollectionServiceBlockingStub, T> call) {
+    return names.node().ask(CollectionServiceGrpc::newBlockingStub, stub -> {
+      try {
+        return call.apply(stub);
+      } catch (StatusRuntimeException e) {
+        if (REFUSALS.contains(e.getStatus().getCode())) {
+          throw new MisoException.InvalidRequest(
+              "value", String.valueOf(e.getStatus().getDescription()), e);
+        }
+        throw e;
+      }
+    });
+  }
+}
