@@ -2,6 +2,7 @@ import { ChannelCredentials, ClientDuplexStream, Metadata, StatusObject } from "
 import {
   ClientFrame,
   CrdtName,
+  Group,
   Hello,
   Limits,
   Operation,
@@ -239,7 +240,8 @@ export class Session {
   }
 
   private nextOperations(): Operations {
-    const frame: Operations = { references: [], groups: [], confirmations: [] };
+    const frame = Operations.decode(new Uint8Array()); // an empty message
+    const defaults = Group.decode(new Uint8Array());
     let free = this.limits.unanswered - this.queues().reduce((sum, queue) => sum + queue.underWay, 0);
     let room = this.limits.frameBytes;
     for (const lane of this.byReference.filter((each) => each.operations.waiting > 0)) {
@@ -251,7 +253,7 @@ export class Session {
         lane.introduced = true;
         frame.references.push({ crdt: lane.reference, name: lane.name });
       }
-      frame.groups.push({ crdt: lane.reference, first, confirmed: lane.operations.confirmed, ...packed(whats) });
+      frame.groups.push({ ...defaults, crdt: lane.reference, first, confirmed: lane.operations.confirmed, ...packed(whats) });
       free -= whats.length;
       room -= bytes;
     }

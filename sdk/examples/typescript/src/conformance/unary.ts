@@ -9,7 +9,7 @@ import {
   SetServiceClient,
   StatefulObjectServiceClient,
 } from "../generated/miso/middleware/middleware.js";
-import { NodeServiceClient } from "../generated/miso/node/v1/node.js";
+import { ListRequest, NodeServiceClient } from "../generated/miso/node/v1/node.js";
 import { OverlayFunctionDiscoveryServiceClient } from "../generated/miso/overlay/discovery.js";
 import { DIRECTLY } from "../address.js";
 import { Kind, MisoError } from "../errors.js";
@@ -165,7 +165,7 @@ async function object(command: Command, base: Base): Promise<Json> {
     case "deleteObject":
       return (await call(node, node.deleteObject, whole)).deleted;
     case "list": {
-      const { crdts } = await call(node, node.list, whole);
+      const { crdts } = await call(node, node.list, { ...ListRequest.decode(new Uint8Array()), ...whole });
       return crdts.map(({ name, type }) => ({ name, type: typeNamed(type) }));
     }
     case "sync": {
