@@ -13,6 +13,7 @@ import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.types.NameFields;
+import io.miso.node.engine.types.Recipients;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Outcome.Reason;
@@ -115,6 +116,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     if (shard.scope.heap().isFull() && (!next.isLive() || next.weight() < before.weight())) {
       shard.scope.heap().left();
     }
+    if (key().type() == CrdtType.BOUNDED_COUNTER && next.version() != before.version()) {
+      shard.balancer.changed(this);
+    }
     shard.databases.published(this, before, next);
     shard.scope.observer().published(key(), before, next);
   }
@@ -213,6 +217,11 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   }
 
   @Override
+  public Recipients recipients() {
+    return CrdtCore.recipients(this);
+  }
+
+  @Override
   public SessionRecords recordsFor(SessionId session) {
     return object.shard().sessions.recordsFor(this, session);
   }
@@ -274,6 +283,10 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   private static String viewHint(CrdtType owner) {
     if (!owner.isCellBased()) {
       return "";
+    }
+    if (TypeViews.isCollection(owner)) {
+      return "; an SDK without that type can use it as an "
+          + TypeViews.listed(owner).label();
     }
     return "; use it as an " + TypeViews.listed(owner).label()
         + (owner == CrdtType.COUNTING_REGISTER

@@ -99,13 +99,13 @@ interface BoundedCounterContract {
     pair().syncHere();
 
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
-        .isThrownBy(() -> here.transfer(nodeIdThere(), 1))
-        .withMessageContaining("has seen no write by it")
+        .isThrownBy(() -> here.transfer("f".repeat(32), 1))
+        .withMessageContaining("it has never used this counter")
         .returns("to_node_id", MisoException.InvalidRequest::field);
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> here.transfer(nodeIdHere(), 1));
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
-        .isThrownBy(() -> here.transfer("there", 1));
+        .isThrownBy(() -> here.transfer("nobody", 1));
     assertThatExceptionOfType(MisoException.InvalidRequest.class)
         .isThrownBy(() -> here.transfer(nodeIdThere(), 0))
         .returns("amount", MisoException.InvalidRequest::field);

@@ -9,9 +9,11 @@ import io.miso.crdt.TimedChange;
 import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.Edit;
 import io.miso.node.engine.types.ExpiryRefusals;
+import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.Views;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
@@ -49,6 +51,7 @@ public final class Changes {
     }
   }
 
+  private final ReplicaUpdater.Target target;
   private final CrdtKey key;
   private final Admission admission;
   private final ReplicaUpdater.Scope scope;
@@ -62,13 +65,14 @@ public final class Changes {
   private boolean changedViewed;
 
   Changes(
-      CrdtKey key,
+      ReplicaUpdater.Target target,
       Admission admission,
       ReplicaUpdater.Scope scope,
       Published before,
       @Nullable Crdt<?> peeked,
       TimedChange.Context context) {
-    this.key = key;
+    this.target = target;
+    this.key = target.key();
     this.admission = admission;
     this.scope = scope;
     this.context = context;
@@ -164,7 +168,9 @@ public final class Changes {
       return refused;
     }
     try {
-      mutate(update, writes);
+      if (!UpdateRules.isDeclined(visible(), update)) {
+        mutate(update, writes);
+      }
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
@@ -188,13 +194,7 @@ public final class Changes {
     }
     ReplicaId writer = writer();
     try {
-      Mutation<? extends Crdt<?>> mutation = scope.rules().edit(visible(), edit, writer);
-      if (hasEventOf(writer, mutation)) {
-        change.write(mutation, writer);
-        replica = writer;
-      } else {
-        change.remove(mutation);
-      }
+      applyToCells(scope.rules().edit(visible(), edit, writer), writer);
       return null;
     } catch (UpdateRules.RefusedException e) {
       return e.refused();
@@ -208,6 +208,11 @@ public final class Changes {
   StepResult change(Update update) {
     Crdt<?> before = visible();
     Refused refused = make(update);
+    if (refused == null
+        && update instanceof Update.Spread spread
+        && spread.mode() != Update.Spread.Mode.STOP) {
+      return CounterRules.rights(visible(), replica);
+    }
     return refused == null
         ? StepResult.after(update, before, visible())
         : inView(refused, view -> view.change(update), StepResult::of);
@@ -220,13 +225,29 @@ public final class Changes {
     if (step instanceof Step.Impossible impossible) {
       return StepResult.of(impossible.refused());
     }
+    if (step instanceof Step.Renew renew) {
+      return renew(renew);
+    }
     Refused wrongType = admission.refuseType();
     if (wrongType != null) {
       return inView(wrongType, view -> view.look(step), StepResult::of);
     }
     return step == Step.Look.RIGHTS
         ? CounterRules.rights(visible(), replica)
-        : new StepResult.State(visible());
+        : new StepResult.State(SortedIndexes.build(visible()));
+  }
+
+  /** Returns the state before the renewal. A question that the type cannot answer renews nothing. */
+  private StepResult renew(Step.Renew renew) {
+    if (OperationResult.of(key.type(), key.type().empty(), renew.question())
+        instanceof StepResult.Refused unanswerable) {
+      return unanswerable;
+    }
+    StepResult seen = perform(Step.Look.LOOK);
+    if (seen instanceof StepResult.Refused) {
+      return seen;
+    }
+    return change(renew.update()) instanceof StepResult.Refused refused ? refused : seen;
   }
 
   /** Performs steps in order. In a run of additions, all but the first are applied as their sum. */
@@ -277,6 +298,8 @@ public final class Changes {
       }
     } else if (UpdateRules.deletes(update)) {
       delete();
+    } else if (visible() instanceof CellBased) {
+      mutateCells(update);
     } else if (update instanceof Update.Lasting lasting) {
       ReplicaId writer = writer();
       change.write(mutation(lasting.update(), writer), writer, lasting.end().atMs(nowMs()));
@@ -287,6 +310,36 @@ public final class Changes {
       keep(writer);
     } else {
       change.remove(mutation(update, replica == null ? UNWRITTEN : replica));
+    }
+  }
+
+  /** As in Redis, a collection that has become empty has no TTL, whether this update or a merge emptied it. */
+  private void mutateCells(Update update) throws UpdateRules.RefusedException {
+    if (visible().isEmptyWithDeadline()) {
+      delete();
+    }
+    boolean wasLive = visible().isLive();
+    ReplicaId writer = writer();
+    Mutation<? extends Crdt<?>> mutation = mutation(update, writer);
+    boolean isEmptied = wasLive && !mutation.state().isLive();
+    if (update instanceof Update.Lasting lasting && !isEmptied) {
+      change.write(mutation, writer, lasting.end().atMs(nowMs()));
+      keep(writer);
+    } else {
+      applyToCells(mutation, writer);
+    }
+    if (isEmptied) {
+      delete();
+    }
+  }
+
+  /** A removal from a cell-based type is a write if it resets the contributions of other replicas. */
+  private void applyToCells(Mutation<? extends Crdt<?>> mutation, ReplicaId writer) {
+    if (hasEventOf(writer, mutation)) {
+      change.write(mutation, writer);
+      replica = writer;
+    } else {
+      change.remove(mutation);
     }
   }
 
@@ -304,7 +357,9 @@ public final class Changes {
 
   private Mutation<? extends Crdt<?>> mutation(Update update, ReplicaId writer)
       throws UpdateRules.RefusedException {
-    return scope.rules().applyAt(visible(), update, writer, context);
+    return update instanceof Update.OfRights rights
+        ? scope.rules().moveRights(visible(), rights, writer, target.recipients())
+        : scope.rules().applyAt(visible(), update, writer, context);
   }
 
   private void keep(ReplicaId writer) {

@@ -1,5 +1,6 @@
 package io.miso.node.engine.types;
 
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.CellBased;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
@@ -67,7 +68,12 @@ public final class UpdateRules {
       HeapRoom room) {
     this.room = room;
     this.scope = new WriteScope(
-        new ValueLimits(limits, counts), clock, beginsAtMs, limits.mapDepth(), WriteScope.UNTIMED);
+        new ValueLimits(limits, counts),
+        clock,
+        beginsAtMs,
+        limits.mapDepth(),
+        WriteScope.UNTIMED,
+        Recipients.NONE);
   }
 
   /** Applies an update without recording its time. */
@@ -85,17 +91,32 @@ public final class UpdateRules {
   /**
    * Applies an update that the state's type {@link #accepts}.
    *
-   * @param context used for the write times and deadlines of map fields
+   * @param context used for the ids of log entries, and for the write times and deadlines of map fields
    */
   public Mutation<? extends Crdt<?>> applyAt(
       Crdt<?> state, Update update, ReplicaId replica, TimedChange.Context context)
       throws RefusedException {
+    boolean isTimed = update instanceof Update.MapUpdate || state instanceof AppendLog;
+    return applyIn(isTimed ? scope.withTime(context) : scope, state, update, replica);
+  }
+
+  /** Applies an update that moves rights in a bounded counter. */
+  public Mutation<? extends Crdt<?>> moveRights(
+      Crdt<?> state, Update.OfRights update, ReplicaId replica, Recipients recipients)
+      throws RefusedException {
+    return applyIn(scope.withRecipients(recipients), state, update, replica);
+  }
+
+  private Mutation<? extends Crdt<?>> applyIn(
+      WriteScope within, Crdt<?> state, Update update, ReplicaId replica) throws RefusedException {
     UpdateHandler<Crdt<?>> handler = Handlers.require(state.type(), update);
-    Mutation<? extends Crdt<?>> mutation = handler.apply(
-        state,
-        update,
-        replica,
-        update instanceof Update.MapUpdate ? scope.withFieldTime(context) : scope);
+    if (room.isTight() && state instanceof CellBased cells) {
+      cells.releaseWriteBuffer();
+    }
+    Mutation<? extends Crdt<?>> mutation = handler.apply(state, update, replica, within);
+    if (state instanceof CellBased) {
+      scope.limits().checkEdit(state, mutation);
+    }
     if (room.isFull() && Growth.isOf(state, handler.effect(), mutation.state())) {
       throw new RefusedException(noRoom());
     }
@@ -154,7 +175,7 @@ public final class UpdateRules {
     if (!accepts(type.empty(), update)) {
       return Optional.of(notOf(type, update));
     }
-    if (update instanceof Update.Expire) {
+    if (update instanceof Update.Expire || update instanceof Update.RightsTransferByName) {
       return Optional.empty();
     }
     try {
@@ -195,6 +216,30 @@ public final class UpdateRules {
     return update instanceof Update.Lasting lasting
         ? deletes(lasting.update())
         : update instanceof Update.Delete;
+  }
+
+  /** Returns true if the update assigns only an absent value, and the value is present. Such an update changes nothing, not even a TTL. */
+  public static boolean isDeclined(Crdt<?> state, Update update) {
+    return isConditional(update) && hasTarget(state, update);
+  }
+
+  private static boolean isConditional(Update update) {
+    Update inner = wrapped(update);
+    return inner == null ? update instanceof Update.RegisterAssignIfAbsent : isConditional(inner);
+  }
+
+  private static boolean hasTarget(Crdt<?> state, Update update) {
+    Crdt<?> value =
+        update instanceof Update.MapUpdate inMap ? Views.field(state, inMap.field()) : state;
+    Update inner = wrapped(update);
+    return value != null && (inner == null ? value.isLive() : hasTarget(value, inner));
+  }
+
+  private static @Nullable Update wrapped(Update update) {
+    if (update instanceof Update.MapUpdate inMap) {
+      return inMap.update();
+    }
+    return update instanceof Update.Lasting lasting ? lasting.update() : null;
   }
 
   /** Returns true if the update sets the CRDT's deadline. */

@@ -1,9 +1,12 @@
 package io.miso.node.session.frame;
 
+import io.miso.crdt.CrdtType;
 import io.miso.crdt.Value;
 import io.miso.grpc.session.v1.Done;
 import io.miso.grpc.session.v1.Entry;
 import io.miso.grpc.session.v1.Field;
+import io.miso.grpc.session.v1.Item;
+import io.miso.grpc.session.v1.Items;
 import io.miso.grpc.session.v1.MapContent;
 import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.RangeContent;
@@ -30,11 +33,12 @@ public final class ResultCodec {
   /**
    * Encodes the result of a step.
    *
+   * @param type the type that the client named
    * @param asked the client's operation, which selects the part of a state to return
    */
-  public static Result encode(StepResult result, Operation asked) {
+  public static Result encode(StepResult result, CrdtType type, Operation asked) {
     return result instanceof StepResult.State state
-        ? encode(OperationResult.of(state.state(), StepCodec.question(asked)))
+        ? encode(OperationResult.of(type, state.state(), StepCodec.question(asked)))
         : result.accept(ENCODER);
   }
 
@@ -109,6 +113,19 @@ public final class ResultCodec {
         content.setNext(Values.encode(next));
       }
       return Result.newBuilder().setRange(content).build();
+    }
+
+    @Override
+    public Result items(List<OperationResult.Item> items, boolean more, int size) {
+      Items.Builder page = Items.newBuilder().setMore(more).setSize(size);
+      for (OperationResult.Item item : items) {
+        page.addItems(Item.newBuilder()
+            .setElement(Values.encode(item.element()))
+            .setScore(item.score())
+            .setId(item.id())
+            .setRank(item.rank()));
+      }
+      return Result.newBuilder().setItems(page).build();
     }
 
     @Override
