@@ -210,6 +210,7 @@ final class NodeLauncher {
             settings.limits().memoryBytes(),
             node.clock()));
     node.firstRound().ready().thenRun(served::ready);
+    system.every(settings.functions().checkInterval(), served::sweep);
     system.every(LOOK_INTERVAL, descriptors::look);
     lives.over().thenRun(descriptors::close);
     system.every(LOOK_INTERVAL, listening.direct()::tick);

@@ -3,9 +3,9 @@ package io.miso.node.endpoint;
 import akka.actor.ActorSystem;
 import akka.grpc.GrpcServiceException;
 import akka.grpc.ServiceDescription;
+import akka.http.javadsl.model.HttpProtocols;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.StatusCodes;
 import akka.http.scaladsl.model.Uri;
 import akka.japi.function.Function;
 import akka.stream.Materializer;
@@ -17,6 +17,7 @@ import io.miso.grpc.replication.v1.ReplicationService;
 import io.miso.grpc.session.v1.SessionService;
 import io.miso.node.endpoint.call.Calls;
 import io.miso.node.endpoint.call.Statuses;
+import io.miso.node.endpoint.http.HttpApi;
 import io.miso.node.endpoint.service.UnaryServices;
 import io.miso.node.function.FunctionView;
 import io.miso.node.identity.NodeClock;
@@ -57,12 +58,17 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
   private static final Set<String> SMALL_REPLIES = Set.of(
       PNCounterService.name, GCounterService.name, EWFlagService.name, StatefulObjectService.name);
 
+  /** The media subtypes that Akka gRPC supports. */
+  private static final Set<String> GRPC_SUBTYPES = Set.of(
+      "grpc", "grpc+proto", "grpc-web", "grpc-web+proto", "grpc-web-text", "grpc-web-text+proto");
+
   private final transient Map<String, Function<HttpRequest, CompletionStage<HttpResponse>>> byName =
       new HashMap<>();
   private final transient Health health = new Health();
   private final transient ObservedCalls observed = new ObservedCalls();
   private final transient Sessions sessions;
   private final transient Calls calls;
+  private final transient HttpApi http;
   private final transient ActorSystem system;
 
   public NodeServices(
@@ -82,6 +88,7 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     this.sessions = sessions;
     this.system = mat.system();
     this.calls = new Calls(settings, guard, connections::authenticate, clock, mat, limits);
+    this.http = new HttpApi(settings, node, guard, calls, connections, clock, limits);
     Map<ServiceDescription, Function<HttpRequest, CompletionStage<HttpResponse>>> services =
         UnaryServices.of(
             settings,
@@ -123,7 +130,13 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
   /** Makes the health service report that the node is not serving, and refuses new sessions. */
   public void leave() {
     health.leave();
+    http.leave();
     sessions.leave();
+  }
+
+  /** Frees the memory of expired idempotency keys. */
+  public void sweep() {
+    http.sweep();
   }
 
   /** Sets the observer of unary calls, or removes it if null. */
@@ -142,6 +155,7 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
    */
   public CompletionStage<Void> moveOut() {
     health.leave();
+    http.leave();
     return sessions.moveOut();
   }
 
@@ -150,7 +164,13 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     String service = service(request);
     Function<HttpRequest, CompletionStage<HttpResponse>> handler = byName.get(service);
     if (handler == null) {
-      return CompletableFuture.completedFuture(notFound(request));
+      return HttpApi.hasPathOf(request)
+          ? http.answer(request)
+          : CompletableFuture.completedFuture(notFound(request));
+    }
+    Optional<HttpResponse> rejection = rejection(request);
+    if (rejection.isPresent()) {
+      return CompletableFuture.completedFuture(rejection.get());
     }
     try {
       calls.checkHeaders(request);
@@ -164,9 +184,19 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     return ended == null ? answer : answer.thenApply(ended);
   }
 
+  /** Rejects a request to a gRPC service that is not a gRPC call, or that a web page made. Browsers use HTTP/2 only with TLS. */
+  private Optional<HttpResponse> rejection(HttpRequest request) {
+    if (!GRPC_SUBTYPES.contains(request.entity().getContentType().mediaType().subType())) {
+      return Optional.of(HttpApi.misdirected(true));
+    }
+    return request.protocol().equals(HttpProtocols.HTTP_1_1)
+        ? http.rejectRebinding(request)
+        : Optional.empty();
+  }
+
   private HttpResponse notFound(HttpRequest request) {
     if (!request.entity().getContentType().mediaType().subType().startsWith("grpc")) {
-      return HttpResponse.create().withStatus(StatusCodes.NOT_FOUND);
+      return HttpApi.misdirected(false);
     }
     String path = request.getUri().path();
     return Statuses.response(

@@ -1,9 +1,13 @@
 package io.miso.node.endpoint;
 
+import akka.http.javadsl.model.HttpMethod;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.RequestEntityAcceptances;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.io.Inet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.miso.node.endpoint.http.ParsingErrors;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Connections;
 import io.miso.node.transport.ConnectionGuard;
@@ -15,6 +19,10 @@ import java.util.Map;
 /** The connection settings of a node's HTTP servers. */
 public final class Servers {
   private static final String SERVER = "akka.http.server.";
+
+  /** A standard method that Akka HTTP lacks. It would be answered as a malformed request instead of with 405. */
+  private static final HttpMethod QUERY =
+      HttpMethods.custom("QUERY", true, true, RequestEntityAcceptances.Expected, true);
 
   private Servers() {}
 
@@ -47,12 +55,15 @@ public final class Servers {
     Config own = ConfigFactory.parseMap(Map.of(
         SERVER + "http2.max-resets",
         settings.resets(),
+        SERVER + "parsing.error-handler",
+        ParsingErrors.class.getName(),
         SERVER + "idle-timeout",
         settings.idleTime().equals(Connections.FOR_EVER)
             ? "infinite"
             : settings.idleTime().toMillis() + " ms"));
+    ServerSettings server = ServerSettings.create(own.withFallback(ownParsing(others)));
     return bounded(
-        ServerSettings.create(own.withFallback(ownParsing(others))),
+        server.withParserSettings(server.getParserSettings().withCustomMethods(QUERY)),
         OpenConnections.ofGrpc(guard.maxConnections(), descriptors, refusals),
         guard);
   }

@@ -11,13 +11,10 @@ import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.Allow;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Console.Access;
-import io.miso.surroundings.HostName;
+import io.miso.node.settings.OwnHostNames;
 import java.net.InetAddress;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Decides which clients the console serves. A browser on the node's machine is a local client
@@ -26,22 +23,15 @@ import java.util.stream.Stream;
  * requests, the browser's {@code Sec-Fetch-Site} header is checked.
  */
 final class Callers {
-  private static final String LOCALHOST = "localhost";
-
   /** The {@code Sec-Fetch-Site} values of requests from the page itself or from the address bar. */
   private static final Set<String> OWN = Set.of("same-origin", "none");
 
   private final Access access;
-  private final Set<String> names;
+  private final OwnHostNames names;
 
   Callers(NodeSettings settings) {
     access = settings.console().access();
-    names = Stream.concat(
-            settings.console().names().stream(),
-            Stream.of(LOCALHOST, HostName.own(), settings.advertisedHost()))
-        .map(Callers::plain)
-        .filter(name -> !name.isEmpty())
-        .collect(Collectors.toUnmodifiableSet());
+    names = new OwnHostNames(settings);
   }
 
   /** Returns the rejection of a request, or empty if it is allowed. */
@@ -85,12 +75,7 @@ final class Callers {
 
   /** IP addresses are always allowed, because they cannot be rebound. */
   private boolean isNameOfThisNode(Host host) {
-    return host.isIPv4() || host.isIPv6() || names.contains(plain(host.address()));
-  }
-
-  private static String plain(String name) {
-    String lower = name.toLowerCase(Locale.ROOT);
-    return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
+    return host.isIPv4() || host.isIPv6() || names.contains(host.address());
   }
 
   /**

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
       "                            picks a free one (8558)",
       "  MISO_CONSOLE              who may open /console: machine (local clients",
       "                            only), network or none (machine)",
-      "  MISO_CONSOLE_NAMES        additional host names allowed in the console's URL",
+      "  MISO_CONSOLE_NAMES        more host names for the console and the HTTP API",
       "  MISO_SEEDS                nodes to join: host:port,host:port",
       "  MISO_CLUSTER_NAME         peers with another cluster name are rejected (miso)",
       "  MISO_OVERLAY_DISCOVERY_NODE_TYPE",

@@ -42,10 +42,12 @@ record CallLimits(long headerBytes, long replyBytes, long requestBytes, LimitCou
       }
     }
     if (bytes > headerBytes) {
-      throw Statuses.tooLarge(
-          "headers",
-          bytes + " bytes exceed the limit of " + headerBytes + " bytes "
-              + refusals.refusedBy(Limit.HEADER_BYTES));
+      throw new CallLimitException(
+          CallLimitException.Kind.HEADER_SIZE,
+          Statuses.tooLarge(
+              "headers",
+              bytes + " bytes exceed the limit of " + headerBytes + " bytes "
+                  + refusals.refusedBy(Limit.HEADER_BYTES)));
     }
   }
 

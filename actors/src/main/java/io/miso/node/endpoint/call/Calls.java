@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
 import akka.stream.Materializer;
+import akka.util.ByteString;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.NodeOperations;
@@ -153,6 +154,15 @@ public final class Calls {
       String function = guard.provenName(caller);
       return counted(function, () -> answered(body, request, function, by(caller, handler)));
     };
+  }
+
+  /** Reads the body of an {@linkplain #admitted admitted} request that is not a gRPC call, and handles it within the same limits. */
+  public CompletionStage<HttpResponse> withBody(
+      HttpRequest request,
+      Caller caller,
+      java.util.function.Function<ByteString, CompletionStage<HttpResponse>> handler) {
+    String function = guard.provenName(caller);
+    return counted(function, () -> body.answeredUnframed(request, function, handler));
   }
 
   /** Wraps a handler that needs no authentication. */

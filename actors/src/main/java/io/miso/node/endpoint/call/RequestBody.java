@@ -11,6 +11,7 @@ import akka.stream.Materializer;
 import akka.stream.javadsl.Sink;
 import akka.util.ByteString;
 import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -38,6 +39,28 @@ record RequestBody(RequestLimit limit, RequestBudget budget, Materializer materi
     return request.entity().isStrict() && share.isEmpty()
         ? answer
         : answer.whenComplete((response, failure) -> share.release());
+  }
+
+  /** Like {@link #answered}, for a body without gRPC's framing, which the handler receives as it is. */
+  CompletionStage<HttpResponse> answeredUnframed(
+      HttpRequest request,
+      String function,
+      java.util.function.Function<ByteString, CompletionStage<HttpResponse>> handler) {
+    RequestBudget.Share share = budget.share(function);
+    CompletionStage<ByteString> body = request.entity() instanceof HttpEntity.Strict strict
+        ? CompletableFuture.completedStage(strict.getData())
+        : request
+            .entity()
+            .withoutSizeLimit()
+            .getDataBytes()
+            .runWith(Sink.fromGraph(new GatheringSink(limit, share)), materializer);
+    return body.thenCompose(bytes -> {
+          if (bytes.length() > limit.bytes()) {
+            throw limit.exceeded("as received");
+          }
+          return handler.apply(bytes);
+        })
+        .whenComplete((response, failure) -> share.release());
   }
 
   /**

@@ -30,15 +30,19 @@ record RequestLimit(long bytes, Supplier<String> sizeRejection, Duration time, L
    * @param when "as received" or "after decompression"
    */
   GrpcServiceException exceeded(String when) {
-    return Statuses.tooLarge(
-        "request",
-        "exceeds the limit of %d bytes %s %s".formatted(bytes, when, sizeRejection.get()));
+    return new CallLimitException(
+        CallLimitException.Kind.BODY_SIZE,
+        Statuses.tooLarge(
+            "request",
+            "exceeds the limit of %d bytes %s %s".formatted(bytes, when, sizeRejection.get())));
   }
 
   GrpcServiceException late() {
-    return Statuses.tooLarge(
-        "request",
-        "did not arrive completely within the limit of %d ms %s"
-            .formatted(time.toMillis(), counts.refusedBy(Limit.REQUEST_TIME)));
+    return new CallLimitException(
+        CallLimitException.Kind.TIME,
+        Statuses.tooLarge(
+            "request",
+            "did not arrive completely within the limit of %d ms %s"
+                .formatted(time.toMillis(), counts.refusedBy(Limit.REQUEST_TIME))));
   }
 }

@@ -82,7 +82,9 @@ public final class Statuses {
 
   /** Returns the status for a call that exceeds a limit now but may succeed later. */
   static GrpcServiceException busy(String message) {
-    return ErrorDetails.with(Status.RESOURCE_EXHAUSTED.withDescription(message), BUSY);
+    return new CallLimitException(
+        CallLimitException.Kind.LOAD,
+        ErrorDetails.with(Status.RESOURCE_EXHAUSTED.withDescription(message), BUSY));
   }
 
   static GrpcServiceException late() {

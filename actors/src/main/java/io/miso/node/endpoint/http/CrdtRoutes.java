@@ -1,0 +1,116 @@
+package io.miso.node.endpoint.http;
+
+import static io.miso.node.endpoint.http.Route.FUNCTION;
+import static io.miso.node.endpoint.http.Route.NAME;
+import static io.miso.node.endpoint.http.Route.OBJECT;
+import static io.miso.node.endpoint.http.Route.TYPE;
+
+import akka.http.javadsl.model.HttpMethod;
+import akka.http.javadsl.model.HttpMethods;
+import akka.http.javadsl.model.HttpResponse;
+import io.miso.crdt.CrdtType;
+import io.miso.node.identity.NodeClock;
+import io.miso.node.operation.StepResult;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Turns the rows of {@link CrdtOperations} into routes, and performs them. */
+record CrdtRoutes(Deliveries deliveries, Responses responses, NodeClock clock) {
+
+  List<Route> routes() {
+    List<Route> routes = new ArrayList<>();
+    routes.add(shortcut("getValue", HttpMethods.GET, "get"));
+    routes.add(shortcut("deleteValue", HttpMethods.DELETE, "delete"));
+    for (CrdtOperation operation : CrdtOperations.ALL) {
+      // An OpenAPI path has one schema, so a name with several meanings needs a path per type.
+      if (isOnlyOneOfItsName(operation) && operation.types().size() > 1) {
+        routes.add(route(operation.name(), TYPE, operation.types(), operation));
+      } else {
+        for (CrdtType type : operation.types()) {
+          routes.add(
+              route(operation.name() + type.label(), type.label(), List.of(type), operation));
+        }
+      }
+    }
+    return routes;
+  }
+
+  private static boolean isOnlyOneOfItsName(CrdtOperation operation) {
+    return CrdtOperations.ALL.stream()
+            .filter(each -> each.name().equals(operation.name()))
+            .count()
+        == 1;
+  }
+
+  private Route route(
+      String id, String typeSegment, List<CrdtType> types, CrdtOperation operation) {
+    List<Parameter<?>> parameters = new ArrayList<>(operation.parameters());
+    if (operation.isWrite()) {
+      parameters.add(Deliveries.DELIVERY);
+    }
+    List<String> template = List.of(FUNCTION, OBJECT, typeSegment, NAME, operation.name());
+    return route(id, HttpMethods.POST, template, types, parameters, operation);
+  }
+
+  /** Returns a route for an operation without arguments at the CRDT's own URL. */
+  private Route shortcut(String id, HttpMethod method, String name) {
+    CrdtOperation operation = CrdtOperations.find(CrdtType.PNCOUNTER, name).orElseThrow();
+    List<String> template = List.of(FUNCTION, OBJECT, TYPE, NAME);
+    return route(id, method, template, operation.types(), List.of(), operation);
+  }
+
+  private Route route(
+      String id,
+      HttpMethod method,
+      List<String> template,
+      List<CrdtType> types,
+      List<Parameter<?>> parameters,
+      CrdtOperation operation) {
+    Map<String, Object> members = new LinkedHashMap<>(operation.result().members());
+    if (parameters.contains(Deliveries.DELIVERY)) {
+      members.put(Deliveries.DELIVERY.name(), Schemas.REPORT);
+    }
+    String[] optional = Stream.concat(
+            operation.result().optional().stream(), Stream.of(Deliveries.DELIVERY.name()))
+        .toArray(String[]::new);
+    return new Route(
+        id,
+        method,
+        template,
+        types,
+        operation.summary(),
+        operation.isWrite() ? Route.Kind.WRITE : Route.Kind.READ,
+        parameters,
+        Schemas.record(members, optional),
+        request -> perform(operation, request));
+  }
+
+  private CompletionStage<HttpResponse> perform(CrdtOperation operation, Request request) {
+    CrdtCall call = CrdtCall.of(
+        operation, request.object(), request.name(), request.type(), request.arguments());
+    return request
+        .node()
+        .perform(call.key(), List.of(call.plan().step()), null)
+        .thenCompose(results -> respond(request, call, results.get(0)));
+  }
+
+  private CompletionStage<HttpResponse> respond(Request request, CrdtCall call, StepResult result) {
+    if (result instanceof StepResult.Refused refused) {
+      throw Problem.of(refused.refused(), refused.applied());
+    }
+    return deliveries
+        .await(request, List.of(call.key()))
+        .thenCompose(report -> responses.of(
+            () -> {
+              Map<String, Object> members = call.encode(result, clock.millis());
+              members.putAll(report);
+              return members;
+            },
+            call.isSlowToEncode(result),
+            call.operation().isWrite()));
+  }
+}

@@ -1,0 +1,72 @@
+package io.miso.node.endpoint.http;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.MediaType;
+import akka.http.javadsl.model.MediaTypes;
+import akka.http.javadsl.model.Query;
+import akka.http.scaladsl.model.IllegalUriException;
+import akka.util.ByteString;
+import java.util.Map;
+import java.util.Set;
+
+/** Reads a route's arguments from the JSON body of a POST, or from the query of another method. */
+final class RequestArguments {
+  /** The types of a JSON body: its own, the default of curl and PHP, and that of a request without a Content-Type. */
+  private static final Set<String> ACCEPTED = Set.of(
+      name(MediaTypes.APPLICATION_JSON),
+      name(MediaTypes.APPLICATION_X_WWW_FORM_URLENCODED),
+      name(MediaTypes.APPLICATION_OCTET_STREAM));
+
+  private RequestArguments() {}
+
+  /**
+   * Decodes the arguments.
+   *
+   * @throws Problem if they are invalid, or in the wrong part of the request
+   */
+  static Arguments of(Route route, HttpRequest request, ByteString body) {
+    if (!route.hasBody()) {
+      if (!body.isEmpty()) {
+        throw Problem.invalid("body", "must be empty for " + route.method().value());
+      }
+      return Arguments.of(route.parameters(), query(request));
+    }
+    if (!query(request).toList().isEmpty()) {
+      throw Problem.invalid("query", "must be empty; a POST has its arguments in a JSON body");
+    }
+    if (!body.isEmpty()) {
+      checkFormat(request);
+    }
+    Map<?, ?> members = JsonType.members(JsonReader.parse(body), "");
+    return new Arguments(route.parameters(), members, "");
+  }
+
+  private static Query query(HttpRequest request) {
+    try {
+      return request.getUri().rawQueryString().orElse("").isEmpty()
+          ? Query.EMPTY
+          : request.getUri().query();
+    } catch (IllegalUriException e) {
+      throw Problem.invalid("query", "is malformed; percent-encode its names and values");
+    }
+  }
+
+  private static void checkFormat(HttpRequest request) {
+    String type = name(request.entity().getContentType().mediaType());
+    if (!ACCEPTED.contains(type)) {
+      throw new Problem(
+          ProblemType.UNSUPPORTED_MEDIA_TYPE,
+          "the body has the type " + Problem.quote(type) + "; send Content-Type: application/json");
+    }
+    String encoding =
+        request.getHeader("content-encoding").map(HttpHeader::value).orElse("identity");
+    if (!encoding.equalsIgnoreCase("identity")) {
+      throw new Problem(ProblemType.UNSUPPORTED_MEDIA_TYPE, "the body must not be compressed");
+    }
+  }
+
+  private static String name(MediaType type) {
+    return type.mainType() + "/" + type.subType();
+  }
+}

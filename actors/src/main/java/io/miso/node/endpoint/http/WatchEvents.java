@@ -1,0 +1,72 @@
+package io.miso.node.endpoint.http;
+
+import static io.miso.node.endpoint.http.JsonWriter.object;
+
+import akka.util.ByteString;
+import io.miso.crdt.Crdt;
+import io.miso.crdt.CrdtType;
+import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.Question;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the server-sent events of a watch. */
+final class WatchEvents {
+  static final int MAX_DATA_BYTES = 1 << 20;
+
+  /** Follows the initial values. */
+  static final ByteString READY = event("ready", JsonWriter.line(Map.of()));
+
+  /** A comment, which keeps proxies from closing the stream and lets the node notice a closed connection. */
+  static final ByteString HEARTBEAT = ByteString.fromString(":\n\n");
+
+  private WatchEvents() {}
+
+  static Object schema() {
+    Object data = object(
+        "type", "string",
+        "contentMediaType", "application/json",
+        "description",
+            "For change: name, type, exists, and the members of a get or a problem. For error: a problem.");
+    Object name = object("type", "string", "enum", List.of("change", "ready", "error"));
+    return Schemas.record(object("event", name, "data", data));
+  }
+
+  /**
+   * Returns the event for a CRDT's latest state. A value that cannot be sent is replaced by a problem, and the watch continues.
+   *
+   * @param state null if the CRDT has no content
+   */
+  static ByteString change(String name, CrdtType type, @Nullable Crdt<?> state) {
+    Map<String, Object> data = object("name", name, "type", type.label(), "exists", state != null);
+    try {
+      Map<String, Object> withValue = object();
+      withValue.putAll(data);
+      withValue.putAll(ResultValues.whole(
+          type, OperationResult.of(type, state == null ? type.empty() : state, Question.WHOLE)));
+      return event(
+          "change", JsonWriter.line(withValue, MAX_DATA_BYTES).orElseThrow(WatchEvents::tooLarge));
+    } catch (Problem problem) {
+      data.put("problem", problem.json());
+      return event("change", JsonWriter.line(data));
+    }
+  }
+
+  /** Returns the last event of a watch. */
+  static ByteString error(Throwable failure) {
+    return event("error", JsonWriter.line(Problem.of(failure).json()));
+  }
+
+  private static Problem tooLarge() {
+    return new Problem(
+        ProblemType.RESULT_TOO_LARGE,
+        "the value exceeds the " + MAX_DATA_BYTES + " bytes of an event; read it with get or scan");
+  }
+
+  private static ByteString event(String name, ByteString dataLine) {
+    return ByteString.fromString("event: " + name + "\ndata: ")
+        .concat(dataLine)
+        .concat(ByteString.fromString("\n"));
+  }
+}
