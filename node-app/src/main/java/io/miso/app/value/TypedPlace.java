@@ -207,7 +207,7 @@ public record TypedPlace<K>(Crdts<K> around, K key, CrdtKind kind, String label)
     return proxy(Family.LIST);
   }
 
-  /** @param maxLength 0 for no cap */
+  /** Returns the proxy of a log, which has no cap if {@code maxLength} is 0. */
   public CrdtLog<Element> log(int maxLength) {
     requirePossible();
     return ((ObjectCrdts) around).getLog(String.valueOf(key), maxLength, ElementType.ELEMENT);
