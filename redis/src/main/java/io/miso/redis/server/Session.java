@@ -117,7 +117,7 @@ final class Session implements Client, RequestHandler {
 
   /** Returns false if a reply may not fit into the output buffer. */
   boolean hasRoomFor(Reply reply) {
-    long room = server.context.settings().clientBufferBytes() - connection.outputBytes();
+    int room = server.context.settings().clientBufferBytes() - connection.outputBytes();
     return reply instanceof Reply.Int
         || reply instanceof Reply.Status
         || ReplySizes.of(reply, room) <= room;
