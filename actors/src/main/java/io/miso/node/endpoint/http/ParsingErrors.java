@@ -1,6 +1,7 @@
 package io.miso.node.endpoint.http;
 
 import akka.event.LoggingAdapter;
+import akka.http.DefaultParsingErrorHandler;
 import akka.http.ParsingErrorHandler;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpResponse;
@@ -15,6 +16,8 @@ public final class ParsingErrors extends ParsingErrorHandler {
   @Override
   public HttpResponse handle(
       StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
+    // The default handler writes the log message.
+    var unused = DefaultParsingErrorHandler.handle(status, error, log, settings);
     // TRACE, HEAD or CONNECT with a body. The path is unknown here, but only POST accepts a body.
     if (error.summary().endsWith("must not have an entity")) {
       return new Problem(ProblemType.METHOD_NOT_ALLOWED, error.summary())
