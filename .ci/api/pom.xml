@@ -113,6 +113,8 @@
               <exclude>io.miso.crdt.Crdt#withMetadata(io.miso.crdt.Deadlines,io.miso.crdt.WriteTimes)</exclude>
               <exclude>io.miso.crdt.Crdt#writeTimes()</exclude>
               <exclude>io.miso.node.operation.OperationResult#accept(io.miso.node.operation.ResultVisitor)</exclude>
+              <!-- A default method, which implementations need not have. japicmp takes it for abstract because it overrides another new default method. -->
+              <exclude>io.miso.sdk.StatefulObject#withTtl(java.time.Duration)</exclude>
             </excludes>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
