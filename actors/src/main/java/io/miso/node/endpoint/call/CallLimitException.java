@@ -6,7 +6,7 @@ import akka.grpc.GrpcServiceException;
 public final class CallLimitException extends GrpcServiceException {
   private static final long serialVersionUID = 1;
 
-  /** What the call has exceeded. */
+  /** The limit that the call has exceeded. */
   public enum Kind {
     HEADER_SIZE,
     BODY_SIZE,

@@ -20,7 +20,7 @@ import java.util.function.Function;
  */
 record ResultForm(Map<String, Object> members, List<String> optional, Encoder encoder) {
 
-  /** What a result is the answer to. */
+  /** The request that a result answers. */
   record Context(CrdtType type, Arguments arguments, long nowMs) {}
 
   interface Encoder {

@@ -32,7 +32,7 @@ record Route(
   static final String TYPE = "{type}";
   static final String NAME = "{name}";
 
-  /** What a route does with the function's data. */
+  /** The access that a route needs to the function's data. */
   enum Kind {
     READ,
     WRITE,

@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the {@link CellBased} types share. The Redis port changes them through an {@link Edit}, and {@link ViewReads} answers for their views. */
+/** The base of the {@link CellBased} types. The Redis port changes them through an {@link Edit}, and {@link ViewReads} answers for their views. */
 abstract class CellType<S extends Crdt<?>> implements DataType<S> {
 
   private final S empty;
