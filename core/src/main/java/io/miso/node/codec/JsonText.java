@@ -68,6 +68,13 @@ public final class JsonText {
     return switch (parser.currentToken()) {
       case START_OBJECT -> members(level);
       case START_ARRAY -> elements(level);
+      default -> scalar(parser);
+    };
+  }
+
+  /** Returns the value of the parser's current token, which must be a string, a number, a boolean or null. */
+  public static Value scalar(JsonParser parser) throws IOException {
+    return switch (parser.currentToken()) {
       case VALUE_STRING -> Value.of(parser.getText());
       case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Value.number(parser.getText());
       case VALUE_TRUE -> Value.of(true);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.miso.crdt.Value;
+import io.miso.node.codec.JsonText;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -90,12 +91,7 @@ final class JsonReader {
     return switch (parser.currentToken()) {
       case START_OBJECT -> members(depth);
       case START_ARRAY -> elements(depth);
-      case VALUE_STRING -> Value.of(parser.getText());
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> Value.number(parser.getText());
-      case VALUE_TRUE -> Value.of(true);
-      case VALUE_FALSE -> Value.of(false);
-      case VALUE_NULL -> Value.nullValue();
-      default -> throw new IllegalStateException("unexpected JSON token " + parser.currentToken());
+      default -> JsonText.scalar(parser);
     };
   }
 
