@@ -32,7 +32,8 @@ public enum Limit {
   REFERENCES("sessions.references"),
   WATCHES("sessions.watches"),
   CONNECTED_PEERS("peers.max-connected"),
-  FRAME_BYTES("replication.max-frame-bytes");
+  FRAME_BYTES("replication.max-frame-bytes"),
+  CHILD_SITES("site.max-children");
 
   private final String key;
 

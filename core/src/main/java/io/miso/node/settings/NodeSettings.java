@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.operation.RestoreMode;
+import io.miso.node.site.Prefixes;
+import io.miso.node.site.UplinkTerms;
 import io.miso.surroundings.Address;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +48,62 @@ public record NodeSettings(
     Security security,
     Engine engine,
     Direct direct,
-    Redis redis) {
+    Redis redis,
+    Site site) {
+
+  /** With the default {@link Site}. */
+  public NodeSettings(
+      String nodeName,
+      String clusterName,
+      String grpcHost,
+      int grpcPort,
+      String advertisedHost,
+      int managementPort,
+      Path exportDirectory,
+      Storage storage,
+      Limits limits,
+      Replication replication,
+      Restore restore,
+      Functions functions,
+      Sessions sessions,
+      Duration defaultSyncTimeout,
+      Discovery discovery,
+      Peers peers,
+      LogFormat logFormat,
+      String logLevel,
+      Connections connections,
+      Console console,
+      Security security,
+      Engine engine,
+      Direct direct,
+      Redis redis) {
+    this(
+        nodeName,
+        clusterName,
+        grpcHost,
+        grpcPort,
+        advertisedHost,
+        managementPort,
+        exportDirectory,
+        storage,
+        limits,
+        replication,
+        restore,
+        functions,
+        sessions,
+        defaultSyncTimeout,
+        discovery,
+        peers,
+        logFormat,
+        logLevel,
+        connections,
+        console,
+        security,
+        engine,
+        direct,
+        redis,
+        Site.defaults());
+  }
 
   /** With the default {@link Redis}. */
   public NodeSettings(
@@ -683,6 +740,31 @@ public record NodeSettings(
     /** Returns the defaults of {@code reference.conf}. */
     public static Security defaults() {
       return new SecurityReader(ConfigFactory.defaultReference().getConfig("miso")).read();
+    }
+  }
+
+  /**
+   * The node's place in the tree of sites.
+   *
+   * @param name empty for the default site
+   * @param uplinks the addresses of nodes of the parent site; empty if this node dials none
+   * @param prefixes the object ids that the site exchanges with its parent
+   * @param functions the functions that a node with uplinks replicates even before their first use
+   * @param maxChildren the maximum number of child sites, and of uplinks from them to this node
+   * @param idleRepairInterval the time between two anti-entropy rounds on an uplink if nothing changes
+   */
+  public record Site(
+      String name,
+      List<Seed> uplinks,
+      Prefixes prefixes,
+      Set<String> functions,
+      int maxChildren,
+      UplinkTerms terms,
+      Duration idleRepairInterval) {
+
+    /** Returns the defaults of {@code reference.conf}. */
+    public static Site defaults() {
+      return new SiteReader(ConfigFactory.defaultReference().getConfig("miso")).read();
     }
   }
 

@@ -6,10 +6,8 @@ import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import io.miso.node.settings.NodeSettings.FailureDetector;
 import io.miso.node.settings.NodeSettings.Peers;
 import io.miso.node.settings.NodeSettings.PhiAccrual;
-import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.settings.NodeSettings.Service;
 import java.time.Duration;
-import java.util.List;
 
 /** Reads the settings for peer discovery and failure detection. */
 final class OverlayReader extends SectionReader {
@@ -27,7 +25,7 @@ final class OverlayReader extends SectionReader {
             .map(this::method)
             .distinct()
             .toList(),
-        seeds(),
+        seeds("discovery.seeds"),
         positive("discovery.interval"),
         positive("discovery.no-peer-notice"),
         nonEmpty("discovery.mdns.service-name"),
@@ -47,21 +45,6 @@ final class OverlayReader extends SectionReader {
         protocol,
         port("discovery.service.port"),
         positive("discovery.service.resolve-timeout"));
-  }
-
-  private List<Seed> seeds() {
-    return miso.getStringList("discovery.seeds").stream()
-        .map(OverlayReader::seed)
-        .distinct()
-        .toList();
-  }
-
-  private static Seed seed(String text) {
-    try {
-      return Seed.parse(text);
-    } catch (InvalidSettingsException e) {
-      throw new InvalidSettingsException("discovery.seeds (MISO_SEEDS): " + e.getMessage(), e);
-    }
   }
 
   private DiscoveryMethod method(String text) {

@@ -1,6 +1,7 @@
 package io.miso.node.settings;
 
 import com.typesafe.config.Config;
+import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.surroundings.Address;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -36,6 +37,15 @@ abstract class SectionReader {
     try {
       return Address.host(nonEmpty(key));
     } catch (IllegalArgumentException e) {
+      throw new InvalidSettingsException(named(key) + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Reads a list of {@code host:port} addresses, without repetitions. */
+  final List<Seed> seeds(String key) {
+    try {
+      return miso.getStringList(key).stream().map(Seed::parse).distinct().toList();
+    } catch (InvalidSettingsException e) {
       throw new InvalidSettingsException(named(key) + ": " + e.getMessage(), e);
     }
   }

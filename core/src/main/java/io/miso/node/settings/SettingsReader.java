@@ -69,7 +69,8 @@ final class SettingsReader extends SectionReader {
         new SecurityReader(miso).read(),
         new EngineReader(miso).read(),
         direct(),
-        new RedisReader(miso).read());
+        new RedisReader(miso).read(),
+        new SiteReader(miso).read());
   }
 
   NodeSettings.Direct direct() {

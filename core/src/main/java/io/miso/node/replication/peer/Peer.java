@@ -603,6 +603,10 @@ public final class Peer {
           REDIRECT,
           BROADCAST,
           BROADCAST_HANDLED,
+          ROUTES,
+          RELAY_REQUEST,
+          RELAY_ANSWER,
+          COMPRESSED,
           FRAME_NOT_SET -> {
         // These are for membership or pub/sub, or from a later version.
         return;

@@ -10,6 +10,7 @@ import io.miso.node.operation.BusyException;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -159,6 +160,16 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   /** Like the method above, for several objects of one function. A peer counts once it has all of them. */
   public void sync(
       List<Covered> covered, int enough, Duration timeout, CompletableFuture<SyncResult> reply) {
+    sync(covered, SyncScope.SITE, enough, timeout, reply);
+  }
+
+  /** Like the method above, for the nodes of some sites. */
+  public void sync(
+      List<Covered> covered,
+      SyncScope sites,
+      int enough,
+      Duration timeout,
+      CompletableFuture<SyncResult> reply) {
     if (syncs >= scope.settings().limits().syncs()) {
       reply.completeExceptionally(new BusyException("sync limit reached: " + syncs
           + " syncs are in progress on this node " + scope.limits().refusedBy(Limit.SYNCS)));

@@ -1,6 +1,8 @@
 package io.miso.node.replication.stream;
 
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.site.SitePermit;
+import java.util.Optional;
 
 /** One open stream to a peer. Thread-safe. */
 public interface PeerStream {
@@ -19,6 +21,14 @@ public interface PeerStream {
   /** Returns true if frames arrive on a thread of the transport, so that passing one to an actor wakes another thread. */
   default boolean hasOwnThread() {
     return false;
+  }
+
+  /**
+   * Returns the limits in the peer's certificate if it is a site's, and nothing if it is a node's of the whole cluster or the stream is not
+   * authenticated. The result is valid once the first frame has arrived.
+   */
+  default Optional<SitePermit> permit() {
+    return Optional.empty();
   }
 
   /** Describes the remote end, for logs. */

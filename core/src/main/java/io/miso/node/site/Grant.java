@@ -1,0 +1,60 @@
+package io.miso.node.site;
+
+import io.miso.grpc.replication.v1.SiteGrant;
+import io.miso.node.operation.ObjectKey;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The objects that a child site may receive from its parent, and those that it may change.
+ *
+ * @param functions empty for all functions
+ * @param readable includes the writable ids
+ */
+public record Grant(Set<String> functions, Prefixes readable, Prefixes writable) {
+  public static final Grant ALL = of(Prefixes.ALL);
+
+  public Grant {
+    functions = Set.copyOf(functions);
+    readable = readable.union(writable);
+  }
+
+  /** Returns the grant to read and write these objects of every function. */
+  public static Grant of(Prefixes prefixes) {
+    return new Grant(Set.of(), prefixes, prefixes);
+  }
+
+  /** Decodes a grant that another node of this site has validated. */
+  public static Grant of(SiteGrant encoded) {
+    return new Grant(
+        Set.copyOf(encoded.getFunctionsList()),
+        new Prefixes(encoded.getReadableList()),
+        new Prefixes(encoded.getWritableList()));
+  }
+
+  public SiteGrant encode() {
+    return SiteGrant.newBuilder()
+        .addAllFunctions(List.copyOf(new TreeSet<>(functions)))
+        .addAllReadable(readable.list())
+        .addAllWritable(writable.list())
+        .build();
+  }
+
+  /** Returns the part of this grant within some prefixes. */
+  public Grant within(Prefixes prefixes) {
+    return new Grant(functions, readable.intersection(prefixes), writable.intersection(prefixes));
+  }
+
+  public boolean covers(String function) {
+    return functions.isEmpty() || functions.contains(function);
+  }
+
+  public boolean mayRead(ObjectKey object) {
+    return covers(object.function()) && readable.matches(object.objectId());
+  }
+
+  public boolean mayWrite(ObjectKey object) {
+    return covers(object.function()) && writable.matches(object.objectId());
+  }
+}
