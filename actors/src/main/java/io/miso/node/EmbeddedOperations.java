@@ -17,6 +17,7 @@ import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Transaction;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
@@ -180,14 +181,31 @@ final class EmbeddedOperations implements NodeOperations {
   }
 
   @Override
+  public CompletionStage<SyncResult> sync(ObjectKey object, SyncScope scope, Duration timeout) {
+    return node.sync(object, scope, timeout);
+  }
+
+  @Override
   public CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout) {
     return node.deliver(key, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliver(
+      CrdtKey key, SyncScope scope, int nodes, Duration timeout) {
+    return node.deliver(key, scope, nodes, timeout);
   }
 
   @Override
   public CompletionStage<SyncResult> deliverAll(
       Collection<CrdtKey> keys, int nodes, Duration timeout) {
     return node.deliverAll(keys, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, SyncScope scope, int nodes, Duration timeout) {
+    return node.deliverAll(keys, scope, nodes, timeout);
   }
 
   @Override

@@ -30,6 +30,7 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Transaction;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Update;
@@ -405,25 +406,42 @@ public final class LocalOperations implements NodeOperations {
 
   @Override
   public CompletionStage<SyncResult> sync(ObjectKey object, Duration timeout) {
+    return sync(object, SyncScope.SITE, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> sync(ObjectKey object, SyncScope scope, Duration timeout) {
     if (switches.leaving) {
       return left();
     }
     renew(object.function());
-    return sync(List.of(Covered.all(object)), 0, timeout);
+    return sync(List.of(Covered.all(object)), scope, 0, timeout);
   }
 
   @Override
   public CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout) {
+    return deliver(key, SyncScope.SITE, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliver(
+      CrdtKey key, SyncScope scope, int nodes, Duration timeout) {
     if (switches.leaving) {
       return left();
     }
     renew(key.object().function());
-    return sync(List.of(Covered.only(key)), nodes, timeout);
+    return sync(List.of(Covered.only(key)), scope, nodes, timeout);
   }
 
   @Override
   public CompletionStage<SyncResult> deliverAll(
       Collection<CrdtKey> keys, int nodes, Duration timeout) {
+    return deliverAll(keys, SyncScope.SITE, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, SyncScope scope, int nodes, Duration timeout) {
     if (keys.stream().map(CrdtKey::object).distinct().count() != 1) {
       return CompletableFuture.failedStage(
           new IllegalArgumentException("a delivery report needs CRDTs of exactly one object"));
@@ -432,24 +450,25 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     renew(keys.iterator().next().object().function());
-    return sync(keys.stream().distinct().map(Covered::only).toList(), nodes, timeout);
+    return sync(keys.stream().distinct().map(Covered::only).toList(), scope, nodes, timeout);
   }
 
   /** See {@link MisoNode#deliverWrites}. */
   CompletionStage<SyncResult> deliverWrites(List<ObjectKey> objects, int nodes, Duration timeout) {
     return switches.leaving
         ? left()
-        : sync(objects.stream().map(Covered::localWrites).toList(), nodes, timeout);
+        : sync(objects.stream().map(Covered::localWrites).toList(), SyncScope.SITE, nodes, timeout);
   }
 
-  private CompletionStage<SyncResult> sync(List<Covered> covered, int enough, Duration timeout) {
+  private CompletionStage<SyncResult> sync(
+      List<Covered> covered, SyncScope scope, int enough, Duration timeout) {
     Optional<Refused> refused = lives.node().durability().refusal();
     if (refused.isPresent()) {
       return CompletableFuture.failedStage(
           new UnavailableException(refused.get().message()));
     }
     CompletableFuture<SyncResult> reply = new CompletableFuture<>();
-    lives.peers().tell(peers -> peers.sync(covered, enough, timeout, reply));
+    lives.peers().tell(peers -> peers.sync(covered, scope, enough, timeout, reply));
     return reply;
   }
 

@@ -237,6 +237,11 @@ public interface NodeOperations {
    */
   CompletionStage<SyncResult> sync(ObjectKey object, Duration timeout);
 
+  /** Like {@link #sync(ObjectKey, Duration)}, which waits for this site, but for the nodes of the sites in a scope. */
+  default CompletionStage<SyncResult> sync(ObjectKey object, SyncScope scope, Duration timeout) {
+    return scope == SyncScope.SITE ? sync(object, timeout) : unsupported(scope);
+  }
+
   /**
    * Waits until peers have this node's current state of one CRDT. Sends pending changes without
    * waiting for the replication interval. A peer that has not responded by the time that enough
@@ -245,6 +250,12 @@ public interface NodeOperations {
    * @param nodes the number of peers that must acknowledge; 0 means all that run the function
    */
   CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout);
+
+  /** Like {@link #deliver(CrdtKey, int, Duration)}, which waits for this site, but for the nodes of the sites in a scope. */
+  default CompletionStage<SyncResult> deliver(
+      CrdtKey key, SyncScope scope, int nodes, Duration timeout) {
+    return scope == SyncScope.SITE ? deliver(key, nodes, timeout) : unsupported(scope);
+  }
 
   /**
    * Like {@link #deliver}, for the CRDTs that a {@link #batch} has written. A peer acknowledges once it has all of them.
@@ -255,6 +266,17 @@ public interface NodeOperations {
       Collection<CrdtKey> keys, int nodes, Duration timeout) {
     return CompletableFuture.failedStage(
         new UnsupportedOperationException("this implementation has no reports for batches"));
+  }
+
+  /** Like {@link #deliverAll(Collection, int, Duration)}, which waits for this site, but for the nodes of the sites in a scope. */
+  default CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, SyncScope scope, int nodes, Duration timeout) {
+    return scope == SyncScope.SITE ? deliverAll(keys, nodes, timeout) : unsupported(scope);
+  }
+
+  private static CompletionStage<SyncResult> unsupported(SyncScope scope) {
+    return CompletableFuture.failedStage(
+        new UnsupportedOperationException("this implementation does not support scope " + scope));
   }
 
   /**

@@ -20,6 +20,7 @@ import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Transaction;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
@@ -241,17 +242,35 @@ final class GuardedOperations implements NodeOperations {
 
   @Override
   public CompletionStage<SyncResult> sync(ObjectKey object, Duration timeout) {
-    return allowed(Right.READ, object.function(), () -> node.sync(object, timeout));
+    return sync(object, SyncScope.SITE, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> sync(ObjectKey object, SyncScope scope, Duration timeout) {
+    return allowed(Right.READ, object.function(), () -> node.sync(object, scope, timeout));
   }
 
   @Override
   public CompletionStage<SyncResult> deliver(CrdtKey key, int nodes, Duration timeout) {
-    return allowed(Right.READ, key.object().function(), () -> node.deliver(key, nodes, timeout));
+    return deliver(key, SyncScope.SITE, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliver(
+      CrdtKey key, SyncScope scope, int nodes, Duration timeout) {
+    return allowed(
+        Right.READ, key.object().function(), () -> node.deliver(key, scope, nodes, timeout));
   }
 
   @Override
   public CompletionStage<SyncResult> deliverAll(
       Collection<CrdtKey> keys, int nodes, Duration timeout) {
+    return deliverAll(keys, SyncScope.SITE, nodes, timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> deliverAll(
+      Collection<CrdtKey> keys, SyncScope scope, int nodes, Duration timeout) {
     for (CrdtKey key : keys) {
       @Nullable
       String refusal = guard.refusal(caller.get(), Right.READ, key.object().function());
@@ -259,7 +278,7 @@ final class GuardedOperations implements NodeOperations {
         return CompletableFuture.failedStage(new NotAllowedException(refusal));
       }
     }
-    return node.deliverAll(keys, nodes, timeout);
+    return node.deliverAll(keys, scope, nodes, timeout);
   }
 
   @Override
