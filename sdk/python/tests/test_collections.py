@@ -185,3 +185,18 @@ def test_asyncio(miso_function: Function) -> None:  # noqa: ARG001
                 assert await anext(changes) == {"changed": {}, "removed": []}
 
     asyncio.run(use())
+
+
+def test_try_subtract_hides_only_missing_rights(miso_function: Function) -> None:  # noqa: ARG001
+    async def try_twice() -> list[bool]:
+        async with aio.connect() as node:
+            seats = node.stateful_object().bounded_counter("seats")
+            return [await seats.try_subtract(), await seats.try_subtract()]
+
+    with miso.connect() as node:
+        seats = node.stateful_object().bounded_counter("seats")
+        seats.add(3)
+        assert [seats.try_subtract(2), seats.try_subtract(2)] == [True, False]
+        assert asyncio.run(try_twice()) == [True, False]
+        with pytest.raises(miso.InvalidRequest):
+            seats.try_subtract(0)

@@ -30,9 +30,7 @@ export class Gathering implements Way {
 
   perform<T>({ name, type }: CrdtRef, doing: Doing, read: Reader<T>): Promise<T> {
     const promise = new Promise<T>((resolve, reject) => {
-      if (this.isApplied) {
-        throw new Error("this batch has already been sent. Add all operations before the callback returns, without awaiting them");
-      }
+      this.requireUnsent();
       const answered = (result: Result): void => {
         try {
           resolve(read(result));
@@ -48,6 +46,12 @@ export class Gathering implements Way {
     });
     promise.catch(() => {}); // the batch itself tells
     return promise;
+  }
+
+  requireUnsent(): void {
+    if (this.isApplied) {
+      throw new Error("this batch has already been sent. Add all operations before the callback returns, without awaiting them");
+    }
   }
 
   reject(error: unknown): Promise<never> {

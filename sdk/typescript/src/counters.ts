@@ -1,4 +1,4 @@
-import { InvalidRequest } from "./errors";
+import { InsufficientRights, InvalidRequest } from "./errors";
 import { Placed, after } from "./expiry";
 import { type Result, Spread_Mode as Mode } from "./generated/miso/session/v1/session";
 import { describe, requireName } from "./names";
@@ -72,6 +72,21 @@ export class PNCounter extends GCounter {
  * A bounded counter cannot expire. Setting a TTL or an expiry time fails with `InvalidRequest`.
  */
 export class BoundedCounter extends PNCounter {
+  /**
+   * Like {@link subtract}, but returns false instead of failing with `InsufficientRights`. In a batch, a lack of rights still
+   * rejects the whole batch.
+   */
+  trySubtract(amount: number | bigint): Promise<boolean> {
+    const isSubtracted = this.place.change(() => -positive("value", amount), countOf).then(
+      () => true,
+      (error: unknown) => (error instanceof InsufficientRights ? false : Promise.reject(error)),
+    );
+    if (this.place.isInBatch) {
+      isSubtracted.catch(() => {}); // batch() reports the error
+    }
+    return isSubtracted;
+  }
+
   /**
    * Transfers rights from this node to another node, which can spend them once it has received the transfer.
    *

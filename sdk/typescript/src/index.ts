@@ -31,6 +31,6 @@ export type { SetChange } from "./sets";
 export type { MisoOptions } from "./settings";
 export { type ScoreRange, SortedSet } from "./sorted-set";
 export type { TypeName } from "./types";
-export { type Answers, Delivery, ObjectView } from "./views";
+export { type Answers, Batch, BatchDelivery, Delivery, type DeliveryOptions, ObjectView } from "./views";
 export { Watch } from "./watch";
 export * from "./prototype";

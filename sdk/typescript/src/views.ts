@@ -11,6 +11,21 @@ import type { Direct, Way } from "./way";
 /** The results of the operations of a batch. */
 export type Answers<T extends readonly unknown[]> = { -readonly [I in keyof T]: Awaited<T[I]> };
 
+/** Says which acknowledgements a delivery waits for. */
+export interface DeliveryOptions {
+  /** The number of other nodes to wait for. The default is all that run the function. */
+  nodes?: number;
+  /** How long to wait after each write. */
+  timeoutMs: number;
+}
+
+/** The state that all views of one batch share. */
+interface Draft {
+  readonly direct: Direct;
+  readonly gathering: Gathering;
+  delivering: Delivering | undefined;
+}
+
 const LONGEST_WAIT_MS = 600_000;
 
 /** The CRDTs of an object, with a TTL or a delivery that applies to every write. `withTtl`, `delivery` and `batch` can be combined. */
@@ -42,26 +57,21 @@ export class ObjectView extends ObjectCrdts {
    *
    * @param gather adds the operations, and must not await them: the batch is sent when it returns
    */
-  batch<T extends readonly unknown[] | []>(gather: (batch: ObjectCrdts) => T): Promise<Answers<T>>;
-  batch(gather: (batch: ObjectCrdts) => void): Promise<void>;
-  async batch(gather: (batch: ObjectCrdts) => unknown): Promise<unknown> {
+  batch<T extends readonly unknown[] | []>(gather: (batch: Batch) => T): Promise<Answers<T>>;
+  batch(gather: (batch: Batch) => void): Promise<void>;
+  async batch(gather: (batch: Batch) => unknown): Promise<unknown> {
     const gathering = new Gathering(this.direct);
-    const asked = gather(new ObjectCrdts(withEnd(gathering, this.end), this.objectId));
+    const draft: Draft = { direct: this.direct, gathering, delivering: this.delivering };
+    const asked = gather(new Batch(draft, this.objectId, this.end));
     const answers = Array.isArray(asked) ? Promise.all(asked) : undefined;
     answers?.catch(() => {}); // where the batch is refused, that is told below
-    await (this.delivering?.applyBatch(gathering, this.objectId, this.callTimeoutMs) ?? gathering.apply(this.objectId, this.callTimeoutMs));
+    await (draft.delivering?.applyBatch(gathering, this.objectId, this.callTimeoutMs) ?? gathering.apply(this.objectId, this.callTimeoutMs));
     return answers;
   }
 
-  /**
-   * Returns a view of this object whose writes are replicated immediately, with a report of the nodes that received them.
-   *
-   * @param options `nodes` is the number of other nodes to wait for (default: all that run the function). `timeoutMs` is how long
-   *   to wait after each write.
-   */
-  delivery(options: { nodes?: number; timeoutMs: number }): Delivery {
-    const nodes = options.nodes === undefined ? 0 : requirePositive("nodes", options.nodes);
-    const delivering = new Delivering(this.direct, nodes, waitMs(options.timeoutMs));
+  /** Returns a view of this object whose writes are replicated immediately, with a report of the nodes that received them. */
+  delivery(options: DeliveryOptions): Delivery {
+    const delivering = newDelivering(this.direct, options);
     return new Delivery(this.direct, this.callTimeoutMs, this.objectId, this.end, delivering);
   }
 }
@@ -83,6 +93,55 @@ export class Delivery extends ObjectView {
   report(): Promise<DeliveryReport> {
     return this.delivering.report();
   }
+}
+
+/** The CRDTs of an object, for operations that are applied together. See {@link ObjectView.batch}. */
+export class Batch extends ObjectCrdts {
+  /** @internal */
+  constructor(
+    protected readonly draft: Draft,
+    objectId: string,
+    private readonly end: Expire | undefined,
+  ) {
+    super(withEnd(draft.gathering, end), objectId);
+  }
+
+  /** Returns a view of the same batch in which every write also sets a TTL. */
+  override withTtl(ttlMs: number): Batch {
+    return new Batch(this.draft, this.objectId, after(ttlMs));
+  }
+
+  /** Makes the whole batch wait for other nodes, and returns a view of it with a report. A batch can have one delivery. */
+  delivery(options: DeliveryOptions): BatchDelivery {
+    this.draft.gathering.requireUnsent();
+    if (this.draft.delivering) {
+      throw new Error("this batch already has a delivery");
+    }
+    this.draft.delivering = newDelivering(this.draft.direct, options);
+    return new BatchDelivery(this.draft, this.objectId, this.end);
+  }
+}
+
+/** A batch that waits for other nodes to acknowledge its writes. */
+export class BatchDelivery extends Batch {
+  /** @internal */
+  declare protected readonly draft: Draft & { delivering: Delivering };
+
+  override withTtl(ttlMs: number): BatchDelivery {
+    return new BatchDelivery(this.draft, this.objectId, after(ttlMs));
+  }
+
+  /** Returns the report for the whole batch. Return it from the batch's callback, like the result of an operation. */
+  report(): Promise<DeliveryReport> {
+    // The callback may still be running. The batch is sent as soon as it returns, which is before this continuation.
+    const report = Promise.resolve().then(() => this.draft.delivering.report());
+    report.catch(() => {}); // batch() reports the error
+    return report;
+  }
+}
+
+function newDelivering(direct: Direct, { nodes, timeoutMs }: DeliveryOptions): Delivering {
+  return new Delivering(direct, nodes === undefined ? 0 : requirePositive("nodes", nodes), waitMs(timeoutMs));
 }
 
 function withEnd(way: Way, end: Expire | undefined): Way {

@@ -1,7 +1,7 @@
 // The operations of revision 1 beside a real daemon. The conformance scenarios cover their results and conflicts.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { InvalidRequest, LimitExceeded, type Miso, type ObjectCrdts, elements } from "@miso/sdk";
+import { type Batch, type BatchDelivery, InvalidRequest, LimitExceeded, type Miso, type ObjectCrdts, elements } from "@miso/sdk";
 import { all } from "./all";
 import { sharedNode } from "./daemon";
 
@@ -82,4 +82,45 @@ test("a TTL, a batch and a delivery combine in any order, and share one report",
   assert.deepEqual([(await first!.report()).enough, (await second!.report()).enough], [true, true]);
   assert.deepEqual(await third!.batch((batch) => [batch.getList("a").size()]), [1]);
   await assert.rejects(third!.report(), /no write was made/);
+});
+
+test("a delivery can start inside a batch, before or after a TTL", async () => {
+  const object = miso.statefulObject("delivered inside");
+  const options = { timeoutMs: 1_000 };
+  const views: [string, (batch: Batch) => BatchDelivery][] = [
+    ["delivery first", (batch) => batch.delivery(options).withTtl(60_000)],
+    ["TTL first", (batch) => batch.withTtl(60_000).delivery(options)],
+  ];
+  for (const [name, viewOf] of views) {
+    const [report, length] = await object.batch((batch) => {
+      const view = viewOf(batch);
+      return [view.report(), view.getList(name).pushBack("x")];
+    });
+    assert.deepEqual([report.enough, length], [true, 1]);
+    assert.notEqual(await object.getList(name).ttl(), undefined);
+  }
+  const [, earlier] = await object.batch((batch) => [batch.getList("earlier").pushBack("x"), batch.delivery(options).report()]);
+  assert.equal(earlier.enough, true);
+});
+
+test("a batch rejects a second delivery, and one that starts after it was sent", async () => {
+  const object = miso.statefulObject("delivered twice");
+  const options = { timeoutMs: 1_000 };
+  await assert.rejects(
+    object.delivery(options).batch((batch) => [batch.getList("a").pushBack("x"), batch.delivery(options)]),
+    /already has a delivery/,
+  );
+  assert.deepEqual(await object.list(), []);
+  const [sent] = await object.batch((batch) => [batch]);
+  assert.throws(() => sent.delivery(options), /already been sent/);
+});
+
+test("trySubtract returns false only for a lack of rights, which still rejects a batch", async () => {
+  const object = miso.statefulObject("tried");
+  const seats = object.getBoundedCounter("seats");
+  await seats.add(3);
+  assert.deepEqual([await seats.trySubtract(2), await seats.trySubtract(2), await seats.trySubtract(1n)], [true, false, true]);
+  await assert.rejects(seats.trySubtract(0), InvalidRequest);
+  await assert.rejects(object.batch((batch) => [batch.getBoundedCounter("seats").trySubtract(1)]), { name: "InsufficientRights" });
+  await assert.rejects(object.batch((batch) => void batch.getBoundedCounter("seats").trySubtract(0)), InvalidRequest);
 });

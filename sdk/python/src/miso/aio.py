@@ -45,7 +45,7 @@ from ._settings import Options, named, settings
 from ._wire import session_pb2 as wire
 from .batches import BatchCrdts, PipelineObjects
 from .elements import ANY, Elements, ElementType, element_type
-from .errors import MisoError
+from .errors import InsufficientRights, MisoError
 from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
 
 if TYPE_CHECKING:
@@ -133,6 +133,13 @@ class BoundedCounter(PNCounter):
     """A counter that never goes below 0, even during a network partition."""
 
     __slots__ = ()
+
+    async def try_subtract(self, amount: int = 1) -> bool:
+        try:
+            await self.subtract(amount)
+        except InsufficientRights:
+            return False
+        return True
 
     async def rights(self) -> int:
         return await self._way.ask(self._place.rights())

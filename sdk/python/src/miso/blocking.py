@@ -33,6 +33,7 @@ from ._settings import Options, named, settings
 from ._worker import Answer, ThreadedSession, Wakeup, Worker
 from .batches import BatchCrdts, PipelineObjects
 from .elements import ANY, Elements, ElementType, element_type
+from .errors import InsufficientRights
 from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
 
 if TYPE_CHECKING:
@@ -147,6 +148,14 @@ class BoundedCounter(PNCounter):
     """
 
     __slots__ = ()
+
+    def try_subtract(self, amount: int = 1) -> bool:
+        """Like :meth:`subtract`, but returns False if the rights do not suffice."""
+        try:
+            self.subtract(amount)
+        except InsufficientRights:
+            return False
+        return True
 
     def rights(self) -> int:
         """Returns how much this node may subtract without asking other nodes."""

@@ -1,5 +1,6 @@
 package io.miso.sdk;
 
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,35 @@ public interface BoundedCounter extends Watchable<Long> {
 
   /** Asynchronous version of {@link #subtract}. */
   CompletionStage<Long> subtractAsync(long amount);
+
+  /**
+   * Like {@link #subtract}, but returns false instead of throwing {@link
+   * MisoException.InsufficientRights}.
+   *
+   * @param amount a positive amount
+   * @return whether the amount was subtracted
+   */
+  default boolean trySubtract(long amount) {
+    try {
+      subtract(amount);
+      return true;
+    } catch (MisoException.InsufficientRights e) {
+      return false;
+    }
+  }
+
+  /**
+   * Asynchronous version of {@link #trySubtract}. In a batch, a lack of rights still rejects the
+   * whole batch.
+   */
+  default CompletionStage<Boolean> trySubtractAsync(long amount) {
+    return subtractAsync(amount).thenApply(left -> true).exceptionally(failure -> {
+      if (failure.getCause() instanceof MisoException.InsufficientRights) {
+        return false;
+      }
+      throw new CompletionException(failure.getCause());
+    });
+  }
 
   /**
    * Transfers rights from this node to another node without changing the value. The recipient can

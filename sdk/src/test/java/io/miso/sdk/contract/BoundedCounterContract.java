@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.miso.sdk.Batch;
 import io.miso.sdk.BoundedCounter;
 import io.miso.sdk.MisoException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,24 @@ interface BoundedCounterContract {
     pair().syncThere();
     assertThatExceptionOfType(MisoException.InsufficientRights.class)
         .isThrownBy(() -> here.subtract(1));
+  }
+
+  @Test
+  default void trySubtract_returnsFalseOnlyForALackOfRights() {
+    BoundedCounter seats = pair().objectHere().getBoundedCounter("seats");
+    seats.add(3);
+    pair().objectHere().getGCounter("views").add(1);
+    BoundedCounter views = pair().objectHere().getBoundedCounter("views");
+
+    assertThat(seats.trySubtract(2)).isTrue();
+    assertThat(seats.trySubtract(2)).isFalse();
+    assertThat(seats.trySubtractAsync(2).toCompletableFuture().join()).isFalse();
+    assertThat(seats.trySubtractAsync(1).toCompletableFuture().join()).isTrue();
+    assertThat(seats.getValue()).isZero();
+    assertThatExceptionOfType(MisoException.WrongType.class).isThrownBy(() -> views.trySubtract(1));
+    assertThatExceptionOfType(CompletionException.class)
+        .isThrownBy(() -> views.trySubtractAsync(1).toCompletableFuture().join())
+        .withCauseInstanceOf(MisoException.WrongType.class);
   }
 
   @Test
