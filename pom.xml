@@ -529,6 +529,7 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <include>examples/guides/java/src/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.103.0</version>
