@@ -9,6 +9,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.japi.function.Function;
+import com.typesafe.config.Config;
 import io.grpc.Status;
 import io.miso.node.actor.EventLoops;
 import io.miso.node.actor.Lives;
@@ -299,7 +300,7 @@ final class NodeLauncher {
 
   private ServerBinding bind() {
     return await(
-        server(settings.grpcHost(), settings.grpcPort(), functionConnections).bind(this::handle),
+        server(settings.grpcHost(), settings.grpcPort(), functionConnections, system.serverSettings()).bind(this::handle),
         "cannot listen",
         forFunctions());
   }
@@ -337,17 +338,17 @@ final class NodeLauncher {
     Place place = new Place(
         settings.security().host(), settings.security().port(), "MISO_PEER_PORT", "MISO_PEER_HOST");
     return await(
-        server(place.host(), place.port(), guard)
+        server(place.host(), place.port(), guard, Servers.withoutPings(system.serverSettings()))
             .bind(new PeerDoor(peerRequests(transport, true), tls, settings.clusterName())),
         "cannot listen for peers",
         place);
   }
 
-  private ServerBuilder server(String host, int port, ConnectionGuard guard) {
+  private ServerBuilder server(String host, int port, ConnectionGuard guard, Config http) {
     return Http.get(system.system())
         .newServerAt(host, port)
         .withSettings(Servers.grpc(
-            settings.connections(), system.serverSettings(), guard, descriptors, limits))
+            settings.connections(), http, guard, descriptors, limits))
         .enableHttps(guard.context())
         .withMaterializer(system.streams());
   }

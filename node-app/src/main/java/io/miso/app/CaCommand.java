@@ -5,6 +5,9 @@ import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.node.security.Authority;
 import io.miso.node.security.KnownCertificate;
 import io.miso.node.settings.InvalidSettingsException;
+import io.miso.node.site.Grant;
+import io.miso.node.site.Prefixes;
+import io.miso.node.site.SitePermit;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,6 +32,7 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       CaCommand.New.class,
       CaCommand.Node.class,
+      CaCommand.Site.class,
       CaCommand.Function.class,
       CaCommand.Show.class
     })
@@ -35,7 +40,7 @@ public final class CaCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    throw new Misuse("missing subcommand: use 'new', 'node', 'function' or 'show'");
+    throw new Misuse("missing subcommand: use 'new', 'node', 'site', 'function' or 'show'");
   }
 
   private interface Task {
@@ -101,6 +106,83 @@ public final class CaCommand implements Callable<Integer> {
     }
   }
 
+  /** {@code miso ca site}. */
+  @Command(
+      name = "site",
+      description = {
+        "Create a security directory for the nodes of a site, with a certificate that is valid for 5 years.",
+        "The parent exchanges with the site only the objects whose ids start with one of its prefixes. '*' means all objects. Repeat an option for several values."
+      })
+  static final class Site implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
+    private Path directory = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "SITE", description = "Name of the site, as in MISO_SITE.")
+    private String site = "";
+
+    @Option(
+        names = "--read",
+        paramLabel = "PREFIX",
+        split = ",",
+        description = "Objects that the site may read.")
+    private List<String> reads = List.of();
+
+    @Option(
+        names = "--write",
+        paramLabel = "PREFIX",
+        split = ",",
+        description = "Objects that the site may read and change.")
+    private List<String> writes = List.of();
+
+    @Option(
+        names = "--function",
+        paramLabel = "FUNCTION",
+        split = ",",
+        description = "Limit the site to the objects of these functions (default: all functions).")
+    private List<String> functions = List.of();
+
+    @Option(
+        names = "--parent",
+        paramLabel = "SITE",
+        description = "The parent site, if its nodes have site certificates too.")
+    private String parent = "";
+
+    @Option(
+        names = "--node",
+        paramLabel = "NODE",
+        description =
+            "Name of the new directory, also shown in logs (default: the site's name). Use it to renew a certificate, or to give each node its own.")
+    private @Nullable String node;
+
+    @Override
+    public Integer call() {
+      return done(() -> {
+        if (reads.isEmpty() && writes.isEmpty()) {
+          throw new Misuse("give at least one --read or --write prefix; '*' means all objects");
+        }
+        if (functions.stream().anyMatch(name -> name.isEmpty() || name.equals("*"))) {
+          throw new Misuse("--function needs a function's name; omit it for all functions");
+        }
+        Grant grant = new Grant(Set.copyOf(functions), prefixes(reads), prefixes(writes));
+        Path made = Authority.of(directory)
+            .site(node == null ? site : node, new SitePermit(site, parent, grant));
+        System.out.println("copy " + made
+            + " to the site's machines, and set MISO_SECURITY_DIR to its path there and MISO_SITE to "
+            + site);
+      });
+    }
+
+    private static Prefixes prefixes(List<String> given) {
+      for (String prefix : given) {
+        if (prefix.isEmpty() || (prefix.endsWith("*") && !prefix.equals("*"))) {
+          throw new Misuse("invalid prefix '" + prefix
+              + "': give the start of the object ids, such as 'shop-17/', or '*' for all objects");
+        }
+      }
+      return given.contains("*") ? Prefixes.ALL : Prefixes.checked(given);
+    }
+  }
+
   /** {@code miso ca function}. */
   @Command(
       name = "function",
@@ -130,6 +212,12 @@ public final class CaCommand implements Callable<Integer> {
     private List<String> writes = List.of();
 
     @Option(
+        names = "--site",
+        paramLabel = "SITE",
+        description = "Make the token valid only on nodes with this site's certificate.")
+    private @Nullable String site;
+
+    @Option(
         names = "--days",
         paramLabel = "N",
         description = "Days until the token expires (default: never).")
@@ -150,7 +238,7 @@ public final class CaCommand implements Callable<Integer> {
         @Nullable
         Instant ends =
             days == null ? null : Clock.systemUTC().instant().plus(Duration.ofDays(days));
-        String token = Authority.of(directory).function(function, reads, writes, ends);
+        String token = Authority.of(directory).function(function, reads, writes, ends, site);
 
         if (output.equals("-")) {
           System.out.println(token);

@@ -3,6 +3,7 @@ package io.miso.node.actor;
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.ReadOnlyObjects;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtTable;
@@ -152,6 +153,7 @@ public record NodeAssembly(
         durability(),
         limits,
         heap,
+        new ReadOnlyObjects(transport::ownPermit),
         EngineScope.Observer.NOBODY);
   }
 

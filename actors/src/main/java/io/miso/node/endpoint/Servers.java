@@ -68,6 +68,16 @@ public final class Servers {
         guard);
   }
 
+  /**
+   * Adapts the settings for {@link #grpc} to the peer port. It sends no HTTP/2 pings, which would
+   * double the traffic of an idle uplink. Heartbeats and TCP keep-alive detect a dead peer.
+   */
+  public static Config withoutPings(Config others) {
+    return ConfigFactory.parseMap(
+            Map.of(SERVER + "http2.ping-interval", "0 s", SERVER + "http2.ping-timeout", "0 s"))
+        .withFallback(others);
+  }
+
   /** Returns the settings of the management server, which answers probes. */
   public static ServerSettings management(
       Connections settings, Config others, Descriptors descriptors, LimitCounts refusals) {

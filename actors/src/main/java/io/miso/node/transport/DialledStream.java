@@ -2,6 +2,8 @@ package io.miso.node.transport;
 
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.stream.PeerStream;
+import io.miso.node.site.SitePermit;
+import java.util.Optional;
 
 /** A stream that this node has opened. A redirect replaces its connection before the handshake. Thread-safe. */
 final class DialledStream implements PeerStream {
@@ -37,6 +39,11 @@ final class DialledStream implements PeerStream {
   @Override
   public boolean isEncrypted() {
     return current.isEncrypted();
+  }
+
+  @Override
+  public Optional<SitePermit> permit() {
+    return current.permit();
   }
 
   @Override

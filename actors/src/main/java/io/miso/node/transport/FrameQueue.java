@@ -13,7 +13,9 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SitePermit;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +48,7 @@ final class FrameQueue implements PeerStream {
   private final long maxWaitingBytes;
   private volatile @Nullable PeerFaultException fault;
   private volatile boolean isEncrypted;
+  private volatile Optional<SitePermit> permit = Optional.empty();
 
   /**
    * Creates an empty queue.
@@ -83,6 +86,16 @@ final class FrameQueue implements PeerStream {
   @Override
   public boolean isEncrypted() {
     return isEncrypted;
+  }
+
+  /** Records the limits in the peer's certificate. Call this before its first frame is handled. */
+  void limitTo(Optional<SitePermit> limits) {
+    permit = limits;
+  }
+
+  @Override
+  public Optional<SitePermit> permit() {
+    return permit;
   }
 
   void closesWith(UniqueKillSwitch killSwitch) {

@@ -26,10 +26,12 @@ import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.security.NodeTls;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.SitePermit;
 import io.miso.node.transport.PeerDoors.Door;
 import io.miso.surroundings.Route;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,12 +39,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import scala.concurrent.duration.Duration;
 
 /** Streams between nodes. Each starts as a bidirectional call of Akka gRPC, and may move to a direct connection. */
 public final class GrpcPeerTransport implements PeerTransport {
+  /**
+   * The HTTP/2 receive window of an uplink, which allows 10 MB/s at a round-trip time of 400 ms. It
+   * is fixed, because gRPC would otherwise send a ping after each message to estimate it.
+   */
+  private static final int UPLINK_WINDOW_BYTES = 4 << 20;
 
   private final Materializer materializer;
   private final NodeSettings settings;
@@ -95,6 +104,28 @@ public final class GrpcPeerTransport implements PeerTransport {
     return stream;
   }
 
+  @Override
+  public PeerStream dialUplink(
+      Seed address, Function<Seed, PeerFrame> hello, StreamHandler handler) {
+    FrameQueue queue = newQueue(address.toString());
+    runBlocking(
+        () -> {
+          queue.send(hello.apply(ownAddressTowards(address)));
+          call(
+              new Door(address, tls != null),
+              handler,
+              queue,
+              builder -> builder.flowControlWindow(UPLINK_WINDOW_BYTES));
+        },
+        handler);
+    return queue;
+  }
+
+  @Override
+  public Optional<SitePermit> ownPermit() {
+    return tls == null ? Optional.empty() : tls.ownPermit();
+  }
+
   @SuppressWarnings("FutureReturnValueIgnored") // the handler gets the failure
   private void runBlocking(Runnable step, StreamHandler handler) {
     CompletableFuture.runAsync(step, blocking).exceptionally(error -> {
@@ -120,24 +151,28 @@ public final class GrpcPeerTransport implements PeerTransport {
    * because a rejection would delay the peer for longer.
    *
    * @param remote the peer's address
-   * @param isEncrypted whether the peer has authenticated
+   * @param session null if the peer has not authenticated
    */
   Source<PeerFrame, NotUsed> exchange(
-      Source<PeerFrame, NotUsed> in, String remote, boolean isEncrypted) {
+      Source<PeerFrame, NotUsed> in, String remote, @Nullable SSLSession session) {
     @Nullable Function<PeerStream, StreamHandler> ready = acceptor.getNow(null);
     return ready == null
         ? Source.completionStageSource(
-                acceptor.thenApply(later -> accept(in, remote, isEncrypted, later)))
+                acceptor.thenApply(later -> accept(in, remote, session, later)))
             .mapMaterializedValue(source -> NotUsed.getInstance())
-        : accept(in, remote, isEncrypted, ready);
+        : accept(in, remote, session, ready);
   }
 
   private Source<PeerFrame, NotUsed> accept(
       Source<PeerFrame, NotUsed> in,
       String remote,
-      boolean isEncrypted,
+      @Nullable SSLSession session,
       Function<PeerStream, StreamHandler> handlers) {
     FrameQueue queue = newQueue(remote);
+    boolean isEncrypted = session != null;
+    if (session != null) {
+      queue.limitTo(NodeTls.permitOf(session));
+    }
     DirectPeers offers = isEncrypted ? null : direct;
     consume(
         in,
@@ -200,8 +235,13 @@ public final class GrpcPeerTransport implements PeerTransport {
   }
 
   private void call(Door door, StreamHandler handler, FrameQueue queue) {
+    call(door, handler, queue, UnaryOperator.identity());
+  }
+
+  private void call(
+      Door door, StreamHandler handler, FrameQueue queue, UnaryOperator<NettyChannelBuilder> tuning) {
     ReplicationServiceClient client =
-        ReplicationServiceClient.create(clientSettings(door), materializer.system());
+        ReplicationServiceClient.create(clientSettings(door, queue, tuning), materializer.system());
     try {
       consume(client.exchange(queue.frames()), handler, queue, door.isEncrypted())
           .whenComplete((done, error) -> client.close());
@@ -243,7 +283,8 @@ public final class GrpcPeerTransport implements PeerTransport {
     });
   }
 
-  private GrpcClientSettings clientSettings(Door door) {
+  private GrpcClientSettings clientSettings(
+      Door door, FrameQueue queue, UnaryOperator<NettyChannelBuilder> tuning) {
     Seed address = door.address();
     int maxFrame = (int) Math.min(Integer.MAX_VALUE, settings.replication().maxFrameBytes());
     return GrpcClientSettings.connectToServiceAt(
@@ -255,16 +296,17 @@ public final class GrpcPeerTransport implements PeerTransport {
             // Akka gRPC's own builder has no authority with this grpc-java.
             protectedAs(
                     door,
+                    queue,
                     Route.to(
                         address.host(),
                         address.port(),
-                        NettyChannelBuilder.forTarget(Route.TARGET)))
+                        tuning.apply(NettyChannelBuilder.forTarget(Route.TARGET))))
                 .maxInboundMessageSize(maxFrame));
   }
 
-  private NettyChannelBuilder protectedAs(Door door, NettyChannelBuilder builder) {
+  private NettyChannelBuilder protectedAs(Door door, FrameQueue queue, NettyChannelBuilder builder) {
     return tls != null && door.isEncrypted()
-        ? builder.sslContext(context(tls))
+        ? builder.sslContext(context(tls)).intercept(new PermitReader(queue))
         : builder.usePlaintext();
   }
 

@@ -17,6 +17,8 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.surroundings.Address;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /** Handles peers' requests to open a stream, and rejects frames above this node's limit. */
 public final class PeerRequests implements Function<HttpRequest, CompletionStage<HttpResponse>> {
@@ -65,7 +67,9 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
         .getAttribute(AttributeKeys.remoteAddress)
         .map(PeerRequests::text)
         .orElse("a peer");
-    ReplicationService service = in -> transport.exchange(in, remote, isEncrypted);
+    @Nullable SSLSession session =
+        isEncrypted ? request.getAttribute(AttributeKeys.sslSession).orElseThrow().getSession() : null;
+    ReplicationService service = in -> transport.exchange(in, remote, session);
     return ReplicationServiceHandlerFactory.partial(
             service,
             ReplicationService.name,

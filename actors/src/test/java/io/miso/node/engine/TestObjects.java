@@ -50,6 +50,7 @@ public final class TestObjects {
         Durability.NONE,
         limits,
         new HeapRoom(),
+        ReadOnlyObjects.NONE,
         EngineScope.Observer.NOBODY);
     CompletableFuture<Engine> started = new CompletableFuture<>();
     this.guardian = kit.spawn(Behaviors.setup(context -> {

@@ -32,6 +32,11 @@ final class Eavesdropper implements AutoCloseable {
     return started;
   }
 
+  /** Returns the number of connections that were relayed. */
+  int connections() {
+    return sockets.size() / 2;
+  }
+
   private void accept() {
     while (!server.isClosed()) {
       try {

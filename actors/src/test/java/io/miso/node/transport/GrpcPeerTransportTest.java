@@ -67,7 +67,7 @@ final class GrpcPeerTransportTest {
     assertThat(transport.exchange(
             Source.<PeerFrame>maybe().mapMaterializedValue(value -> akka.NotUsed.getInstance()),
             "a peer",
-            false))
+            null))
         .isNotNull();
     for (int i = 0; i < 20_000; i++) {
       opened.join().send(PeerFrame.getDefaultInstance());
@@ -97,7 +97,7 @@ final class GrpcPeerTransportTest {
 
   private CompletableFuture<Done> run(Source<PeerFrame, ?> in) {
     return transport
-        .exchange(in.mapMaterializedValue(value -> akka.NotUsed.getInstance()), "a peer", false)
+        .exchange(in.mapMaterializedValue(value -> akka.NotUsed.getInstance()), "a peer", null)
         .runWith(Sink.ignore(), KIT.system())
         .toCompletableFuture();
   }

@@ -460,13 +460,13 @@ public final class Engine {
   /**
    * Reports the id under which a bounded counter receives rights, and assigns one if necessary.
    *
-   * @param claimed receives null if the counter has no content or the node is leaving; it must only send a message
+   * @param claimed receives null if the counter has no content or is read-only, or the node is leaving; it must only send a message
    */
   public void claimId(CrdtKey key, Consumer<@Nullable ReplicaId> claimed) {
     onObject(key.object(), object -> {
       Replica replica = object.find(key);
       claimed.accept(
-          replica != null && replica.hasContent() && !object.shard().balancer.isLeaving()
+          replica != null && replica.hasContent() && !object.shard().balancer.isLeaving() && !replica.updater().isReadOnly()
               ? replica.updater().claim()
               : null);
       object.release();

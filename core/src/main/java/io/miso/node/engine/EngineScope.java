@@ -18,6 +18,7 @@ import io.miso.node.identity.HybridClock;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.settings.Limit;
@@ -41,6 +42,7 @@ public record EngineScope(
     Replication replication,
     LimitCounts limits,
     HeapRoom heap,
+    ReadOnlyObjects readOnly,
     Observer observer) {
 
   public static EngineScope of(
@@ -53,6 +55,7 @@ public record EngineScope(
       Durability durability,
       LimitCounts limits,
       HeapRoom heap,
+      ReadOnlyObjects readOnly,
       Observer observer) {
     HybridClock stamps =
         new HybridClock(clock, settings.limits().clockSkew(), durability.lastStamp(), durability);
@@ -76,6 +79,7 @@ public record EngineScope(
         replication,
         limits,
         heap,
+        readOnly,
         observer);
   }
 
@@ -83,8 +87,9 @@ public record EngineScope(
     return new ReplicaUpdater.Scope(
         births, versions::next, rules, intervals, loopClock, new ReplicaUpdater.Environment() {
           @Override
-          public Optional<Refused> writeRefusal() {
-            return durability.refusal();
+          public Optional<Refused> writeRefusal(ObjectKey object) {
+            Optional<Refused> refused = readOnly.refusal(object);
+            return refused.isPresent() ? refused : durability.refusal();
           }
 
           @Override

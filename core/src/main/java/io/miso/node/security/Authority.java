@@ -4,6 +4,7 @@ import io.miso.crdt.ObjectValue;
 import io.miso.crdt.Value;
 import io.miso.node.codec.JsonText;
 import io.miso.node.settings.InvalidSettingsException;
+import io.miso.node.site.SitePermit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +29,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -109,11 +111,24 @@ public final class Authority {
    * @throws FileAlreadyExistsException if a directory with that name exists
    */
   public Path node(String node) throws IOException {
+    return issue(node, authority -> name(authority) + "/miso-node");
+  }
 
+  /**
+   * Like {@link #node}, for nodes that are limited to one site.
+   *
+   * @throws IllegalArgumentException if the permit is invalid or too large
+   */
+  public Path site(String node, SitePermit permit) throws IOException {
+    return issue(node, authority -> new SiteUri(cluster(authority), permit).text());
+  }
+
+  private Path issue(String node, Function<X509Certificate, String> uriOf) throws IOException {
     requireName("node", node, "[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     Path certificate = directory.resolve(Credentials.AUTHORITIES);
     X509Certificate authority = ownCertificate();
     PrivateKey key = Credentials.key(directory.resolve(KEY), Set.of(authority.getPublicKey()));
+    String uri = uriOf.apply(authority);
     Path home = directory.resolve(node);
     if (Files.exists(home)) {
       throw new FileAlreadyExistsException(home.toString());
@@ -134,7 +149,7 @@ public final class Authority {
           "-ext",
           "eku=serverAuth,clientAuth",
           "-ext",
-          "san=uri:" + name(authority) + "/miso-node");
+          "san=uri:" + uri);
       PrivateFile.createDirectory(home);
       writeSecret(home.resolve(Credentials.KEY), tool.key(made, "node"));
       Files.writeString(home.resolve(Credentials.CERTIFICATE), pem(made.getCertificate("node")));
@@ -170,6 +185,17 @@ public final class Authority {
   public String function(
       String function, List<String> reads, List<String> writes, @Nullable Instant ends)
       throws IOException {
+    return function(function, reads, writes, ends, null);
+  }
+
+  /**
+   * Like the method above.
+   *
+   * @param site the only site whose nodes accept the token, or null for all nodes
+   */
+  public String function(
+      String function, List<String> reads, List<String> writes, @Nullable Instant ends, @Nullable String site)
+      throws IOException {
     for (String each :
         Stream.of(List.of(function), reads, writes).flatMap(List::stream).toList()) {
       requireName("function", each, "(?s).{1,1000}");
@@ -179,8 +205,9 @@ public final class Authority {
     PrivateKey key = Credentials.key(
         directory.resolve(TOKEN_KEY),
         Credentials.tokenKeys(directory.resolve(Credentials.TOKEN_KEYS), true));
+    String audience = site == null ? cluster(authority) : SiteUri.audience(cluster(authority), site);
     try {
-      return new NewToken(cluster(authority), function, reads, writes, ends).signed(key);
+      return new NewToken(audience, function, reads, writes, ends).signed(key);
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot sign the token: " + e.getMessage(), e);
     }

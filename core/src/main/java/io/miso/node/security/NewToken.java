@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param ends the expiry time, or null for none
  */
 record NewToken(
-    String cluster,
+    String audience,
     String name,
     List<String> reads,
     List<String> writes,
@@ -41,7 +41,7 @@ record NewToken(
     });
     String claims = encoded(json -> {
       json.writeStringField("sub", name);
-      json.writeStringField("aud", cluster);
+      json.writeStringField("aud", audience);
       json.writeStringField("jti", HexFormat.of().formatHex(id));
       writeNames(json, "read", reads);
       writeNames(json, "write", writes);

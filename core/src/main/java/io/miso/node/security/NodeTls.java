@@ -1,10 +1,12 @@
 package io.miso.node.security;
 
+import io.miso.node.site.SitePermit;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -68,6 +70,24 @@ public final class NodeTls {
       return true;
     } catch (SSLPeerUnverifiedException | CertificateException e) {
       return false;
+    }
+  }
+
+  /** Returns the limits in this node's certificate if it is a site's. */
+  public Optional<SitePermit> ownPermit() {
+    return files.permit();
+  }
+
+  /**
+   * Returns the limits in the certificate of the other end if it is a site's.
+   *
+   * @throws IllegalStateException if the other end has not authenticated
+   */
+  public static Optional<SitePermit> permitOf(SSLSession session) {
+    try {
+      return SiteCertificate.permit((X509Certificate) session.getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException e) {
+      throw new IllegalStateException("the peer presented no certificate", e);
     }
   }
 

@@ -7,12 +7,14 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a certificate belongs to a node of this cluster. It must lead to a trusted CA and
- * share a name with this node's certificate. Addresses are not checked, because they change.
+ * share a name with this node's certificate; if either is a site's, both must name the same cluster.
+ * Addresses are not checked, because they change.
  */
 final class PeerRule {
   /** Extended key usages that allow TLS: serverAuth, clientAuth and anyExtendedKeyUsage. */
@@ -47,7 +49,7 @@ final class PeerRule {
     }
     requireValidPath(presented, now);
     requireTlsUsage(certificate);
-    requireSharedName(certificate);
+    requireSameCluster(certificate);
   }
 
   /** One valid path is enough. Otherwise the reason is that of the most promising path. */
@@ -71,6 +73,8 @@ final class PeerRule {
         throw new CertificateException(
             describe(each) + " is revoked" + (each.equals(path.chain().get(0)) ? "" : REVOKED_CA));
       }
+      // Rejects a site's certificate that is a CA, which could issue one without its limits.
+      var unused = SiteCertificate.read(each);
     }
     if (path.expiry().isBefore(now)) {
       throw new CertificateException(describe(path.firstToExpire()) + " expired at " + path.expiry()
@@ -87,16 +91,21 @@ final class PeerRule {
     }
   }
 
-  private void requireSharedName(X509Certificate certificate) throws CertificateException {
+  private void requireSameCluster(X509Certificate certificate) throws CertificateException {
     if (CertificateNames.of(certificate).isEmpty()) {
       throw new CertificateException(
           describe(certificate) + " has no name: it needs a URI or a DNS name in subjectAltName");
     }
     X509Certificate mine = own.chain().get(0);
-    if (!CertificateNames.overlap(certificate, mine)) {
+    Optional<SiteUri> theirs = SiteCertificate.read(certificate);
+    Optional<SiteUri> site = theirs.isPresent() ? theirs : SiteCertificate.read(mine);
+    boolean isSame = site.isEmpty()
+        ? CertificateNames.overlap(certificate, mine)
+        : SiteCertificate.isInCluster(theirs.isPresent() ? mine : certificate, site.get().cluster());
+    if (!isSame) {
       throw new CertificateException(describe(certificate)
-          + " shares no name with this node's: it has " + names(certificate)
-          + ", and this node has " + names(mine));
+          + (site.isEmpty() ? " shares no name with this node's" : " is for another cluster")
+          + ": it has " + names(certificate) + ", and this node has " + names(mine));
     }
   }
 

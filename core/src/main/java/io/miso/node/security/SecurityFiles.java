@@ -1,11 +1,13 @@
 package io.miso.node.security;
 
 import io.miso.node.settings.InvalidSettingsException;
+import io.miso.node.site.SitePermit;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,7 @@ public final class SecurityFiles {
   private final InstantSource clock;
   private volatile String lastFault = "";
   private volatile Credentials credentials;
+  private volatile Optional<SitePermit> permit;
 
   /**
    * Reads a directory.
@@ -31,10 +34,16 @@ public final class SecurityFiles {
     this.wantsTokens = wantsTokens;
     this.clock = clock;
     this.credentials = Credentials.read(directory, wantsTokens, clock.instant());
+    this.permit = SiteCertificate.permit(credentials.chain().get(0));
   }
 
   Credentials credentials() {
     return credentials;
+  }
+
+  /** Returns the limits in the node's certificate if it is a site's. */
+  public Optional<SitePermit> permit() {
+    return permit;
   }
 
   /**
@@ -61,14 +70,17 @@ public final class SecurityFiles {
     if (latest.equals(before)) {
       return false;
     }
+    Optional<SitePermit> permitBefore = permit;
     credentials = latest;
+    permit = SiteCertificate.permit(latest.chain().get(0));
     LOG.info(
         "reloaded the security files in {}; this node's certificate expires at {}",
         directory,
         ends());
     warnOfEnd();
     return !latest.authorities().equals(before.authorities())
-        || !latest.revoked().equals(before.revoked());
+        || !latest.revoked().equals(before.revoked())
+        || !permit.equals(permitBefore);
   }
 
   /** Returns when the node's certificate expires, or a CA's certificate on its path if that is earlier. */

@@ -85,7 +85,7 @@ final class TokenRule {
     }
     List<String> clusters = CertificateNames.clusters(own.chain().get(0));
     if (Collections.disjoint(texts(claims, "aud"), clusters)) {
-      throw new Fault("the token is for another cluster: its aud claim must contain "
+      throw new Fault("the token is for another cluster or site: its aud claim must contain "
           + String.join(" or ", clusters));
     }
     requireStarted(time(claims, "nbf", Instant.MIN), now);

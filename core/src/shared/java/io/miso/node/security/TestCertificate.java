@@ -50,9 +50,19 @@ record TestCertificate(X509Certificate certificate, KeyPair keys) {
 
   /** Signs a node's certificate and writes a security directory for it. */
   Path node(Path directory, int from, int until) throws GeneralSecurityException, IOException {
-    TestCertificate node =
-        sign(directory.getFileName().toString(), from, until, names("spiffe://edge/miso-node"));
-    Files.createDirectory(directory);
+    return write(directory, from, until, "spiffe://edge/miso-node");
+  }
+
+  /** Like {@link #node}, for a site of the same cluster. The permit is the end of its URI, such as {@code shop?write=a/}. */
+  Path site(Path directory, String permit) throws GeneralSecurityException, IOException {
+    return write(directory, 2020, 2200, "miso-site://edge/" + permit);
+  }
+
+  private Path write(Path directory, int from, int until, String name)
+      throws GeneralSecurityException, IOException {
+    TestCertificate node = sign(directory.getFileName().toString(), from, until, names(name));
+    Files.createDirectories(directory);
+    Files.deleteIfExists(directory.resolve("tls.key"));
     Files.writeString(directory.resolve("ca.crt"), pem());
     Files.writeString(directory.resolve("tls.crt"), node.pem());
     PrivateFile.create(

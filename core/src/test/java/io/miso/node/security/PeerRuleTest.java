@@ -168,6 +168,66 @@ class PeerRuleTest {
   }
 
   @Test
+  void siteCertificate_isAcceptedOnlyInItsCluster_inBothDirections() throws Exception {
+    TestCertificate shop = root.sign("shop", 2025, 2035, names("miso-site://edge/shop?write=a/"));
+    TestCertificate ship = root.sign("ship", 2025, 2035, names("miso-site://edge/ship?write=a/"));
+    TestCertificate foreign = root.sign("x", 2025, 2035, names("miso-site://other/shop?write=a/"));
+    check(NOW, shop);
+    assertThatThrownBy(() -> check(NOW, foreign)).hasMessageContaining("is for another cluster");
+
+    becomeOwn(shop);
+    check(NOW, peer, intermediate);
+    check(NOW, ship);
+    check(NOW, root.sign("by DNS name", 2025, 2035, names("EDGE")));
+    for (TestCertificate stranger :
+        List.of(foreign, root.sign("y", 2025, 2035, names("spiffe://edge/web-server")))) {
+      assertThatThrownBy(() -> check(NOW, stranger)).hasMessageContaining("is for another cluster");
+    }
+    write("revoked", ship.serial());
+    assertThatThrownBy(() -> check(NOW, ship)).hasMessageContaining("is revoked");
+  }
+
+  @Test
+  void malformedSiteCertificate_isRejected_andStopsItsOwnNode() throws Exception {
+    String valid = "miso-site://edge/shop?write=a/";
+    for (TestCertificate malformed : List.of(
+        root.sign("typo", 2025, 2035, names(valid + "&functions=f")),
+        root.sign("two", 2025, 2035, names(valid, "miso-site://edge/ship?write=b/")),
+        root.sign("also a node", 2025, 2035, names(valid, "spiffe://edge/miso-node")),
+        root.sign("capitals", 2025, 2035, names("MISO-SITE://edge/a", "spiffe://edge/miso-node")),
+        root.sign("also a CA", 2025, 2035, names(valid), CA))) {
+      becomeOwn(root.sign("own", 2025, 2035, NAME));
+      assertThatThrownBy(() -> check(NOW, malformed))
+          .isInstanceOf(CertificateException.class)
+          .hasMessageContaining("site");
+      becomeOwn(malformed);
+      assertThatThrownBy(() -> Credentials.read(directory, false, NOW))
+          .hasMessageContainingAll("tls.crt", "site");
+    }
+  }
+
+  @Test
+  void certificateSignedByASite_isRejected_evenIfThatIsACa() throws Exception {
+    TestCertificate site =
+        root.sign("shop", 2025, 2035, names("miso-site://edge/shop?write=a/"), CA);
+
+    assertThatThrownBy(() -> check(NOW, site.sign("forged", 2025, 2035, NAME), site))
+        .hasMessageContaining("must not be a CA");
+  }
+
+  @Test
+  void renewedCertificate_makesPeersAuthenticateAgain_onlyIfItsPermitChanged() throws Exception {
+    SecurityFiles files =
+        new SecurityFiles(root.site(directory, "shop?write=a/"), false, () -> NOW);
+
+    root.site(directory, "shop?write=a/");
+    assertThat(files.reread()).isFalse();
+    root.site(directory, "shop?write=b/");
+    assertThat(files.reread()).isTrue();
+    assertThat(files.permit().orElseThrow().grant().writable().list()).containsExactly("b/");
+  }
+
+  @Test
   void anySharedName_isEnough() throws Exception {
     becomeOwn(root.sign("own", 2025, 2035, names("a.example", "reports", "spiffe://a/1", "urn:x")));
 

@@ -152,7 +152,7 @@ public final class Changes {
     if (UpdateRules.isEndOfField(update) && !scope.environment().peersSupportFieldExpiry()) {
       return ExpiryRefusals.NO_FIELD_EXPIRY;
     }
-    Optional<Refused> unwritable = scope.environment().writeRefusal();
+    Optional<Refused> unwritable = scope.environment().writeRefusal(key.object());
     if (unwritable.isPresent()) {
       return unwritable.get();
     }
@@ -184,7 +184,7 @@ public final class Changes {
 
   /** Applies an edit of a state of this type. Returns the refusal, or null if it was applied. */
   public <S extends Crdt<?>> @Nullable Refused edit(Edit<S> edit) {
-    Refused refused = scope.environment().writeRefusal().orElse(null);
+    Refused refused = scope.environment().writeRefusal(key.object()).orElse(null);
     refused = refused == null ? admission.refuseType() : refused;
     if (refused == null && !visible().isLive()) {
       refused = admission.refuseCreation(null);

@@ -15,6 +15,7 @@ import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
@@ -86,8 +87,8 @@ public final class ReplicaUpdater {
 
   /** What the replicas of a node need to know about the disk and the peers. */
   public interface Environment {
-    /** Returns the reason why no write is accepted now. */
-    Optional<Refused> writeRefusal();
+    /** Returns the reason why no write to an object is accepted now. */
+    Optional<Refused> writeRefusal(ObjectKey object);
 
     boolean peersSupportExpiry();
 
@@ -135,6 +136,12 @@ public final class ReplicaUpdater {
 
   public Crdt<?> state() {
     return target.published().state();
+  }
+
+  /** Returns true if the node's certificate forbids writes to this replica, so that it could not use or return rights. */
+  public boolean isReadOnly() {
+    Optional<Refused> refused = scope.environment().writeRefusal(key().object());
+    return refused.isPresent() && refused.get().reason() == Outcome.Reason.NOT_ALLOWED;
   }
 
   /** Returns the visible state, or a refusal if the name has another type. */
@@ -206,7 +213,7 @@ public final class ReplicaUpdater {
         && key().type() == CrdtType.PNCOUNTER
         && add.amount() > 0
         && target.refuseType() == null
-        && scope.environment().writeRefusal().isEmpty();
+        && scope.environment().writeRefusal(key().object()).isEmpty();
   }
 
   private Published newCounter(long amount) {
@@ -246,7 +253,7 @@ public final class ReplicaUpdater {
   private boolean mayContinueWriting() {
     return replica() != null
         && target.refuseType() == null
-        && scope.environment().writeRefusal().isEmpty();
+        && scope.environment().writeRefusal(key().object()).isEmpty();
   }
 
   /** Performs the steps of a session. Steps that were applied before return their recorded results. */

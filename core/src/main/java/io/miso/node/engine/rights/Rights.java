@@ -120,7 +120,8 @@ public final class Rights {
     if (isAwaited()) {
       return true;
     }
-    boolean waits = distribution.holds(updates) || fetch.holds(wellAddressed(updates), untilMs);
+    boolean waits = !copy.isReadOnly()
+        && (distribution.holds(updates) || fetch.holds(wellAddressed(updates), untilMs));
     if (waits) {
       over = new CompletableFuture<>();
     }
@@ -175,7 +176,7 @@ public final class Rights {
 
   /** Requests rights if the counter spreads continuously and this replica is short of its share. Returns true if a later check may be needed. */
   public boolean refill(Participants participants) {
-    return isBusy() || refill.start(participants);
+    return isBusy() || (!copy.isReadOnly() && refill.start(participants));
   }
 
   /** Returns a future that completes when the waiting operations resume. */
@@ -187,7 +188,7 @@ public final class Rights {
     if (!handedOver.isDone() && !fetch.hasAny()) {
       handedOver.complete(null);
     }
-    if (!fetch.isOpen() && updates.stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
+    if (!fetch.isOpen() && !copy.isReadOnly() && updates.stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
       fetch.lookAhead();
     }
   }
@@ -195,7 +196,9 @@ public final class Rights {
   /** Handles a message. Returns true if the waiting operations resume. */
   public boolean goOnAfter(Message message) {
     if (message instanceof Offered offered) {
-      fetch.offered(offered.peer());
+      if (!copy.isReadOnly()) {
+        fetch.offered(offered.peer());
+      }
       return false;
     }
     if (message instanceof Leave leave) {

@@ -10,6 +10,7 @@ import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.Update;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.Target {
   private static final ReplicaUpdater.Environment HEALTHY = new ReplicaUpdater.Environment() {
     @Override
-    public Optional<Outcome.Refused> writeRefusal() {
+    public Optional<Outcome.Refused> writeRefusal(ObjectKey object) {
       return Optional.empty();
     }
 
