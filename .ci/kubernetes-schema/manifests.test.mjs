@@ -1,4 +1,4 @@
-// Fields, types and enumerations of the manifests, those in deploy/k8s and those that the chart renders with the values in its folder ci.
+// Fields, types and enumerations of the manifests, those in deploy/k8s and those that the chart renders with the values in its folders ci and examples.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";

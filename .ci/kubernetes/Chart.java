@@ -35,6 +35,15 @@ final class Chart {
       Map.entry("security: {open: false}", "security.existingSecret"),
       Map.entry("security: {certManager: {issuerRef: {name: ca}}}", "security.functionKeys"),
       Map.entry("{image: {tag: 0.2.0}, security: {existingSecret: files, revoked: a1}}", "0.3.0 or later"),
+      Map.entry("site: {name: shop/17}", "/site/name"),
+      Map.entry("site: {name: shop, prefixes: ['a,b']}", "/site/prefixes/0"),
+      Map.entry("site: {uplinks: ['hub:443']}", "set site.name"),
+      Map.entry("{site: {name: shop}, env: {MISO_SITE: ship}}", "env.MISO_SITE"),
+      Map.entry("{site: {name: shop, uplinks: ['hub:443']}, security: {functionKeys: k, certManager: {issuerRef: {name: ca}}}}", "needs limits"),
+      Map.entry("security: {certManager: {permit: 'write='}}", "/security/certManager/permit"),
+      Map.entry("hub: {enabled: true}", "sites must authenticate"),
+      Map.entry("{hub: {enabled: true}, security: {existingSecret: files, openTo: [peers]}}", "sites must authenticate"),
+      Map.entry("{hub: {enabled: true, type: NodePort, sourceRanges: [192.0.2.0/24]}, security: {existingSecret: files}}", "hub.sourceRanges"),
       Map.entry("tolerations: [{operater: Exists}]", "/tolerations/0"),
       Map.entry("serviceMonitor: {interval: 15}", "/serviceMonitor/interval"),
       Map.entry("{network: host, networkPolicy: {enabled: true}}", "networkPolicy.enabled"));
@@ -57,6 +66,7 @@ final class Chart {
     checked.refusals();
     checked.securityFiles();
     checked.redisPort();
+    checked.sites();
     checked.warning();
     checked.archive();
     checked.manifests(args.length > 2 && args[2].equals("--write"));
@@ -75,6 +85,9 @@ final class Chart {
     for (Path values : files(chart.resolve("ci"))) {
       String name = values.getFileName().toString().replace("-values.yaml", ".yaml");
       Files.writeString(out.resolve(name), template(chart).withValuesFile(values).call());
+    }
+    for (Path values : files(chart.resolve("examples"))) {
+      Files.writeString(out.resolve(values.getFileName()), template(chart).withValuesFile(values).call());
     }
   }
 
@@ -111,6 +124,22 @@ final class Chart {
         "port: 6379\\s+targetPort: redis", "- port: redis", "MISO_REDIS_TLS_KEY", "secretName: redis-tls")) {
       if (!Pattern.compile(item).matcher(rendered).find()) {
         faults.add("the node, the Service and the network policy must have the Redis port, but nothing matches " + item);
+      }
+    }
+  }
+
+  private void sites() throws IOException {
+    Map<String, List<String>> expected = Map.of(
+        "hub.yaml", List.of("type: LoadBalancer", "ports:\\s+- name: uplinks\\s+port: 443\\s+targetPort: peers\\s+protocol: TCP\\s+---", "- ports:\\s+- port: peers"),
+        "site.yaml", List.of("MISO_SITE\\s+value: \"shop-17\"", "MISO_UPLINKS\\s+value: \"hub.example.com:443\"", "MISO_SITE_PREFIXES\\s+value: \"shop-17/,catalog/\"",
+            "MISO_SITE_FUNCTIONS\\s+value: \"orders\"", "MISO_UPLINK_BANDWIDTH\\s+value: \"64 KiB\"", "MISO_UPLINK_INTERVAL\\s+value: \"1 s\""),
+        "site-cert-manager.yaml", List.of("uris:\\s+- \"miso-site://miso/shop-17\\?read=catalog/&write=shop-17/\"\\s+usages", "MISO_UPLINK_BANDWIDTH\\s+value: \"1048576\""));
+    for (Map.Entry<String, List<String>> variant : expected.entrySet()) {
+      String rendered = Files.readString(out.resolve(variant.getKey()));
+      for (String item : variant.getValue()) {
+        if (!Pattern.compile(item).matcher(rendered).find()) {
+          faults.add("nothing in " + variant.getKey() + " matches " + item);
+        }
       }
     }
   }

@@ -24,7 +24,7 @@ storage:
 # Authentication (docs/security.md). A first installation must set existingSecret, certManager.issuerRef or open.
 # An upgrade that sets none of them keeps the current Secret.
 security:
-  # A Secret with the files from `miso ca node`: tls.crt, tls.key, ca.crt, functions.pem and optionally revoked. All nodes share it.
+  # A Secret with the files from `miso ca node` or `miso ca site`: tls.crt, tls.key, ca.crt, functions.pem and optionally revoked. All nodes share it.
   existingSecret: ""
   # Let cert-manager issue and renew the certificate that all nodes share. Also set functionKeys.
   certManager:
@@ -34,6 +34,9 @@ security:
     # The certificate's name is spiffe://CLUSTER/miso-node. It must match `miso ca new --cluster`, because tokens
     # and the certificates of nodes outside Kubernetes contain that name.
     cluster: miso
+    # For a site certificate: the limits of site.name, for example read=catalog/&write=shop-17/ (docs/security.md#site-certificates).
+    # Required with site.uplinks. Empty requests a certificate for the whole cluster.
+    permit: ""
   # The public keys that verify tokens: --set-file security.functionKeys=CA_DIR/functions.pem
   # Required with certManager. Replaces functions.pem in existingSecret.
   functionKeys: ""
@@ -64,6 +67,31 @@ redis:
   function: redis
   # A Secret with tls.crt and tls.key (PKCS #8) for the name of the Service. With it, the port accepts only TLS. Restart the nodes after a renewal.
   tlsSecret: ""
+
+# The site that these nodes form. Sites are connected by uplinks; see examples/site.yaml.
+site:
+  # Empty selects the default site, which cannot have uplinks.
+  name: ""
+  # The host:port addresses of the parent site. Every node keeps one outbound connection to one of them.
+  uplinks: []
+  # Exchange with the parent only the objects whose ids start with one of these. Empty means all that the certificate allows.
+  prefixes: []
+  # Functions that the nodes replicate even before they are first used in the site.
+  functions: []
+  # The limit for each uplink in bytes per second, for example 64 KiB. Empty means unlimited.
+  bandwidth: ""
+  # The replication interval of the uplinks, for example 1 s. Empty means 100 ms.
+  interval: ""
+
+# The Service miso-node-uplinks, which exposes only the peer port to child sites; see examples/hub.yaml. Needs certificates.
+hub:
+  enabled: false
+  # LoadBalancer, NodePort, or ClusterIP behind your own gateway. It must pass TLS through, and allow more than 50 s of silence.
+  type: LoadBalancer
+  port: 443
+  annotations: {}
+  # The CIDR ranges that may connect to the load balancer. Empty means all.
+  sourceRanges: []
 
 # More environment variables for the node, such as MISO_SEEDS. Values must be strings. They take precedence over
 # the optional ConfigMap miso-node.

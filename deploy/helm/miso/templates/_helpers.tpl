@@ -55,3 +55,35 @@ app.kubernetes.io/part-of: miso
 {{- end }}
 {{- join "," $openTo }}
 {{- end }}
+
+{{/* The node's variables for the section site, as YAML. Empty values are left out, so that env or the ConfigMap can set them. */}}
+{{- define "miso.siteVariables" -}}
+{{- $site := .Values.site | default dict }}
+{{- if and $site.uplinks (not $site.name) }}
+{{- fail "site.uplinks: set site.name too, because the parent tells its children apart by their names" }}
+{{- end }}
+{{- $bandwidth := ternary (int64 $site.bandwidth) $site.bandwidth (kindIs "float64" $site.bandwidth) }}
+{{- range $name, $value := dict "MISO_SITE" $site.name "MISO_UPLINKS" (join "," $site.uplinks) "MISO_SITE_PREFIXES" (join "," $site.prefixes) "MISO_SITE_FUNCTIONS" (join "," $site.functions) "MISO_UPLINK_BANDWIDTH" $bandwidth "MISO_UPLINK_INTERVAL" $site.interval }}
+{{- if $value }}
+{{- if hasKey $.Values.env $name }}
+{{- fail (printf "env.%s: the chart sets this variable from the section site; remove it from env" $name) }}
+{{- end }}
+- name: {{ $name }}
+  value: {{ $value | toString | replace "$" "$$" | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The name in the certificate that cert-manager issues. */}}
+{{- define "miso.certificateUri" -}}
+{{- $certManager := .Values.security.certManager }}
+{{- if and $certManager.permit (.Values.site).name }}
+{{- printf "miso-site://%s/%s?%s" $certManager.cluster .Values.site.name $certManager.permit }}
+{{- else if $certManager.permit }}
+{{- fail "security.certManager.permit: set site.name too" }}
+{{- else if (.Values.site).uplinks }}
+{{- fail "security.certManager.permit: a site with uplinks needs limits, for example read=catalog/&write=shop-17/, or write=* for all objects" }}
+{{- else }}
+{{- printf "spiffe://%s/miso-node" $certManager.cluster }}
+{{- end }}
+{{- end }}

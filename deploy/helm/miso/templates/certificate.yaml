@@ -11,7 +11,7 @@ spec:
   secretName: miso-node-certificate
   commonName: miso-node
   uris:
-    - spiffe://{{ .Values.security.certManager.cluster }}/miso-node
+    - {{ include "miso.certificateUri" . | quote }}
   usages:
     - digital signature
     - server auth

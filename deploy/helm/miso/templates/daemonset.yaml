@@ -166,6 +166,9 @@ spec:
               value: {{ . | quote }}
             {{- end }}
             {{- end }}
+            {{- with include "miso.siteVariables" . }}
+            {{- trim . | nindent 12 }}
+            {{- end }}
             {{- range $name, $value := .Values.env }}
             - name: {{ $name }}
               value: {{ $value | quote }}

@@ -34,7 +34,12 @@ spec:
         - port: redis
           protocol: TCP
         {{- end }}
-    {{- if include "miso.certificate" . }}
+    {{- if (.Values.hub).enabled }}
+    # Sites connect from outside the cluster, and authenticate with their certificates.
+    - ports:
+        - port: peers
+          protocol: TCP
+    {{- else if include "miso.certificate" . }}
     - from:
         - podSelector:
             matchLabels:

@@ -53,7 +53,7 @@ final class SiteStreamsTest {
   @TempDir
   Path directory;
 
-  private final Materializer materializer = Materializer.createMaterializer(KIT.system());
+  private final Materializer materializer = Materializer.matFromSystem(KIT.system());
   private final Descriptors descriptors = Descriptors.ofProcess(0, NodeClock.system());
   private final BlockingQueue<PeerStream> accepted = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -66,7 +66,6 @@ final class SiteStreamsTest {
 
   @AfterEach
   void stop() {
-    materializer.shutdown();
     descriptors.close();
   }
 
