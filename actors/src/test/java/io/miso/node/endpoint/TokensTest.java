@@ -19,6 +19,8 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.miso.grpc.common.CounterResponse;
+import io.miso.grpc.node.v1.ListRequest;
+import io.miso.grpc.node.v1.ObjectAddress;
 import io.miso.node.MisoNode;
 import io.miso.node.TestNodes;
 import io.miso.node.security.Authority;
@@ -200,6 +202,18 @@ class TokensTest {
             .function("orders", List.of(), List.of("*"), null),
         Code.UNAUTHENTICATED,
         Code.PERMISSION_DENIED);
+  }
+
+  @Test
+  void listOfSeveralNames_keepsItsCaller_onOtherThreads() throws Exception {
+    ListRequest request = ListRequest.newBuilder()
+        .setObject(ObjectAddress.newBuilder().setFunction("orders").setObjectId("listed"))
+        .addAllNames(IntStream.range(0, 50).mapToObj(number -> "name-" + number).toList())
+        .build();
+    try (WireClient client =
+        WireClient.with(node, authority.function("orders", List.of(), List.of(), null))) {
+      assertThat(client.call("miso.node.v1.NodeService/List", request.toByteArray())).isEmpty();
+    }
   }
 
   @Test

@@ -30,14 +30,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The node's operations that the legacy services lack.
  *
+ * @param ofCaller the caller's operations, for a call that continues on another thread
  * @param defaultTimeout the timeout of a sync request that specifies none
  */
-record NodeEndpoint(NodeOperations operations, Requests requests, Duration defaultTimeout)
+record NodeEndpoint(NodeOperations operations, Supplier<NodeOperations> ofCaller, Requests requests, Duration defaultTimeout)
     implements NodeService {
   private static final int MOST_OBJECTS = 1000;
 
@@ -81,10 +83,11 @@ record NodeEndpoint(NodeOperations operations, Requests requests, Duration defau
 
   /** Looks up one name after the other. A name is the first of all that start with it. */
   private CompletionStage<List<CrdtKey>> find(ObjectKey object, List<String> names) {
+    NodeOperations permitted = ofCaller.get();
     List<CrdtKey> found = new ArrayList<>();
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     for (String name : names.stream().filter(requests::isValidName).toList()) {
-      done = done.thenCompose(previous -> operations.names(object, name, "", 1))
+      done = done.thenCompose(previous -> permitted.names(object, name, "", 1))
           .thenAccept(page ->
               page.crdts().stream().filter(key -> key.name().equals(name)).forEach(found::add));
     }

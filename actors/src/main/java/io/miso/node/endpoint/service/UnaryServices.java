@@ -99,7 +99,7 @@ public final class UnaryServices {
     all.add(
         NodeService.description,
         NodeServiceHandlerFactory::partial,
-        new NodeEndpoint(operations, requests, settings.defaultSyncTimeout()));
+        new NodeEndpoint(operations, ofCaller, requests, settings.defaultSyncTimeout()));
     all.add(
         ExpiryService.description,
         ExpiryServiceHandlerFactory::partial,
