@@ -12,6 +12,7 @@ import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.UnsavedException;
 import io.miso.node.operation.Update;
+import io.miso.node.security.NotAllowedException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -85,8 +86,11 @@ final class ObjectChange {
   private void check(String inPart) {
     // The disk may fail between two CRDTs. The result must not claim then that nothing changed.
     if (refusal != null) {
-      throw anyApplied || unsaved != null
-          ? new UnsavedException(inPart + ": " + refusal.message())
+      if (anyApplied || unsaved != null) {
+        throw new UnsavedException(inPart + ": " + refusal.message());
+      }
+      throw refusal.reason() == Outcome.Reason.NOT_ALLOWED
+          ? new NotAllowedException(refusal.message())
           : new UnavailableException(refusal.message());
     }
     if (unsaved != null) {

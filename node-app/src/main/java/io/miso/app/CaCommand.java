@@ -139,7 +139,7 @@ public final class CaCommand implements Callable<Integer> {
         paramLabel = "FUNCTION",
         split = ",",
         description = "Limit the site to the objects of these functions (default: all functions).")
-    private List<String> functions = List.of();
+    private @Nullable List<String> functions;
 
     @Option(
         names = "--parent",
@@ -160,10 +160,11 @@ public final class CaCommand implements Callable<Integer> {
         if (reads.isEmpty() && writes.isEmpty()) {
           throw new Misuse("give at least one --read or --write prefix; '*' means all objects");
         }
-        if (functions.stream().anyMatch(name -> name.isEmpty() || name.equals("*"))) {
+        Set<String> names = functions == null ? Set.of() : Set.copyOf(functions);
+        if (functions != null && (names.isEmpty() || names.contains("") || names.contains("*"))) {
           throw new Misuse("--function needs a function's name; omit it for all functions");
         }
-        Grant grant = new Grant(Set.copyOf(functions), prefixes(reads), prefixes(writes));
+        Grant grant = new Grant(names, prefixes(reads), prefixes(writes));
         Path made = Authority.of(directory)
             .site(node == null ? site : node, new SitePermit(site, parent, grant));
         System.out.println("copy " + made

@@ -12,9 +12,12 @@ record CommandResult(int status, String output) {
 
   /** Runs a command on a node. It replaces the standard streams meanwhile, so the test must be isolated. */
   static CommandResult of(MisoNode node, String... words) {
-    String[] arguments = Stream.concat(
-            Stream.of(words), Stream.of("--node", LocalNodes.address(node)))
-        .toArray(String[]::new);
+    return of(Stream.concat(Stream.of(words), Stream.of("--node", LocalNodes.address(node)))
+        .toArray(String[]::new));
+  }
+
+  /** Like the method above, for a command that needs no node. */
+  static CommandResult of(String... arguments) {
     PrintStream out = System.out;
     PrintStream err = System.err;
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -124,11 +124,11 @@ public final class Authority {
   }
 
   private Path issue(String node, Function<X509Certificate, String> uriOf) throws IOException {
-    requireName("node", node, "[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     Path certificate = directory.resolve(Credentials.AUTHORITIES);
     X509Certificate authority = ownCertificate();
     PrivateKey key = Credentials.key(directory.resolve(KEY), Set.of(authority.getPublicKey()));
     String uri = uriOf.apply(authority);
+    requireName("node", node, "[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
     Path home = directory.resolve(node);
     if (Files.exists(home)) {
       throw new FileAlreadyExistsException(home.toString());
