@@ -32,6 +32,7 @@ import io.miso.node.operation.Steps;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Transaction;
+import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.UnavailableException;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Watched;
@@ -53,6 +54,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the operations of local functions directly to the responsible actors. */
@@ -430,7 +432,7 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     renew(key.object().function());
-    return sync(List.of(Covered.only(key)), scope, nodes, timeout);
+    return sync(written(key).toList(), scope, nodes, timeout);
   }
 
   @Override
@@ -450,7 +452,19 @@ public final class LocalOperations implements NodeOperations {
       return left();
     }
     renew(keys.iterator().next().object().function());
-    return sync(keys.stream().distinct().map(Covered::only).toList(), scope, nodes, timeout);
+    return sync(keys.stream().flatMap(this::written).distinct().toList(), scope, nodes, timeout);
+  }
+
+  /** Returns the replicas that a write to a key may have changed: its own, and one of which its type is a {@linkplain TypeViews view}. */
+  private Stream<Covered> written(CrdtKey key) {
+    List<CrdtHandle> replicas = lives.table().here(key.object(), key.name());
+    boolean hasOwnContent = replicas.stream()
+        .anyMatch(each -> each.key().equals(key) && each.published().isLive());
+    Stream<CrdtKey> viewed = replicas.stream()
+        .filter(each -> each.published().isLive() || !hasOwnContent)
+        .map(CrdtHandle::key)
+        .filter(stored -> TypeViews.of(stored.type()).contains(key.type()));
+    return Stream.concat(Stream.of(key), viewed).map(Covered::only);
   }
 
   /** See {@link MisoNode#deliverWrites}. */

@@ -25,7 +25,11 @@ import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
 import io.miso.node.TestNodes;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.Update;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -204,6 +208,24 @@ final class DeliveryTest {
       assertAcknowledged(client.next().getResponse().getBatch().getDelivered());
       assertThat(NodeCalls.value(other, counter)).isEqualTo(7);
     }
+  }
+
+  @Test
+  void writeThroughAView_isDeliveredInTheViewedCrdt(TestInfo test) throws Exception {
+    ObjectKey object = runOnBoth(test).object();
+    CrdtKey scores = new CrdtKey(object, "scores", CrdtType.SORTED_SET);
+    CrdtKey view = new CrdtKey(object, "scores", CrdtType.OR_MAP);
+    io.miso.crdt.Value ada = io.miso.crdt.Value.of("ada");
+    NodeOperations writer = node.operations();
+    NodeCalls.result(writer.change(scores, new Update.SetScore(ada, 1)));
+    NodeCalls.result(writer.deliver(scores, 0, Duration.ofMillis(TIMEOUT_MS)));
+    assertThat(NodeCalls.result(other.operations().lookup(object, "scores"))).isPresent();
+
+    NodeCalls.result(writer.change(view, new Update.MapRemove(ada)));
+    SyncResult report = NodeCalls.result(writer.deliver(view, 0, Duration.ofMillis(TIMEOUT_MS)));
+
+    assertThat(report.acknowledged()).hasSize(1);
+    assertThat(NodeCalls.result(other.operations().lookup(object, "scores"))).isEmpty();
   }
 
   /** The counter that sessions have as reference 0; it is 2 on both. */
