@@ -138,6 +138,25 @@ final class SpreadClusterSimTest {
     }
   }
 
+  @Test
+  void continuousSpreading_keepsTheShareOfAnIdleNode_untilItsFunctionUnregisters() {
+    try (SimulatedCluster cluster =
+        SimulatedCluster.of(2, 1, Map.of("miso.functions.lease", "10 s"))) {
+      everybodyReads(cluster, STOCK);
+      perform(cluster, 0, new Update.CounterAdd(90), new Update.Spread(Mode.CONTINUOUSLY));
+      for (int i = 0; i < 10; i++) {
+        cluster.advance(A_WHILE);
+        assertThat(rights(cluster, 0)).isEqualTo(45);
+      }
+
+      cluster.await(cluster.node(1).operations().register("shop", "till", "", ""));
+      cluster.await(cluster.node(1).operations().unregister("shop", "till"));
+      cluster.advance(A_WHILE.multipliedBy(3));
+
+      assertThat(rights(cluster, 0)).isEqualTo(90);
+    }
+  }
+
   private static Update transfer(String node, long amount) {
     return Update.OfRights.transfer(node, amount);
   }

@@ -2,6 +2,7 @@ package io.miso.node.engine;
 
 import io.miso.crdt.BoundedCounter;
 import io.miso.node.engine.rights.Participants;
+import io.miso.node.function.FunctionUse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,6 +12,8 @@ import java.util.Map;
 /**
  * Decides when the continuously spreading counters of a shard check their rights: after a change of
  * the counter, and after a change of the nodes that take part. An unused counter sends nothing.
+ *
+ * <p>It also renews the lease of their function. An idle node would otherwise give up its share, and have nothing to sell once it is offline.
  */
 final class Balancer {
   private static final Duration INTERVAL = Duration.ofMillis(250);
@@ -40,7 +43,12 @@ final class Balancer {
   /** The counters of one function. */
   private static final class Group {
     private final Map<Replica, Entry> counters = new LinkedHashMap<>();
+    private final FunctionUse use;
     private Participants participants = Participants.NONE;
+
+    private Group(FunctionUse use) {
+      this.use = use;
+    }
   }
 
   private final Shard shard;
@@ -62,7 +70,8 @@ final class Balancer {
       remove(replica);
       return;
     }
-    Group group = groups.computeIfAbsent(replica.object.function.name, name -> new Group());
+    Group group = groups.computeIfAbsent(
+        replica.object.function.name, name -> new Group(replica.object.function.use));
     checkSoon(group.counters.computeIfAbsent(replica, same -> new Entry(replica, group)));
     schedule();
   }
@@ -114,6 +123,9 @@ final class Balancer {
     }
     groups.forEach((function, group) -> {
       Participants now = shard.scope.replication().participants(function, true);
+      if (now.runsHere()) {
+        renew(group.use);
+      }
       if (!now.equals(group.participants)) {
         group.participants = now;
         group.counters.values().forEach(this::checkSoon);
@@ -122,6 +134,14 @@ final class Balancer {
     due().forEach(this::check);
     scheduled = false;
     schedule();
+  }
+
+  /** Leaves a recent lease alone, so that a function whose last instance is unregistering can end. */
+  private void renew(FunctionUse use) {
+    long nowMs = shard.clock.millis();
+    if (nowMs - use.lastUsedMs() > shard.scope.settings().functions().lease().toMillis() / 2) {
+      use.touch(nowMs);
+    }
   }
 
   private List<Entry> due() {
