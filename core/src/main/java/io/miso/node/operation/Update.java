@@ -349,7 +349,7 @@ public sealed interface Update
     }
   }
 
-  /** Adds entries of another log under their own ids. It skips those whose id is not above the last one, and so is idempotent. */
+  /** Adds entries of another log under their own ids. It skips those whose id is not above the log's last one before the update, and so is idempotent. */
   record AppendCopies(List<Entry> entries) implements OfLog {
     /** An element with its id. */
     public record Entry(LogId id, Value element) {}

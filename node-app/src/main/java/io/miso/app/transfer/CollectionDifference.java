@@ -31,7 +31,9 @@ record CollectionDifference(
     Consumer<Change> changes,
     Consumer<String> notes) {
 
-  private static final int MAX_ENTRIES = 1_000;
+  /** Half of the node's limit, because entries with the same id must be in one request. */
+  private static final int MAX_ENTRIES = 500;
+
   private static final long MAX_BYTES = 1 << 20;
 
   /** Returns whether the wanted value can be reached only by deleting the present one. */
@@ -102,7 +104,9 @@ record CollectionDifference(
     for (int next = older; next < wanted.size(); ) {
       List<LogEntry<Element>> part = new ArrayList<>();
       long bytes = 0;
-      while (next < wanted.size() && part.size() < MAX_ENTRIES && bytes < MAX_BYTES) {
+      while (next < wanted.size()
+          && ((part.size() < MAX_ENTRIES && bytes < MAX_BYTES)
+              || wanted.get(next).id().equals(wanted.get(next - 1).id()))) {
         bytes += Weight.of(wanted.get(next));
         part.add(wanted.get(next++));
       }

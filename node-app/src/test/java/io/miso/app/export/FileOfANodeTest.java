@@ -3,9 +3,11 @@ package io.miso.app.export;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.app.export.Content.ExportedCrdt;
+import io.miso.crdt.AppendLog;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Field;
+import io.miso.crdt.LogId;
 import io.miso.crdt.ORMap;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.PNCounter;
@@ -15,12 +17,14 @@ import io.miso.node.membership.rejoin.ExportFile;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.sdk.Element;
+import io.miso.sdk.LogEntry;
 import io.miso.sdk.binding.CrdtKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,6 +61,19 @@ final class FileOfANodeTest {
               Optional.empty(),
               Map.of(new Content.Field(Element.of("k"), CrdtKind.PNCOUNTER), time),
               false));
+    }
+  }
+
+  @Test
+  void logEntries_areReadWithTheirElements() throws IOException {
+    Value payload = Value.array(List.of(Value.of("value"), Value.of("opened")));
+    AppendLog log = AppendLog.empty().append(REPLICA, new LogId(1, 0), payload).state();
+    Path file = directory.resolve("export.jsonl");
+    ExportFile.write(file, Map.of(key(CrdtType.LOG), log));
+
+    try (ExportReader reader = new ExportReader(Files.newInputStream(file), 1 << 20)) {
+      assertThat(((ExportedCrdt) Objects.requireNonNull(reader.next())).content())
+          .isEqualTo(new Content.Log(List.of(new LogEntry<>("1-0", Element.of("opened")))));
     }
   }
 

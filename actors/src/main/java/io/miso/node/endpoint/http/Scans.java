@@ -127,9 +127,15 @@ final class Scans {
   private static ResultForm items(Object item, Function<Item, Object> continuation) {
     return page(item, (result, asked) -> {
       OperationResult.Items found = (OperationResult.Items) result;
-      int size = Math.min(found.items().size(), asked.arguments().get(LIMIT, DEFAULT_LIMIT));
+      int limit = asked.arguments().get(LIMIT, DEFAULT_LIMIT);
+      int size = Math.min(found.items().size(), limit);
+      while (asked.type() == CrdtType.LOG
+          && size < found.items().size()
+          && found.items().get(size).id().equals(found.items().get(size - 1).id())) {
+        size++; // the next page starts after this id
+      }
       List<Item> page = found.items().subList(0, size);
-      boolean hasMore = found.more() || size < found.items().size();
+      boolean hasMore = found.more() || limit < found.items().size();
       return object(
           ResultForm.VALUE,
           page.stream().map(each -> ResultValues.item(asked.type(), each)).toList(),

@@ -2,6 +2,7 @@ package io.miso.node.engine.types;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.miso.crdt.AppendLog;
+import io.miso.crdt.CountingMap;
 import io.miso.crdt.LogId;
 import io.miso.crdt.Mutation;
 import io.miso.crdt.ReplicaId;
@@ -17,7 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The log. Its entries are those of a Redis stream; see {@link LogPayloads}. */
@@ -75,9 +76,10 @@ final class LogType extends CellType<AppendLog> {
     Mutation<AppendLog> all = new Mutation<>(state, AppendLog.empty());
     for (Update.AppendCopies.Entry entry : update.entries()) {
       scope.limits().checkNestedElement(entry.element());
-      if (entry.id().isAfter(all.state().lastId())) {
-        Mutation<AppendLog> one =
-            all.state().append(replica, entry.id(), LogPayloads.of(entry.element()));
+      // Entries of one update may have the same id, and a repeated update adds none.
+      if (entry.id().isAfter(state.lastId()) && !all.state().lastId().isAfter(entry.id())) {
+        Mutation<AppendLog> one = all.state()
+            .appendCopy(replica, new AppendLog.Entry(entry.id(), LogPayloads.of(entry.element())));
         all = new Mutation<>(one.state(), all.delta().join(one.delta()));
       }
     }
@@ -129,16 +131,39 @@ final class LogType extends CellType<AppendLog> {
     return id;
   }
 
+  /** Extends a page by the entries that have the same id as its last one, because a reader continues after that id. */
   private static OperationResult.Items page(
       AppendLog state, List<AppendLog.Entry> selected, Question.Slice slice) {
-    return Slices.page(0, selected.size(), state.size(), slice, index -> {
-      AppendLog.Entry entry = selected.get(index);
-      return new Item(LogPayloads.element(entry.payload()), 0, entry.id().toString(), 0);
-    });
+    int count = selected.size();
+    OperationResult.Items page =
+        Slices.page(0, count, state.size(), slice, index -> item(selected.get(index)));
+    if (page.items().isEmpty()) {
+      return page;
+    }
+    IntFunction<AppendLog.Entry> at =
+        step -> selected.get(Slices.rank(step, count, slice.reverse()));
+    List<Item> items = new ArrayList<>(page.items());
+    int next = slice.offset() + items.size();
+    LogId last = at.apply(next - 1).id();
+    while (next < count && at.apply(next).id().equals(last)) {
+      items.add(item(at.apply(next++)));
+    }
+    boolean isBelowLimit = slice.limit() == 0 || items.size() < slice.limit();
+    return new OperationResult.Items(items, next < count && isBelowLimit, page.size());
+  }
+
+  private static Item item(AppendLog.Entry entry) {
+    return new Item(LogPayloads.element(entry.payload()), 0, entry.id().toString(), 0);
   }
 
   @Override
   public void describe(AppendLog state, JsonGenerator json) throws IOException {
-    JsonValues.writeAll(Objects.requireNonNull(ViewReads.elements(state)), json);
+    JsonValues.writePairs(
+        state.entries().stream()
+            .map(each -> new CountingMap.Entry(
+                Value.of(each.id().toString()), LogPayloads.element(each.payload()))),
+        "id",
+        "element",
+        json);
   }
 }

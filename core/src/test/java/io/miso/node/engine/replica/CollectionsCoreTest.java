@@ -3,6 +3,7 @@ package io.miso.node.engine.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.LogId;
 import io.miso.crdt.Value;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
@@ -161,6 +162,25 @@ final class CollectionsCoreTest {
     Update append = new Update.Append(A, 0);
 
     assertThat(id(log.write(append))).isNotEqualTo(id(replica(CrdtType.LOG, 2).write(append)));
+  }
+
+  @Test
+  void logEntriesWithTheSameId_areNeverSplitOverPages() {
+    Value large = Value.of("x".repeat(70_000));
+    Update copies = new Update.AppendCopies(List.of(
+        new Update.AppendCopies.Entry(new LogId(1, 0), large),
+        new Update.AppendCopies.Entry(new LogId(1, 0), A),
+        new Update.AppendCopies.Entry(new LogId(2, 0), B),
+        new Update.AppendCopies.Entry(new LogId(2, 0), C)));
+    log.write(copies);
+    log.write(copies);
+
+    Items first = (Items) log.read(new Question.Slice(false, 0, 0));
+
+    assertThat(first.items()).extracting(Item::element).containsExactlyInAnyOrder(large, A);
+    assertThat(first.more()).isTrue();
+    assertThat(elements(log, after(false, "1-0"))).containsExactlyInAnyOrder(B, C);
+    assertThat(elements(log, new Question.Slice(true, 0, 1))).containsExactlyInAnyOrder(B, C);
   }
 
   @Test
