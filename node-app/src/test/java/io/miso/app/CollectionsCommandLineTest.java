@@ -147,6 +147,26 @@ final class CollectionsCommandLineTest {
     }
   }
 
+  @Test
+  void import_restoresContinuousSpreading_andLogEntriesWithTheSameId(@TempDir Path directory)
+      throws IOException {
+    String lines = """
+        {"format":"miso-export","version":1,"marker":"start"}
+        {"function":"till","object":"o","name":"log","type":"Log","value":[{"id":"1-0","element":"a"},{"id":"1-0","element":"a"}]}
+        {"function":"till","object":"o","name":"once","type":"BoundedCounter","value":5}
+        {"function":"till","object":"o","name":"stock","type":"BoundedCounter","value":9,"spreadsContinuously":true}
+        {"format":"miso-export","version":1,"marker":"end"}
+        """;
+    Path file = Files.writeString(directory.resolve("file"), lines);
+    Path again = directory.resolve("again");
+
+    assertThat(miso("import " + file)).contains("3 changed");
+    assertThat(miso("import " + file)).contains("0 changed");
+    miso("export till -o " + again);
+
+    assertThat(again).hasContent(lines);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -154,8 +174,10 @@ final class CollectionsCommandLineTest {
       value = {
         "SortedSet   | [{'member':1,'score':1}]                                  | member must be",
         "SortedSet   | [{'member':'a','score':{'number':'NaN'}}]                 | score must be",
-        "Log         | [{'id':'2-0','element':1},{'id':'1-0','element':1}]       | above 2-0",
+        "Log         | [{'id':'2-0','element':1},{'id':'1-0','element':1}]       | previous id, 2-0",
         "Log         | [{'id':'1-0','value':1}]                                  | id and element",
+        "PNCounter   | 1,'spreadsContinuously':true                              | only a Bounded",
+        "BoundedCounter | 1,'spreadsContinuously':'yes'                          | true or false",
         "HyperLogLog | 5                                                         | registers",
         "HyperLogLog | {'base64':'eJwDAAAAAAE='}                                 | 16384 registers"
       })

@@ -8,6 +8,7 @@ import io.miso.sdk.StatefulObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +39,18 @@ public record ObjectNames(NodeConnection node, StatefulObject object) {
         : entries(list(ListRequest.newBuilder().addAllNames(names)))
             .filter(entry -> names.contains(entry.name()))
             .toList();
+  }
+
+  /** Returns those of at most 10,000 names whose bounded counter spreads its rights continuously. */
+  public Set<String> spreading(Set<String> names) {
+    return names.isEmpty()
+        ? Set.of()
+        : list(ListRequest.newBuilder().addAllNames(names).setWithSpreading(true))
+            .getCrdtsList()
+            .stream()
+            .filter(entry -> entry.getSpreadsContinuously())
+            .map(entry -> entry.getName())
+            .collect(Collectors.toSet());
   }
 
   private ListResponse page(String after, int limit) {

@@ -13,8 +13,16 @@ import java.util.Set;
 /** The value of a CRDT, in the form of its type. */
 public sealed interface Content {
 
-  /** The value of a counter. */
-  record Count(long value) implements Content {}
+  /**
+   * The value of a counter.
+   *
+   * @param isSpreading true for a bounded counter that spreads its rights continuously
+   */
+  record Count(long value, boolean isSpreading) implements Content {
+    public Count(long value) {
+      this(value, false);
+    }
+  }
 
   /** The value of a flag. */
   record Flag(boolean on) implements Content {}

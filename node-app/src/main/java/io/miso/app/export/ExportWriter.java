@@ -34,6 +34,7 @@ public final class ExportWriter implements AutoCloseable {
   static final String END = "end";
   static final String INCOMPLETE = "incomplete";
   static final String EXPIRES_AT = "expiresAt";
+  static final String SPREADING = "spreadsContinuously";
   static final String BYTES = "base64";
   static final String NUMBER = "number";
   static final String OBJECT = "object";
@@ -76,6 +77,9 @@ public final class ExportWriter implements AutoCloseable {
   public void write(ExportedCrdt crdt) throws IOException {
     startLine(crdt, crdt.kind().label());
     content(crdt.content(), crdt.expiry());
+    if (crdt.content() instanceof Content.Count count && count.isSpreading()) {
+      json.writeBooleanField(SPREADING, true);
+    }
     expiresAt(crdt.expiry().crdt());
     json.writeEndObject();
   }

@@ -48,8 +48,15 @@ final class LineReading {
 
   private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
-  private static final Set<String> MEMBERS =
-      Set.of("function", "object", "name", "type", "value", ExportWriter.EXPIRES_AT, STATE);
+  private static final Set<String> MEMBERS = Set.of(
+      "function",
+      "object",
+      "name",
+      "type",
+      "value",
+      ExportWriter.EXPIRES_AT,
+      ExportWriter.SPREADING,
+      STATE);
   private static final Set<String> ENTRY_MEMBERS =
       Set.of("key", "type", "value", ExportWriter.EXPIRES_AT);
   private static final List<String> NOT_IN_JSON = List.of("NaN", "Infinity", "-Infinity");
@@ -74,6 +81,11 @@ final class LineReading {
 
   ExportedValue value(Map<String, @Nullable Object> members) throws Malformed {
     requireKnown(members.keySet(), MEMBERS);
+    if (members.containsKey(ExportWriter.SPREADING)
+        && (RedisValue.TYPE.equals(members.get("type"))
+            || kind(members) != CrdtKind.BOUNDED_COUNTER)) {
+      throw new Malformed(line, "only a BoundedCounter can have " + ExportWriter.SPREADING);
+    }
     return RedisValue.TYPE.equals(members.get("type")) ? redisValue(members) : crdt(members);
   }
 
@@ -133,8 +145,17 @@ final class LineReading {
             : ObjectKey.defaultOf(function).objectId(),
         name(members, "name"),
         kind,
-        content,
+        content instanceof Content.Count count
+            ? new Content.Count(count.value(), isSpreading(members))
+            : content,
         new Expiry(expiresAt, fieldTimes, recordsExpiry));
+  }
+
+  private boolean isSpreading(Map<String, @Nullable Object> members) throws Malformed {
+    if (!(members.getOrDefault(ExportWriter.SPREADING, false) instanceof Boolean isSpreading)) {
+      throw new Malformed(line, ExportWriter.SPREADING + " must be true or false");
+    }
+    return isSpreading;
   }
 
   private Optional<Instant> expiresAt(Map<String, @Nullable Object> members) throws Malformed {
@@ -260,9 +281,11 @@ final class LineReading {
       String place = where + "[" + entries.size() + "]";
       Map<String, @Nullable Object> entry = pair(item, place, "id", "element");
       EntryId id = entry.get("id") instanceof String text ? EntryId.parse(text) : null;
-      if (id == null || !id.isAfter(last)) {
-        throw new Malformed(
-            line, place + ".id must be an id such as \"1700000000000-0\", and above " + last);
+      if (id == null || !id.isAfter(EntryId.MIN)) {
+        throw new Malformed(line, place + ".id must be an id such as \"1700000000000-0\"");
+      }
+      if (last.isAfter(id)) {
+        throw new Malformed(line, place + ".id must not be below the previous id, " + last);
       }
       entries.add(new LogEntry<>(id.toString(), element(entry.get("element"), place + ".element")));
       last = id;

@@ -199,6 +199,16 @@ final class Difference {
     } else {
       changes.accept(Change.of(at.weight(), at.add(difference)));
     }
+    // A file of an earlier release does not record the setting, so its absence stops nothing.
+    if (isSpreading(wanted) && !isSpreading(present)) {
+      changes.accept(Change.of(
+          at.weight(),
+          crdts -> crdts.getBoundedCounter(String.valueOf(at.key())).spreadContinuouslyAsync()));
+    }
+  }
+
+  private static boolean isSpreading(@Nullable Content content) {
+    return content instanceof Content.Count count && count.isSpreading();
   }
 
   /** Emits a change for each element that is not in {@code others}. */

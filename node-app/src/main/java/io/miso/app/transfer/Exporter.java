@@ -228,10 +228,7 @@ final class Exporter {
         unknown -> leaveOut(
             object, unknown.name(), "this release does not know the type " + unknown.type()));
     long before = alone;
-    ObjectSnapshot.read(
-        new ExpiryLookup(names),
-        kinds,
-        (name, kind, reading) -> write(object, name, kind, reading));
+    ObjectSnapshot.read(names, kinds, (name, kind, reading) -> write(object, name, kind, reading));
     if (alone > before) {
       progress.note("object '" + object.id() + "' of '" + object.function()
           + "' is too large for one snapshot: " + Plural.of(alone - before, "large CRDT")

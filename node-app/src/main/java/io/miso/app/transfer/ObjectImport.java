@@ -252,7 +252,7 @@ final class ObjectImport implements Closeable {
         receiver.take(each.getKey(), each.getValue(), value.get());
       }
     }
-    ObjectSnapshot.read(new ExpiryLookup(stored), reading, receiver);
+    ObjectSnapshot.read(stored, reading, receiver);
     return present;
   }
 

@@ -1,5 +1,6 @@
 package io.miso.app.transfer;
 
+import io.miso.app.connection.ObjectNames;
 import io.miso.app.export.Content;
 import io.miso.app.export.Expiry;
 import io.miso.app.process.Stopwatch;
@@ -73,6 +74,25 @@ final class ObjectSnapshot {
   /** Receives the results, one CRDT at a time. */
   interface Receiver {
     void take(String name, CrdtKind kind, Reading reading) throws IOException;
+  }
+
+  /** Like {@link #read(ExpiryLookup, Map, Receiver)}, and also finds the bounded counters that spread continuously. */
+  static void read(ObjectNames names, Map<String, CrdtKind> kinds, Receiver receiver)
+      throws IOException {
+    Map<String, CrdtKind> bounded = new HashMap<>(kinds);
+    bounded.values().removeIf(kind -> kind != CrdtKind.BOUNDED_COUNTER);
+    Set<String> spreading = names.spreading(bounded.keySet());
+    read(
+        new ExpiryLookup(names),
+        kinds,
+        (name, kind, reading) ->
+            receiver.take(name, kind, spreading.contains(name) ? asSpreading(reading) : reading));
+  }
+
+  private static Reading asSpreading(Reading reading) {
+    return reading instanceof Reading.Shown shown && shown.content() instanceof Content.Count count
+        ? new Reading.Shown(new Content.Count(count.value(), true), shown.expiry(), shown.isAlone())
+        : reading;
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.miso.node.endpoint.service;
 
+import io.miso.crdt.BoundedCounter;
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.CrdtEntry;
 import io.miso.grpc.node.v1.DeleteObjectRequest;
 import io.miso.grpc.node.v1.DeleteObjectResponse;
@@ -20,9 +22,11 @@ import io.miso.node.endpoint.call.CallDeadline;
 import io.miso.node.endpoint.call.Statuses;
 import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Deadline;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome;
 import io.miso.node.operation.SyncResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,13 +76,14 @@ record NodeEndpoint(NodeOperations operations, Supplier<NodeOperations> ofCaller
     if (request.getLimit() > 0) {
       return operations
           .names(object, "", request.getAfter(), request.getLimit())
-          .thenApply(
-              page -> listed(page.crdts()).setNext(page.next().orElse("")).build());
+          .thenCompose(page -> listed(request, page.crdts())
+              .thenApply(response -> response.setNext(page.next().orElse("")).build()));
     }
     return (request.getNamesCount() == 0
             ? operations.list(object)
             : find(object, request.getNamesList()))
-        .thenApply(keys -> listed(keys).build());
+        .thenCompose(keys -> listed(request, keys))
+        .thenApply(ListResponse.Builder::build);
   }
 
   /** Looks up one name after the other. A name is the first of all that start with it. */
@@ -94,11 +99,21 @@ record NodeEndpoint(NodeOperations operations, Supplier<NodeOperations> ofCaller
     return done.thenApply(all -> found);
   }
 
-  private static ListResponse.Builder listed(List<CrdtKey> keys) {
+  private CompletionStage<ListResponse.Builder> listed(ListRequest request, List<CrdtKey> keys) {
     ListResponse.Builder response = ListResponse.newBuilder();
     keys.forEach(key -> response.addCrdts(
         CrdtEntry.newBuilder().setName(key.name()).setType(key.type().name())));
-    return response;
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (int i = 0; request.getWithSpreading() && i < keys.size(); i++) {
+      CrdtKey key = keys.get(i);
+      if (key.type() == CrdtType.BOUNDED_COUNTER) {
+        CrdtEntry.Builder entry = response.getCrdtsBuilder(i);
+        done = done.thenCompose(previous -> operations.read(key, Deadline.NONE))
+            .thenAccept(outcome -> entry.setSpreadsContinuously(outcome instanceof Outcome.Done read
+                && ((BoundedCounter) read.state()).isSpreading()));
+      }
+    }
+    return done.thenApply(all -> response);
   }
 
   @Override
