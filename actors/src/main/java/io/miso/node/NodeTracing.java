@@ -6,6 +6,7 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
@@ -18,10 +19,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates OpenTelemetry spans for a node: one for each unary gRPC call, in the caller's trace, and
+ * Creates OpenTelemetry spans for a node: one for each unary gRPC call and HTTP request, in the caller's trace, and
  * one for each replication batch, from sending it until the peer responds. Only users of this class
  * need {@code io.opentelemetry:opentelemetry-api} on the class path. This class is thread-safe.
  */
@@ -31,6 +33,8 @@ public final class NodeTracing implements AutoCloseable {
   /** The status codes that OpenTelemetry's conventions count as server errors. */
   private static final Set<String> FAULTS = Set.of(
       "UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS");
+
+  private static final int FIRST_SERVER_ERROR = 500;
 
   private final MisoNode node;
 
@@ -69,10 +73,7 @@ public final class NodeTracing implements AutoCloseable {
 
     @Override
     public Consumer<String> began(String method, Function<String, @Nullable String> headers) {
-      Span span = tracer
-          .spanBuilder(method)
-          .setSpanKind(SpanKind.SERVER)
-          .setParent(propagator.extract(Context.root(), headers, HEADERS))
+      Span span = serverSpan(method, headers)
           .setAttribute("rpc.system.name", "grpc")
           .setAttribute("rpc.method", method)
           .startSpan();
@@ -83,6 +84,31 @@ public final class NodeTracing implements AutoCloseable {
         }
         span.end();
       };
+    }
+
+    @Override
+    public IntConsumer beganHttp(
+        String method, @Nullable String route, Function<String, @Nullable String> headers) {
+      Span span = serverSpan(route == null ? method : method + " " + route, headers)
+          .setAttribute("http.request.method", method)
+          .startSpan();
+      if (route != null) {
+        span.setAttribute("http.route", route);
+      }
+      return status -> {
+        span.setAttribute("http.response.status_code", status);
+        if (status >= FIRST_SERVER_ERROR) {
+          span.setAttribute("error.type", Integer.toString(status)).setStatus(StatusCode.ERROR);
+        }
+        span.end();
+      };
+    }
+
+    private SpanBuilder serverSpan(String name, Function<String, @Nullable String> headers) {
+      return tracer
+          .spanBuilder(name)
+          .setSpanKind(SpanKind.SERVER)
+          .setParent(propagator.extract(Context.root(), headers, HEADERS));
     }
   }
 

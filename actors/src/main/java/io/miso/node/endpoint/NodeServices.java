@@ -165,7 +165,7 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     Function<HttpRequest, CompletionStage<HttpResponse>> handler = byName.get(service);
     if (handler == null) {
       return HttpApi.hasPathOf(request)
-          ? http.answer(request)
+          ? observed.answer(http, request)
           : CompletableFuture.completedFuture(notFound(request));
     }
     Optional<HttpResponse> rejection = rejection(request);

@@ -10,9 +10,13 @@ import akka.http.scaladsl.model.HttpEntity.Chunked;
 import akka.http.scaladsl.model.HttpEntity.LastChunk;
 import akka.stream.javadsl.Source;
 import io.grpc.Status;
+import io.miso.node.endpoint.http.HttpApi;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import scala.Tuple2;
@@ -38,10 +42,26 @@ final class ObservedCalls {
     if (told == null) {
       return null;
     }
-    Consumer<String> ended = told.began(
-        request.getUri().path().substring(1),
-        name -> request.getHeader(name).map(HttpHeader::value).orElse(null));
+    Consumer<String> ended = told.began(request.getUri().path().substring(1), headers(request));
     return response -> ending(response, ended);
+  }
+
+  /** Lets the HTTP API answer a request, and reports its start and end. */
+  CompletionStage<HttpResponse> answer(HttpApi api, HttpRequest request) {
+    @Nullable CallObserver told = observer;
+    if (told == null) {
+      return api.answer(request);
+    }
+    IntConsumer ended =
+        told.beganHttp(request.method().value(), api.routeOf(request), headers(request));
+    return api.answer(request).thenApply(response -> {
+      ended.accept(response.status().intValue());
+      return response;
+    });
+  }
+
+  private static Function<String, @Nullable String> headers(HttpRequest request) {
+    return name -> request.getHeader(name).map(HttpHeader::value).orElse(null);
   }
 
   /** The status may be in the headers, the trailer or the last chunk, depending on the handler. */

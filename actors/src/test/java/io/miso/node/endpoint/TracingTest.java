@@ -2,6 +2,7 @@ package io.miso.node.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -27,6 +28,10 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +86,34 @@ final class TracingTest {
           .extracting(call -> call.getAttributes().get(STATUS))
           .containsExactlyInAnyOrder("OK", "INVALID_ARGUMENT");
       assertThat(spans.getFinishedSpanItems()).hasSize(2);
+    }
+  }
+
+  @Test
+  void httpRequests_areSpansInTheTraceOfTheirCaller_namedAfterTheirRoute() throws Exception {
+    try (MisoNode node = node("")) {
+      new NodeTracing(node, telemetry);
+      HttpClient client =
+          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+      for (String operation : List.of("enable", "unknown")) {
+        URI uri = URI.create(
+            "http://" + node.host() + ":" + node.port() + "/v1/f/-/EWFlag/on/" + operation);
+        client.send(
+            HttpRequest.newBuilder(uri)
+                .header("traceparent", "00-" + TRACE + "-" + CALLER + "-01")
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build(),
+            HttpResponse.BodyHandlers.discarding());
+      }
+
+      assertThat(spans.getFinishedSpanItems())
+          .extracting(
+              SpanData::getName,
+              SpanData::getParentSpanId,
+              span -> span.getAttributes().get(AttributeKey.longKey("http.response.status_code")))
+          .containsExactly(
+              tuple("POST /v1/{function}/{object}/{type}/{name}/enable", CALLER, 200L),
+              tuple("POST", CALLER, 404L));
     }
   }
 

@@ -2,13 +2,16 @@ package io.miso.sdk.tracing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
+import io.miso.sdk.BatchDelivery;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.PNCounter;
+import io.miso.sdk.StatefulObject;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
@@ -19,6 +22,7 @@ import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,11 +39,8 @@ final class MisoTracingTest {
   @Test
   @Timeout(60)
   void operations_areSpansBeneathThatOfTheirCaller() {
-    NodeSettings alone = NodeSettings.from(ConfigFactory.parseMap(
-            Map.of("miso.grpc.port", 0, "miso.discovery.methods", List.of("config")))
-        .withFallback(ConfigFactory.load()));
     Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
-    try (MisoNode node = MisoNode.start(alone);
+    try (MisoNode node = startNode();
         Miso miso = MisoTracing.traced(EmbeddedMiso.of(node, "sums"), telemetry);
         Scope current = request.makeCurrent()) {
       assertThat(current).isNotNull();
@@ -48,10 +49,7 @@ final class MisoTracingTest {
       assertThatExceptionOfType(MisoException.WrongType.class)
           .isThrownBy(() -> miso.statefulObject("o").getGCounter("sum").add(1));
     }
-    // They end a moment after their answers.
-    while (spans.getFinishedSpanItems().size() < 2) {
-      Thread.onSpinWait();
-    }
+    awaitSpans(2);
 
     assertThat(spans.getFinishedSpanItems())
         .extracting(SpanData::getName)
@@ -62,5 +60,45 @@ final class MisoTracingTest {
     assertThat(done.getStatus().getStatusCode()).isEqualTo(StatusCode.UNSET);
     assertThat(spans.getFinishedSpanItems().get(1).getStatus().getStatusCode())
         .isEqualTo(StatusCode.ERROR);
+  }
+
+  @Test
+  @Timeout(60)
+  void collectionsDeliveredBatchesAndLists_haveSpans() {
+    try (MisoNode node = startNode();
+        Miso miso = MisoTracing.traced(EmbeddedMiso.of(node, "game"), telemetry)) {
+      StatefulObject object = miso.statefulObject("o");
+      object.getSortedSet("scores").put("ada", 1);
+      BatchDelivery batch = object.batch().delivery(1, Duration.ofSeconds(1));
+      var unused = batch.getLog("feed").appendAsync("won");
+      batch.apply();
+      assertThat(object.scanNames("").stream()).hasSize(2);
+      assertThat(miso.scanObjects("").stream()).containsExactly("o");
+    }
+
+    awaitSpans(4);
+    assertThat(spans.getFinishedSpanItems())
+        .extracting(
+            SpanData::getName,
+            span -> span.getAttributes().get(AttributeKey.stringKey("miso.object")),
+            span -> span.getAttributes().get(AttributeKey.longKey("miso.nodes")))
+        .containsExactlyInAnyOrder(
+            tuple("SortedSet SetScore", "o", null),
+            tuple("batch", "o", 1L),
+            tuple("list", "o", null),
+            tuple("list objects", null, null));
+  }
+
+  private static MisoNode startNode() {
+    return MisoNode.start(NodeSettings.from(ConfigFactory.parseMap(
+            Map.of("miso.grpc.port", 0, "miso.discovery.methods", List.of("config")))
+        .withFallback(ConfigFactory.load())));
+  }
+
+  /** Spans end a moment after their results. */
+  private void awaitSpans(int count) {
+    while (spans.getFinishedSpanItems().size() < count) {
+      Thread.onSpinWait();
+    }
   }
 }

@@ -35,22 +35,25 @@ record Deliveries(Duration defaultTimeout) {
     if (asked == null || written.isEmpty()) {
       return CompletableFuture.completedStage(Map.of());
     }
+    int nodes = asked.get(NODES, 0);
     return request
         .node()
-        .deliverAll(written, asked.get(NODES, 0), asked.get(TIMEOUT, defaultTimeout))
+        .deliverAll(written, nodes, asked.get(TIMEOUT, defaultTimeout))
         .handle((result, failure) ->
-            object(DELIVERY.name(), failure == null ? report(result) : untracked(failure)));
+            object(DELIVERY.name(), failure == null ? report(result, nodes) : untracked(failure)));
   }
 
   CompletionStage<Map<String, Object>> sync(Request request) {
     return request
         .node()
         .sync(request.object(), request.arguments().get(TIMEOUT, defaultTimeout))
-        .thenApply(Deliveries::report);
+        .thenApply(result -> report(result, 0));
   }
 
-  private static Map<String, Object> report(SyncResult result) {
+  /** @param nodes the number of peers that are enough; 0 for all */
+  private static Map<String, Object> report(SyncResult result, int nodes) {
     return object(
+        "enough", nodes == 0 ? result.complete() : result.acknowledged().size() >= nodes,
         "complete", result.complete(),
         "acknowledged", nodes(result.acknowledged()),
         "missing", nodes(result.missing()),
@@ -60,8 +63,8 @@ record Deliveries(Duration defaultTimeout) {
   private static Map<String, Object> untracked(Throwable failure) {
     Map<String, Object> problem = Problem.of(failure).json();
     problem.put("applied", true);
-    Map<String, Object> report = report(new SyncResult(List.of(), List.of(), List.of()));
-    report.putAll(object("complete", false, "problem", problem));
+    Map<String, Object> report = report(new SyncResult(List.of(), List.of(), List.of()), 0);
+    report.putAll(object("enough", false, "complete", false, "problem", problem));
     return report;
   }
 

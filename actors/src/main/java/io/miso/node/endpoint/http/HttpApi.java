@@ -81,6 +81,12 @@ public final class HttpApi {
         .exceptionally(failure -> Problem.of(failure).response());
   }
 
+  /** Returns the path of a request's route, with its variables in braces; null if there is no such route. */
+  public @Nullable String routeOf(HttpRequest request) {
+    List<Route> found = parts().routes().find(segments(request));
+    return found.isEmpty() ? null : "/v1/" + String.join("/", found.get(0).template());
+  }
+
   /** Returns the response to a request that is neither a gRPC call nor under {@code /v1}. */
   public static HttpResponse misdirected(boolean isGrpcPath) {
     String hint = "the HTTP/JSON API is under /v1, and " + OpenApi.PATH + " describes it";
@@ -190,8 +196,10 @@ public final class HttpApi {
     for (int i = 0; i < segments.size(); i++) {
       String variable = route.template().get(i);
       if (variable.startsWith("{")) {
+        String field = variable.substring(1, variable.length() - 1);
+        RequestArguments.requireUtf8(field, segments.get(i));
         names.faultOf(segments.get(i)).ifPresent(fault -> {
-          throw Problem.invalid(variable.substring(1, variable.length() - 1), fault);
+          throw Problem.invalid(field, fault);
         });
       }
     }

@@ -36,6 +36,9 @@ final class JsonReader {
           .build())
       .build();
 
+  /** Editors and PowerShell on Windows start a file with these bytes. */
+  private static final ByteString BYTE_ORDER_MARK = ByteString.fromInts(0xEF, 0xBB, 0xBF);
+
   private final JsonParser parser;
   private int values;
 
@@ -52,8 +55,10 @@ final class JsonReader {
     if (body.isEmpty()) {
       return Map.of();
     }
+    int markLength = BYTE_ORDER_MARK.length();
+    ByteString json = body.take(markLength).equals(BYTE_ORDER_MARK) ? body.drop(markLength) : body;
     Reader text =
-        new InputStreamReader(body.iterator().asInputStream(), StandardCharsets.UTF_8.newDecoder());
+        new InputStreamReader(json.iterator().asInputStream(), StandardCharsets.UTF_8.newDecoder());
     try (JsonParser parser = FACTORY.createParser(text)) {
       return new JsonReader(parser).document();
     } catch (IOException e) {

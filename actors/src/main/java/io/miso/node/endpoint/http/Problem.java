@@ -99,8 +99,11 @@ final class Problem extends RuntimeException {
     } else if (failure instanceof GrpcServiceException status) {
       return ofCall(status);
     } else if (failure instanceof NotAllowedException refused) {
-      return new Problem(
-          refused.isNobody() ? ProblemType.UNAUTHENTICATED : ProblemType.NOT_ALLOWED, message);
+      return refused.isNobody()
+          ? new Problem(
+              ProblemType.UNAUTHENTICATED,
+              message + ". Over HTTP, send a token as 'Authorization: Bearer TOKEN'")
+          : new Problem(ProblemType.NOT_ALLOWED, message);
     } else if (failure instanceof BusyException) {
       return new Problem(ProblemType.BUSY, message);
     } else if (failure instanceof LimitException) {

@@ -18,6 +18,8 @@ final class RequestArguments {
       name(MediaTypes.APPLICATION_X_WWW_FORM_URLENCODED),
       name(MediaTypes.APPLICATION_OCTET_STREAM));
 
+  private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+
   private RequestArguments() {}
 
   /**
@@ -30,7 +32,9 @@ final class RequestArguments {
       if (!body.isEmpty()) {
         throw Problem.invalid("body", "must be empty for " + route.method().value());
       }
-      return Arguments.of(route.parameters(), query(request));
+      Query query = query(request);
+      query.get(ObjectRoutes.PREFIX.name()).ifPresent(prefix -> requireUtf8("prefix", prefix));
+      return Arguments.of(route.parameters(), query);
     }
     if (!query(request).toList().isEmpty()) {
       throw Problem.invalid("query", "must be empty; a POST has its arguments in a JSON body");
@@ -40,6 +44,17 @@ final class RequestArguments {
     }
     Map<?, ?> members = JsonType.members(JsonReader.parse(body), "");
     return new Arguments(route.parameters(), members, "");
+  }
+
+  /**
+   * Checks decoded text from a URL. The decoder replaces invalid bytes with U+FFFD, so that different names in another encoding would be equal.
+   *
+   * @throws Problem if the text has that character
+   */
+  static void requireUtf8(String field, String text) {
+    if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+      throw Problem.invalid(field, "is not valid UTF-8; percent-encode the text's UTF-8 bytes");
+    }
   }
 
   private static Query query(HttpRequest request) {

@@ -37,11 +37,16 @@ final class Routes {
    * @throws Problem if there is none
    */
   List<Route> at(List<String> segments) {
-    List<Route> found = all.stream().filter(route -> route.matches(segments)).toList();
+    List<Route> found = find(segments);
     if (found.isEmpty()) {
       throw new Problem(ProblemType.NOT_FOUND, hint(segments));
     }
     return found;
+  }
+
+  /** Like {@link #at}, but the result may be empty. */
+  List<Route> find(List<String> segments) {
+    return all.stream().filter(route -> route.matches(segments)).toList();
   }
 
   private static String hint(List<String> segments) {

@@ -65,6 +65,7 @@ final class Schemas {
         "Report",
             record(
                 object(
+                    "enough", BOOLEAN,
                     "complete", BOOLEAN,
                     "acknowledged", nodes,
                     "missing", nodes,

@@ -2,8 +2,15 @@ package io.miso.node.endpoint.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.LogId;
+import io.miso.crdt.Value;
+import io.miso.node.NodeCalls;
 import io.miso.node.endpoint.http.HttpNode.Events;
 import io.miso.node.endpoint.http.HttpNode.Reply;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -157,11 +164,11 @@ final class HttpApiTest {
   @Test
   void batch_isAppliedCompletelyOrNotAtAll() {
     String add = "{'type':'PNCounter','name':'n','op':'add','ttlMs':600000}";
-    String report = "{'complete':true,'acknowledged':[],'missing':[],'unreachable':[]}";
+    String report = "'complete':true,'acknowledged':[],'missing':[],'unreachable':[]";
     assertTranscript("batch", """
-        batch {'operations':[%1$s,{'type':'PNCounter','name':'n','op':'get'}],'delivery':{}} -> {'results':[{'value':1},{'value':1}],'delivery':%2$s}
-        PNCounter/n/add {'delivery':{'nodes':1}} -> {'value':2,'delivery':%2$s}
-        sync -> %2$s
+        batch {'operations':[%1$s,{'type':'PNCounter','name':'n','op':'get'}],'delivery':{}} -> {'results':[{'value':1},{'value':1}],'delivery':{'enough':true,%2$s}}
+        PNCounter/n/add {'delivery':{'nodes':1}} -> {'value':2,'delivery':{'enough':false,%2$s}}
+        sync -> {'enough':true,%2$s}
         """.formatted(add, report));
 
     Reply refused = NODE.post(
@@ -227,6 +234,31 @@ final class HttpApiTest {
 
     assertThat(NODE.get("bad/-/PNCounter/n").body()).isEqualTo("{'value':1}");
     assertThat(NODE.get("bad/-/LWWRegister/r").body()).isEqualTo("{'value':null}");
+  }
+
+  @Test
+  void urlMustBeUtf8_andABodyMayHaveAByteOrderMark() {
+    for (String path : List.of("text/M%FCller/PNCounter/n/add", "text/-/PNCounter/M%F6ller/add")) {
+      assertProblem(NODE.post(path, ""), 400, "invalid-request", "is not valid UTF-8");
+    }
+    assertProblem(NODE.get("text/objects?prefix=%FC"), 400, "invalid-request", "not valid UTF-8");
+    assertThat(NODE.get("text/objects").body()).isEqualTo("{'value':[],'next':null}");
+
+    assertTranscript("text", "PNCounter/M%C3%BCller/add \uFEFF{'amount':2} -> {'value':2}");
+  }
+
+  @Test
+  void logScan_keepsEntriesWithTheSameIdOnOnePage() throws Exception {
+    CrdtKey log = new CrdtKey(ObjectKey.defaultOf("twins"), "l", CrdtType.LOG);
+    List<Update.AppendCopies.Entry> entries = Stream.of(1, 1, 2)
+        .map(ms -> new Update.AppendCopies.Entry(new LogId(ms, 0), Value.of(ms)))
+        .toList();
+    NodeCalls.result(NODE.node().operations().change(log, new Update.AppendCopies(entries)));
+
+    assertTranscript("twins", """
+        Log/l/scan {'limit':1} -> {'value':[{'id':'1-0','element':1},{'id':'1-0','element':1}],'next':{'after':'1-0'}}
+        Log/l/scan {'limit':1,'after':'1-0'} -> {'value':[{'id':'2-0','element':2}],'next':null}
+        """);
   }
 
   @Test

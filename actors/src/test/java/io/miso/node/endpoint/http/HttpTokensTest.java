@@ -35,6 +35,7 @@ final class HttpTokensTest {
         """.formatted(files))) {
       Reply anonymous = node.post(COUNTER + "/add", "");
       assertThat(anonymous.headers()).contains(" 401 ", "WWW-Authenticate: Bearer");
+      assertThat(anonymous.body()).contains("Authorization: Bearer TOKEN");
       assertThat(node.get("openapi.json").body()).contains("'security':[{'bearer':[]}]");
       assertThat(
               node.post(COUNTER + "/add", "", owner, KEY, "Host: any.example").status())
