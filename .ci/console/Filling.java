@@ -41,6 +41,10 @@ public final class Filling {
       orders.getEWFlag("accepting").assign(true);
       orders.getLWWRegister("latest").assign("Main Street 1");
       orders.getLWWRegister("large").assign("long ".repeat(10_000));
+      orders.getSortedSet("best").put("<b>Ada</b>", 12.5);
+      orders.getList("queue").pushBack("first in line");
+      orders.getLog("events").append("opened");
+      List.of("Ada", "Bo", "Cy").forEach(orders.getHyperLogLog("visitors")::add);
       System.out.println("filled");
       BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
       while (lines.readLine() != null) {

@@ -1,5 +1,6 @@
 // What a user of the console sees and clicks, from a cluster that agrees to one with a node cut off, and back.
-//   look.mjs BROWSER CONSOLE PROCESS SCREENSHOTS FILLING...
+//   look.mjs BROWSER CONSOLE FUNCTIONS PROCESS SCREENSHOTS FILLING...
+//     FUNCTIONS    host and port of the same node's HTTP API
 //     PROCESS      of the node "edge-3", which is halted for a while
 //     SCREENSHOTS  a folder, or nothing
 //     FILLING      the command that runs Filling.java
@@ -10,7 +11,7 @@ import { createServer, get } from 'node:http';
 import { createInterface } from 'node:readline';
 import { chromium } from 'playwright-core';
 
-const [browserPath, address, halted, pictures, ...filling] = process.argv.slice(2);
+const [browserPath, address, functionsAddress, halted, pictures, ...filling] = process.argv.slice(2);
 const CUT_SEEN_MS = 15_000;
 const PATIENCE_MS = 40_000;
 
@@ -78,6 +79,14 @@ try {
     await sees(row('open'), '44');
   });
 
+  await step('collections are shown under their types', async () => {
+    await sees(row('best'), /SortedSet.*<b>Ada<\/b>.*12\.5/);
+    await sees(row('queue'), /List.*first in line/);
+    await sees(row('events'), /Log.*"element":"opened"/);
+    await sees(row('visitors'), /HyperLogLog\s*3/);
+    await picture('collections');
+  });
+
   await step('a large value is cut, and says so', async () => {
     await sees(row('large'), 'more');
     await page.getByRole('button', { name: 'large' }).click();
@@ -112,13 +121,19 @@ try {
     await page.getByRole('link', { name: 'Functions' }).click();
   });
 
-  await step('a foreign page reads nothing', async () => {
+  await step('a foreign page reads nothing, and cannot call the HTTP API', async () => {
     const foreign = createServer((request, answer) => answer.setHeader('Content-Type', 'text/html').end('<!doctype html>')).listen(0, '127.0.0.1');
     await once(foreign, 'listening');
     const other = await browser.newPage();
     await other.goto(`http://127.0.0.1:${foreign.address().port}/`);
     const read = await other.evaluate((url) => fetch(url).then((answer) => answer.text(), () => 'refused'), `${address}/console/data/node`);
     assert.equal(read, 'refused');
+    const counter = `http://${functionsAddress}/v1/foreign/-/PNCounter/n`;
+    const rejected = other.waitForResponse(`${counter}/add`);
+    await other.evaluate((url) => fetch(url, { method: 'POST', mode: 'no-cors' }).then(() => 'sent'), `${counter}/add`);
+    assert.equal((await rejected).status(), 403);
+    assert.equal((await other.goto(counter)).status(), 403);
+    assert.deepEqual(await (await fetch(counter)).json(), { value: 0 });
     await other.close();
     foreign.close();
     assert.equal(await statusOf('/console/data/node', { Host: 'rebound.example:8558' }), 403);
