@@ -1,6 +1,15 @@
 # shellcheck shell=bash
 # Sourced by the launchers: finds Java, sets the locale and the JVM options, and executes the JVM. Must run on bash 3.2 (macOS).
 
+# The JVM options that a node has in every package, including the container image.
+# ExitOnOutOfMemoryError: exit with code 3 instead of sending unreliable data to peers. A supervisor restarts the node.
+# NewRatio, MarkSweepDeadRatio: state is long-lived, so the old generation gets 80% of the heap. Garbage left there would count as state.
+# MaxTenuringThreshold: an object that survives two young collections is state, and copying it again only lengthens pauses.
+# The inlining, trap and loop limits: the optimizing compiler would otherwise take half of a small machine for minutes.
+# A trap limit of 0 would also turn off intrinsics, such as the allocation of lambdas.
+node_flags=(-XX:+ExitOnOutOfMemoryError -XX:NewRatio=4 -XX:MarkSweepDeadRatio=1 -XX:MaxTenuringThreshold=1
+  -XX:MaxInlineLevel=9 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1200 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
+
 warn() {
   printf 'miso: %s\n' "$1" >&2
 }
@@ -102,18 +111,12 @@ choose_flags() {
     flags+=(--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED)
   fi
   case ${1:-} in
-    # ExitOnOutOfMemoryError: exit with code 3 instead of sending unreliable data to peers. A supervisor restarts the node.
-    # NewRatio, MarkSweepDeadRatio: state is long-lived, so the old generation gets 80% of the heap. Garbage left there would count as state.
-    # MaxTenuringThreshold: an object that survives two young collections is state, and copying it again only lengthens pauses.
     # MetaspaceSize: class loading would otherwise trigger two full collections during startup.
     # MALLOC_ARENA_MAX: glibc creates eight arenas per core, and each keeps the memory that it once used.
-    # The inlining, trap and loop limits: the optimizing compiler would otherwise take half of a small machine for minutes.
-    # A trap limit of 0 would also turn off intrinsics, such as the allocation of lambdas.
     # UseTransparentHugePages: lookups among many CRDTs miss the TLB. The JVM warns if the kernel has them turned off.
     node)
       export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-1}
-      flags+=(-XX:NewRatio=4 -XX:MaxTenuringThreshold=1 -XX:MarkSweepDeadRatio=1 -XX:+ExitOnOutOfMemoryError -XX:MetaspaceSize=128m)
-      flags+=(-XX:MaxInlineLevel=9 -XX:FreqInlineSize=150 -XX:InlineSmallCode=1200 -XX:PerMethodTrapLimit=1 -XX:LoopOptsCount=5)
+      flags+=("${node_flags[@]}" -XX:MetaspaceSize=128m)
       if grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then flags+=(-XX:+UseTransparentHugePages); fi
       if [ "$java_release" -ge 22 ] && getconf GNU_LIBC_VERSION >/dev/null 2>&1; then flags+=(-XX:TrimNativeHeapInterval=2000); fi
       ;;

@@ -24,6 +24,9 @@ final class CellLog {
   // A bucket has the position of its key's last entry plus 1, below some bits of the key's hash.
   private static final int POSITION_MASK = 2 * MAX_CAPACITY - 1;
 
+  /** Matches no bucket, because a tag has none of the position's bits. A probe for it finds an empty bucket, and reads no cell. */
+  private static final int NO_TAG = POSITION_MASK;
+
   private final Live<?>[] cells;
   private final long[] hashes;
 
@@ -76,12 +79,16 @@ final class CellLog {
 
   /** Returns the bucket of a key, or else the empty bucket for it, or else -1. A null key matches all keys with a similar hash. */
   private int bucketOf(long hash, @Nullable Value key) {
+    return probe(hash, tagOf(hash), key);
+  }
+
+  private int probe(long hash, int tag, @Nullable Value key) {
     int mask = buckets.length() - 1;
     for (int probe = 0; probe < MAX_PROBES; probe++) {
       int bucket = ((int) hash + probe) & mask;
       int content = buckets.getAcquire(bucket);
       if (content == 0
-          || ((content & ~POSITION_MASK) == tagOf(hash)
+          || ((content & ~POSITION_MASK) == tag
               && (key == null || hasKey(positionIn(content), key)))) {
         return bucket;
       }
@@ -173,7 +180,7 @@ final class CellLog {
     CellLog copy = new CellLog(capacity);
     int length = 0;
     for (int at = current.nextSetBit(0); at >= 0; at = current.nextSetBit(at + 1)) {
-      int bucket = copy.emptyBucket(hashes[at]);
+      int bucket = copy.probe(hashes[at], NO_TAG, null);
       if (bucket < 0) {
         return null;
       }
@@ -181,16 +188,5 @@ final class CellLog {
     }
     copy.size.set(length);
     return copy;
-  }
-
-  private int emptyBucket(long hash) {
-    int mask = buckets.length() - 1;
-    for (int probe = 0; probe < MAX_PROBES; probe++) {
-      int bucket = ((int) hash + probe) & mask;
-      if (buckets.getPlain(bucket) == 0) {
-        return bucket;
-      }
-    }
-    return -1;
   }
 }

@@ -98,12 +98,9 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
       return ListedCells.keep(cells);
     }
     cells.sort(BY_DOT);
+    CellTotals totals = CellTotals.of(cells);
     return new Cells(
-        Dots.ofAscending(cells),
-        weight(cells),
-        count(cells, Cell.Kind.ASSIGNMENT),
-        count(cells, Cell.Kind.RESET),
-        null);
+        Dots.ofAscending(cells), totals.weight, totals.assignments, totals.resets, null);
   }
 
   /** Returns a store with the totals of this one, given a trie with the same cells. */
@@ -123,28 +120,12 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
     return of(distinct);
   }
 
-  private static long weight(List<Live<Cell>> cells) {
-    long sum = 0;
-    for (int i = 0; i < cells.size(); i++) {
-      sum += weight(cells.get(i));
-    }
-    return sum;
-  }
-
   static long weight(@Nullable Live<Cell> cell) {
     return cell == null ? 0 : cell.write().weight() + DOT_WEIGHT;
   }
 
   private static int countAssignment(@Nullable Live<Cell> cell) {
     return cell != null && cell.write().kind() == Cell.Kind.ASSIGNMENT ? 1 : 0;
-  }
-
-  private static int count(List<Live<Cell>> cells, Cell.Kind kind) {
-    int count = 0;
-    for (int i = 0; i < cells.size(); i++) {
-      count += cells.get(i).write().kind() == kind ? 1 : 0;
-    }
-    return count;
   }
 
   /** Removes live cells, each at most once, and then adds cells. */
@@ -161,12 +142,23 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
       changed = changed.plus(cell);
     }
     CellIndex known = before.index;
+    return successor(removed, added, changed, known == null ? null : known.with(removed, added));
+  }
+
+  /** Returns the store after a change, given its tries. */
+  private Cells successor(
+      List<Live<Cell>> removed,
+      List<Live<Cell>> added,
+      Dots<Live<Cell>> newDots,
+      @Nullable CellIndex newIndex) {
+    CellTotals less = CellTotals.of(removed);
+    CellTotals more = CellTotals.of(added);
     return new Cells(
-        changed,
-        weight - weight(removed) + weight(added),
-        assignments - count(removed, Cell.Kind.ASSIGNMENT) + count(added, Cell.Kind.ASSIGNMENT),
-        resets - count(removed, Cell.Kind.RESET) + count(added, Cell.Kind.RESET),
-        known == null ? null : known.with(removed, added));
+        newDots,
+        weight - less.weight + more.weight,
+        assignments - less.assignments + more.assignments,
+        resets - less.resets + more.resets,
+        newIndex);
   }
 
   /**
@@ -204,12 +196,7 @@ sealed class Cells extends Store<Cells> permits BufferedCells, ListedCells {
     slots.forEach(slot -> added.add(slot.first()));
     List<Live<Cell>> removed = new ArrayList<>(slots.size());
     CellIndex changed = index().withSlots(slots, removed);
-    return new Cells(
-        dots.replaceAll(removed, added),
-        weight - weight(removed) + weight(added),
-        assignments - count(removed, Cell.Kind.ASSIGNMENT) + count(added, Cell.Kind.ASSIGNMENT),
-        0,
-        changed);
+    return successor(removed, added, dots.replaceAll(removed, added), changed);
   }
 
   /** Returns an equal store that has all its cells in tries. */

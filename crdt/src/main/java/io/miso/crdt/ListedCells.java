@@ -14,25 +14,7 @@ final class ListedCells extends Cells {
   /** The list in dot order, until the {@link Cells} with tries replace it. Threads that race store equal values. */
   private volatile Object content;
 
-  /** Sums up a list in one pass, because each pass over many cells waits for memory. */
-  private static final class Totals implements Consumer<Live<Cell>> {
-    private long weight;
-    private int assignments;
-    private int resets;
-    private boolean isSorted = true;
-    private @Nullable Dot last;
-
-    @Override
-    public void accept(Live<Cell> cell) {
-      weight += weight(cell);
-      assignments += cell.write().kind() == Cell.Kind.ASSIGNMENT ? 1 : 0;
-      resets += cell.write().kind() == Cell.Kind.RESET ? 1 : 0;
-      isSorted &= last == null || last.compareTo(cell.dot()) <= 0;
-      last = cell.dot();
-    }
-  }
-
-  private ListedCells(List<Live<Cell>> cells, Totals totals) {
+  private ListedCells(List<Live<Cell>> cells, CellTotals totals) {
     super(Dots.empty(), totals.weight, totals.assignments, totals.resets, null);
     this.size = cells.size();
     this.content = cells;
@@ -40,7 +22,7 @@ final class ListedCells extends Cells {
 
   /** Sorts and keeps the list. */
   static ListedCells keep(List<Live<Cell>> cells) {
-    Totals totals = new Totals();
+    CellTotals totals = new CellTotals();
     CellPrefetcher.forEach(cells, totals);
     if (!totals.isSorted) {
       cells.sort(BY_DOT);

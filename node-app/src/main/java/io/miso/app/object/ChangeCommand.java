@@ -1,6 +1,6 @@
 package io.miso.app.object;
 
-import io.miso.app.object.FunctionArguments.ObjectArguments;
+import io.miso.app.object.FunctionArguments.CrdtArguments;
 import io.miso.app.object.FunctionObject.Place;
 import io.miso.app.terminal.Output;
 import io.miso.app.terminal.UserFailure;
@@ -40,14 +40,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
   private @Nullable CommandSpec spec;
 
   @Mixin
-  ObjectArguments where = new ObjectArguments();
-
-  @Parameters(
-      index = "1",
-      paramLabel = "NAME",
-      converter = FunctionArguments.Name.class,
-      description = "Name of the CRDT.")
-  String name = "";
+  CrdtArguments where = new CrdtArguments();
 
   @Parameters(
       index = "2",
@@ -113,8 +106,8 @@ public abstract class ChangeCommand implements Callable<Integer> {
   int report(FunctionObject object, TypedPlace<?> place, List<String> lines) {
     output.print(
         () -> lines,
-        () -> List.of(
-            ValueLines.members(object.object(), name, path.keys, place.kind(), place.read())));
+        () -> List.of(ValueLines.members(
+            object.object(), where.name, path.keys, place.kind(), place.read())));
     return 0;
   }
 
@@ -122,7 +115,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
   int reportResult(FunctionObject object, TypedPlace<?> place, Object result) {
     output.print(() -> List.of(result.toString()), () -> {
       Map<String, @Nullable Object> members =
-          ValueLines.members(object.object(), name, path.keys, place.kind(), place.read());
+          ValueLines.members(object.object(), where.name, path.keys, place.kind(), place.read());
       members.put("result", result);
       return List.of(members);
     });
@@ -189,9 +182,9 @@ public abstract class ChangeCommand implements Callable<Integer> {
 
     @Override
     int change(FunctionObject object) {
-      Place<?> place = object.toWrite(name, path);
+      Place<?> place = object.toWrite(where.name, path);
       Optional<CrdtKind> asked =
-          path.type().or(() -> object.redisType(name).flatMap(this::counterView));
+          path.type().or(() -> object.redisType(where.name).flatMap(this::counterView));
       TypedPlace<?> typed =
           place.as(place.kind(asked).or(this::impliedKind).orElseGet(() -> counter(place)));
       TypeOptions.require(typed, "--score", score != null, Family.SORTED_SET);
@@ -308,7 +301,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
 
     @Override
     int change(FunctionObject object) {
-      Place<?> place = object.toWrite(name, path);
+      Place<?> place = object.toWrite(where.name, path);
       TypedPlace<?> typed = place.as(
           place
               .kind(path.type())
@@ -358,7 +351,7 @@ public abstract class ChangeCommand implements Callable<Integer> {
 
     @Override
     int change(FunctionObject object) {
-      TypedPlace<?> place = object.existing(name, path);
+      TypedPlace<?> place = object.existing(where.name, path);
       boolean canRemove = switch (place.kind().family()) {
         case SET, SORTED_SET, MAP -> !place.kind().has(Trait.MONOTONIC);
         case COUNTER, FLAG, REGISTER, MULTI_VALUE_REGISTER, LIST, LOG, HYPER_LOG_LOG -> false;

@@ -1,6 +1,6 @@
 package io.miso.app.object;
 
-import io.miso.app.object.FunctionArguments.ObjectArguments;
+import io.miso.app.object.FunctionArguments.CrdtOrObjectArguments;
 import io.miso.app.terminal.Output;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.sdk.StatefulObject;
@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code miso delete}: deletes a value, or a whole object, on all nodes. */
 @Command(
@@ -23,15 +22,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class DeleteCommand implements Callable<Integer> {
   @Mixin
-  private ObjectArguments where = new ObjectArguments();
-
-  @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = "NAME",
-      converter = FunctionArguments.Name.class,
-      description = "Name of the CRDT.")
-  private @Nullable String name;
+  private CrdtOrObjectArguments where = new CrdtOrObjectArguments();
 
   /** Required for a whole object, so that a forgotten NAME does not delete everything. */
   @Option(names = "--all", description = "Delete every CRDT in the object, instead of one NAME.")
@@ -42,7 +33,7 @@ public final class DeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    @Nullable String one = name;
+    @Nullable String one = where.name;
     if (all == (one != null)) {
       throw new Misuse("give either a NAME, or --all for everything in the object");
     }

@@ -1,6 +1,6 @@
 package io.miso.app.object;
 
-import io.miso.app.object.FunctionArguments.ObjectArguments;
+import io.miso.app.object.FunctionArguments.CrdtOrObjectArguments;
 import io.miso.app.terminal.Output;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
@@ -28,15 +28,7 @@ import picocli.CommandLine.TypeConversionException;
     })
 public final class ExpireCommand implements Callable<Integer> {
   @Mixin
-  private ObjectArguments where = new ObjectArguments();
-
-  @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = "NAME",
-      converter = FunctionArguments.Name.class,
-      description = "Name of the CRDT.")
-  private @Nullable String name;
+  private CrdtOrObjectArguments where = new CrdtOrObjectArguments();
 
   /** Null if the expiry time is only shown. */
   @Parameters(
@@ -59,7 +51,7 @@ public final class ExpireCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    @Nullable String first = name;
+    @Nullable String first = where.name;
     if (all ? end != null : first == null) {
       throw new Misuse("give either a NAME, or --all for everything in the object");
     }

@@ -12,6 +12,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The arguments that select a function and a node. */
 class FunctionArguments {
+  private static final String CRDT_NAME = "Name of the CRDT.";
+
   @Mixin
   private NodeOption node = new NodeOption();
 
@@ -41,7 +43,7 @@ class FunctionArguments {
   }
 
   /** The arguments that select an object, a function and a node. */
-  static final class ObjectArguments extends FunctionArguments {
+  static class ObjectArguments extends FunctionArguments {
     /** Null for the default object. */
     @Option(
         names = {"-o", "--object"},
@@ -50,5 +52,23 @@ class FunctionArguments {
         description = "Object id. Default: the function's default object.")
     @Nullable
     String object;
+  }
+
+  /** The arguments that select one CRDT. */
+  static final class CrdtArguments extends ObjectArguments {
+    @Parameters(index = "1", paramLabel = "NAME", converter = Name.class, description = CRDT_NAME)
+    String name = "";
+  }
+
+  /** The arguments that select one CRDT, or a whole object. */
+  static final class CrdtOrObjectArguments extends ObjectArguments {
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "NAME",
+        converter = Name.class,
+        description = CRDT_NAME)
+    @Nullable
+    String name;
   }
 }

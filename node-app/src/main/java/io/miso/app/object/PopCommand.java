@@ -1,6 +1,6 @@
 package io.miso.app.object;
 
-import io.miso.app.object.FunctionArguments.ObjectArguments;
+import io.miso.app.object.FunctionArguments.CrdtArguments;
 import io.miso.app.terminal.Output;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.value.CollectionLines;
@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code miso pop}: removes one element and prints it. */
 @Command(
@@ -28,14 +27,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class PopCommand implements Callable<Integer> {
   @Mixin
-  private ObjectArguments where = new ObjectArguments();
-
-  @Parameters(
-      index = "1",
-      paramLabel = "NAME",
-      converter = FunctionArguments.Name.class,
-      description = "Name of the CRDT.")
-  private String name = "";
+  private CrdtArguments where = new CrdtArguments();
 
   @Option(names = "--last", description = "Take the last element, or the highest score.")
   private boolean last;
@@ -49,13 +41,13 @@ public final class PopCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     return FunctionObject.use(where, object -> {
-      TypedPlace<?> place = object.existing(name, path);
+      TypedPlace<?> place = object.existing(where.name, path);
       TypeOptions.require(place, "--last", last, Family.LIST, Family.SORTED_SET);
       Object item =
           pop(place).orElseThrow(() -> new UserFailure(place.label() + " is empty on this node"));
       output.print(() -> List.of(ElementLine.of(CollectionLines.element(item))), () -> {
         Map<String, @Nullable Object> members =
-            ValueLines.members(object.object(), name, path.keys, place.kind(), null);
+            ValueLines.members(object.object(), where.name, path.keys, place.kind(), null);
         members.remove("value");
         members.put("result", CollectionLines.json(item));
         return List.of(members);

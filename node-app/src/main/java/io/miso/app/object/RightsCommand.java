@@ -1,6 +1,6 @@
 package io.miso.app.object;
 
-import io.miso.app.object.FunctionArguments.ObjectArguments;
+import io.miso.app.object.FunctionArguments.CrdtArguments;
 import io.miso.app.terminal.Output;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
@@ -21,14 +21,7 @@ import picocli.CommandLine.Parameters;
 /** The base class of the commands for the rights in a bounded counter. Each prints the node's rights afterwards. */
 public abstract class RightsCommand implements Callable<Integer> {
   @Mixin
-  ObjectArguments where = new ObjectArguments();
-
-  @Parameters(
-      index = "1",
-      paramLabel = "NAME",
-      converter = FunctionArguments.Name.class,
-      description = "Name of the BoundedCounter.")
-  String name = "";
+  CrdtArguments where = new CrdtArguments();
 
   @Mixin
   Output output = new Output();
@@ -38,15 +31,15 @@ public abstract class RightsCommand implements Callable<Integer> {
   /** Runs an action on the counter, and prints the rights that it returns. */
   int run(ToLongFunction<BoundedCounter> action) {
     return FunctionObject.use(where, object -> {
-      TypedPlace<?> place = object.existing(name, new PathOptions());
+      TypedPlace<?> place = object.existing(where.name, new PathOptions());
       if (place.kind() != CrdtKind.BOUNDED_COUNTER) {
         throw new UserFailure(place.label() + " has type " + place.kind().label()
             + ", but only a BoundedCounter has rights");
       }
-      long rights = action.applyAsLong(object.object().getBoundedCounter(name));
+      long rights = action.applyAsLong(object.object().getBoundedCounter(where.name));
       output.print(() -> List.of(Long.toString(rights)), () -> {
         Map<String, @Nullable Object> members =
-            ValueLines.members(object.object(), name, List.of(), place.kind(), place.read());
+            ValueLines.members(object.object(), where.name, List.of(), place.kind(), place.read());
         members.put("rights", rights);
         return List.of(members);
       });

@@ -3,9 +3,6 @@ package io.miso.sdk.binding.proxy;
 import io.miso.sdk.CrdtList;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.ListScan;
-import io.miso.sdk.Page;
-import io.miso.sdk.Watch;
-import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.ArrayList;
@@ -16,7 +13,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The proxy of a list. */
-record BoundList<E>(Place place, ElementType<E> type) implements Placed<Page<E>>, CrdtList<E> {
+final class BoundList<E> extends BoundCollection<E> implements CrdtList<E> {
+  private final ElementType<E> type;
+
+  BoundList(Place place, ElementType<E> type) {
+    super(place);
+    this.type = type;
+  }
 
   @Override
   public int pushBack(E element) {
@@ -59,16 +62,6 @@ record BoundList<E>(Place place, ElementType<E> type) implements Placed<Page<E>>
   }
 
   @Override
-  public int size() {
-    return place.blocking().read(sizeAsync());
-  }
-
-  @Override
-  public CompletionStage<Integer> sizeAsync() {
-    return place.size();
-  }
-
-  @Override
   public List<E> first(int n) {
     return place.blocking().read(firstAsync(n));
   }
@@ -93,16 +86,6 @@ record BoundList<E>(Place place, ElementType<E> type) implements Placed<Page<E>>
     return new Scanning<>(slices());
   }
 
-  @Override
-  public Watch watch(Watcher<? super Page<E>> watcher) {
-    return place.watch(watcher, this::valueOf);
-  }
-
-  @Override
-  public Page<E> valueOf(OpResult whole) {
-    return Place.page(whole, this::element);
-  }
-
   private CompletionStage<Integer> push(E element, boolean front) {
     return place.change(
         new Op.Push(type.encode(element), front), result -> Math.toIntExact(result.count()));
@@ -114,11 +97,8 @@ record BoundList<E>(Place place, ElementType<E> type) implements Placed<Page<E>>
     return Collections.unmodifiableList(copy);
   }
 
-  private Slices<E> slices() {
-    return new Slices<>(place, this::element);
-  }
-
-  private E element(OpResult.Item item) {
+  @Override
+  E decode(OpResult.Item item) {
     return place.one(item.element(), type);
   }
 

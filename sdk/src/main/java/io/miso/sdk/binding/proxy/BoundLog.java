@@ -5,9 +5,6 @@ import io.miso.sdk.ElementType;
 import io.miso.sdk.LogEntry;
 import io.miso.sdk.LogScan;
 import io.miso.sdk.Names;
-import io.miso.sdk.Page;
-import io.miso.sdk.Watch;
-import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
@@ -15,13 +12,18 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The proxy of a log.
- *
- * @param maxLength the number of entries that an append keeps; 0 for all
- */
-record BoundLog<E>(Place place, ElementType<E> type, int maxLength)
-    implements Placed<Page<LogEntry<E>>>, CrdtKind.Cappable<E> {
+/** The proxy of a log. */
+final class BoundLog<E> extends BoundCollection<LogEntry<E>> implements CrdtKind.Cappable<E> {
+  private final ElementType<E> type;
+
+  /** The number of entries that an append keeps; 0 for all. */
+  private final int maxLength;
+
+  BoundLog(Place place, ElementType<E> type, int maxLength) {
+    super(place);
+    this.type = type;
+    this.maxLength = maxLength;
+  }
 
   @Override
   public CrdtLog<E> capped(int cap) {
@@ -44,16 +46,6 @@ record BoundLog<E>(Place place, ElementType<E> type, int maxLength)
   }
 
   @Override
-  public int size() {
-    return place.blocking().read(sizeAsync());
-  }
-
-  @Override
-  public CompletionStage<Integer> sizeAsync() {
-    return place.size();
-  }
-
-  @Override
   public List<LogEntry<E>> latest(int n) {
     return place.blocking().read(latestAsync(n));
   }
@@ -69,20 +61,7 @@ record BoundLog<E>(Place place, ElementType<E> type, int maxLength)
   }
 
   @Override
-  public Watch watch(Watcher<? super Page<LogEntry<E>>> watcher) {
-    return place.watch(watcher, this::valueOf);
-  }
-
-  @Override
-  public Page<LogEntry<E>> valueOf(OpResult whole) {
-    return Place.page(whole, this::entry);
-  }
-
-  private Slices<LogEntry<E>> slices() {
-    return new Slices<>(place, this::entry);
-  }
-
-  private LogEntry<E> entry(OpResult.Item item) {
+  LogEntry<E> decode(OpResult.Item item) {
     return new LogEntry<>(item.id(), place.one(item.element(), type));
   }
 

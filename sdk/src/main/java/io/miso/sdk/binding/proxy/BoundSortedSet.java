@@ -2,11 +2,8 @@ package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.CrdtSortedSet;
 import io.miso.sdk.ElementType;
-import io.miso.sdk.Page;
 import io.miso.sdk.ScoredMember;
 import io.miso.sdk.SortedSetScan;
-import io.miso.sdk.Watch;
-import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import java.util.Iterator;
@@ -17,8 +14,13 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /** The proxy of a sorted set. */
-record BoundSortedSet<E>(Place place, ElementType<E> type)
-    implements Placed<Page<ScoredMember<E>>>, CrdtSortedSet<E> {
+final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>> implements CrdtSortedSet<E> {
+  private final ElementType<E> type;
+
+  BoundSortedSet(Place place, ElementType<E> type) {
+    super(place);
+    this.type = type;
+  }
 
   @Override
   public boolean put(E member, double score) {
@@ -87,16 +89,6 @@ record BoundSortedSet<E>(Place place, ElementType<E> type)
   }
 
   @Override
-  public int size() {
-    return place.blocking().read(sizeAsync());
-  }
-
-  @Override
-  public CompletionStage<Integer> sizeAsync() {
-    return place.size();
-  }
-
-  @Override
   public List<ScoredMember<E>> top(int n) {
     return place.blocking().read(topAsync(n));
   }
@@ -141,16 +133,6 @@ record BoundSortedSet<E>(Place place, ElementType<E> type)
     return pop(true);
   }
 
-  @Override
-  public Watch watch(Watcher<? super Page<ScoredMember<E>>> watcher) {
-    return place.watch(watcher, this::valueOf);
-  }
-
-  @Override
-  public Page<ScoredMember<E>> valueOf(OpResult whole) {
-    return Place.page(whole, this::scored);
-  }
-
   private CompletionStage<OptionalInt> position(E member, boolean reverse) {
     return place.ask(
         new Op.What.Member(type.encode(member), reverse),
@@ -159,14 +141,11 @@ record BoundSortedSet<E>(Place place, ElementType<E> type)
 
   private CompletionStage<Optional<ScoredMember<E>>> pop(boolean last) {
     return place.change(
-        new Op.Pop(last), result -> result.page().items().stream().findFirst().map(this::scored));
+        new Op.Pop(last), result -> result.page().items().stream().findFirst().map(this::decode));
   }
 
-  private Slices<ScoredMember<E>> slices() {
-    return new Slices<>(place, this::scored);
-  }
-
-  private ScoredMember<E> scored(OpResult.Item item) {
+  @Override
+  ScoredMember<E> decode(OpResult.Item item) {
     return new ScoredMember<>(place.one(item.element(), type), item.score());
   }
 
