@@ -300,7 +300,12 @@ final class NodeLauncher {
 
   private ServerBinding bind() {
     return await(
-        server(settings.grpcHost(), settings.grpcPort(), functionConnections, system.serverSettings()).bind(this::handle),
+        server(
+                settings.grpcHost(),
+                settings.grpcPort(),
+                functionConnections,
+                system.serverSettings())
+            .bind(this::handle),
         "cannot listen",
         forFunctions());
   }
@@ -347,8 +352,7 @@ final class NodeLauncher {
   private ServerBuilder server(String host, int port, ConnectionGuard guard, Config http) {
     return Http.get(system.system())
         .newServerAt(host, port)
-        .withSettings(Servers.grpc(
-            settings.connections(), http, guard, descriptors, limits))
+        .withSettings(Servers.grpc(settings.connections(), http, guard, descriptors, limits))
         .enableHttps(guard.context())
         .withMaterializer(system.streams());
   }

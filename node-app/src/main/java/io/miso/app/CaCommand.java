@@ -117,7 +117,10 @@ public final class CaCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
     private Path directory = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "SITE", description = "Name of the site, as in MISO_SITE.")
+    @Parameters(
+        index = "1",
+        paramLabel = "SITE",
+        description = "Name of the site, as in MISO_SITE.")
     private String site = "";
 
     @Option(

@@ -29,7 +29,9 @@ final class CaSiteCommandTest {
   @BeforeAll
   static void issue() {
     assertThat(ca("new", "").status()).isZero();
-    assertThat(ca("site", "shop --parent eu --function f --function g --read catalog/,a=b&c --write shop/")
+    assertThat(ca(
+                "site",
+                "shop --parent eu --function f --function g --read catalog/,a=b&c --write shop/")
             .status())
         .isZero();
     shop = new SecurityFiles(directory.resolve("shop"), true, InstantSource.system());
@@ -45,7 +47,9 @@ final class CaSiteCommandTest {
   @Test
   void directory_hasThePermit_andNoSigningKey() {
     Grant grant = new Grant(
-        Set.of("f", "g"), new Prefixes(List.of("catalog/", "a=b&c")), new Prefixes(List.of("shop/")));
+        Set.of("f", "g"),
+        new Prefixes(List.of("catalog/", "a=b&c")),
+        new Prefixes(List.of("shop/")));
 
     assertThat(shop.permit()).contains(new SitePermit("shop", "eu", grant));
     assertThat(directory.resolve("shop").toFile().list())

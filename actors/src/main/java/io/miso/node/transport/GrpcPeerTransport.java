@@ -239,7 +239,10 @@ public final class GrpcPeerTransport implements PeerTransport {
   }
 
   private void call(
-      Door door, StreamHandler handler, FrameQueue queue, UnaryOperator<NettyChannelBuilder> tuning) {
+      Door door,
+      StreamHandler handler,
+      FrameQueue queue,
+      UnaryOperator<NettyChannelBuilder> tuning) {
     ReplicationServiceClient client =
         ReplicationServiceClient.create(clientSettings(door, queue, tuning), materializer.system());
     try {
@@ -304,7 +307,8 @@ public final class GrpcPeerTransport implements PeerTransport {
                 .maxInboundMessageSize(maxFrame));
   }
 
-  private NettyChannelBuilder protectedAs(Door door, FrameQueue queue, NettyChannelBuilder builder) {
+  private NettyChannelBuilder protectedAs(
+      Door door, FrameQueue queue, NettyChannelBuilder builder) {
     return tls != null && door.isEncrypted()
         ? builder.sslContext(context(tls)).intercept(new PermitReader(queue))
         : builder.usePlaintext();

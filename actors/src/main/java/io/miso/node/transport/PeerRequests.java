@@ -67,8 +67,10 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
         .getAttribute(AttributeKeys.remoteAddress)
         .map(PeerRequests::text)
         .orElse("a peer");
-    @Nullable SSLSession session =
-        isEncrypted ? request.getAttribute(AttributeKeys.sslSession).orElseThrow().getSession() : null;
+    @Nullable
+    SSLSession session = isEncrypted
+        ? request.getAttribute(AttributeKeys.sslSession).orElseThrow().getSession()
+        : null;
     ReplicationService service = in -> transport.exchange(in, remote, session);
     return ReplicationServiceHandlerFactory.partial(
             service,

@@ -212,7 +212,8 @@ class TokensTest {
         .build();
     try (WireClient client =
         WireClient.with(node, authority.function("orders", List.of(), List.of(), null))) {
-      assertThat(client.call("miso.node.v1.NodeService/List", request.toByteArray())).isEmpty();
+      assertThat(client.call("miso.node.v1.NodeService/List", request.toByteArray()))
+          .isEmpty();
     }
   }
 

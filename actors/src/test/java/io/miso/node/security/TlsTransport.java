@@ -74,7 +74,8 @@ final class TlsTransport {
     return new Seed("127.0.0.1", port);
   }
 
-  static StreamHandler handler(Consumer<PeerFrame> onFrame, Consumer<@Nullable Throwable> onClosed) {
+  static StreamHandler handler(
+      Consumer<PeerFrame> onFrame, Consumer<@Nullable Throwable> onClosed) {
     return new StreamHandler() {
       @Override
       public CompletionStage<?> onFrame(PeerFrame frame) {

@@ -466,7 +466,10 @@ public final class Engine {
     onObject(key.object(), object -> {
       Replica replica = object.find(key);
       claimed.accept(
-          replica != null && replica.hasContent() && !object.shard().balancer.isLeaving() && !replica.updater().isReadOnly()
+          replica != null
+                  && replica.hasContent()
+                  && !object.shard().balancer.isLeaving()
+                  && !replica.updater().isReadOnly()
               ? replica.updater().claim()
               : null);
       object.release();

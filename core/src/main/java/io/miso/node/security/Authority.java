@@ -194,7 +194,11 @@ public final class Authority {
    * @param site the only site whose nodes accept the token, or null for all nodes
    */
   public String function(
-      String function, List<String> reads, List<String> writes, @Nullable Instant ends, @Nullable String site)
+      String function,
+      List<String> reads,
+      List<String> writes,
+      @Nullable Instant ends,
+      @Nullable String site)
       throws IOException {
     for (String each :
         Stream.of(List.of(function), reads, writes).flatMap(List::stream).toList()) {
@@ -205,7 +209,8 @@ public final class Authority {
     PrivateKey key = Credentials.key(
         directory.resolve(TOKEN_KEY),
         Credentials.tokenKeys(directory.resolve(Credentials.TOKEN_KEYS), true));
-    String audience = site == null ? cluster(authority) : SiteUri.audience(cluster(authority), site);
+    String audience =
+        site == null ? cluster(authority) : SiteUri.audience(cluster(authority), site);
     try {
       return new NewToken(audience, function, reads, writes, ends).signed(key);
     } catch (GeneralSecurityException e) {

@@ -34,7 +34,8 @@ final class CertificateNames {
   /** Returns the values that a token's {@code aud} claim may have for a node with this certificate. */
   static List<String> clusters(X509Certificate certificate) {
     return SiteCertificate.ofAccepted(certificate)
-        .map(site -> List.of(site.cluster(), SiteUri.audience(site.cluster(), site.permit().site())))
+        .map(site -> List.of(
+            site.cluster(), SiteUri.audience(site.cluster(), site.permit().site())))
         .orElseGet(() -> of(certificate).stream().map(CertificateNames::cluster).toList());
   }
 

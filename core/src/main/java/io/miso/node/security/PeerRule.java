@@ -101,7 +101,8 @@ final class PeerRule {
     Optional<SiteUri> site = theirs.isPresent() ? theirs : SiteCertificate.read(mine);
     boolean isSame = site.isEmpty()
         ? CertificateNames.overlap(certificate, mine)
-        : SiteCertificate.isInCluster(theirs.isPresent() ? mine : certificate, site.get().cluster());
+        : SiteCertificate.isInCluster(
+            theirs.isPresent() ? mine : certificate, site.get().cluster());
     if (!isSame) {
       throw new CertificateException(describe(certificate)
           + (site.isEmpty() ? " shares no name with this node's" : " is for another cluster")

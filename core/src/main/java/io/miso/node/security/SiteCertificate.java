@@ -35,8 +35,9 @@ final class SiteCertificate {
       return Optional.of(SiteUri.parse(names.get(0)));
     } catch (IllegalArgumentException e) {
       // Without a cause: logs print only the innermost message.
-      CertificateException invalid = new CertificateException(describe(certificate)
-          + " has an invalid site URI: " + CertificateNames.printable(String.valueOf(e.getMessage())));
+      CertificateException invalid =
+          new CertificateException(describe(certificate) + " has an invalid site URI: "
+              + CertificateNames.printable(String.valueOf(e.getMessage())));
       invalid.addSuppressed(e);
       throw invalid;
     }

@@ -104,7 +104,17 @@ public final class SimulatedObjects {
     this.durability = durability;
     this.intervals = new ReplicationIntervals(settings, limits);
     EngineScope scope = EngineScope.of(
-        settings, births, clock, table, intervals, replication, durability, limits, room, ReadOnlyObjects.NONE, observer);
+        settings,
+        births,
+        clock,
+        table,
+        intervals,
+        replication,
+        durability,
+        limits,
+        room,
+        ReadOnlyObjects.NONE,
+        observer);
     this.runner = SimulatedRunner.start(later, own -> Runnable::run);
     this.objects = new Engine(scope, uses, new Host());
   }

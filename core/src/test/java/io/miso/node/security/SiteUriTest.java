@@ -18,18 +18,22 @@ import org.junit.jupiter.api.Test;
 class SiteUriTest {
   private static final int SEEDS = 2_000;
   private static final List<String> PIECES = List.of(
-      "a", "b", "/", "*", "&", "=", "%", "%2A", "+", " ", ",", "#", "?", "\n", "é", "😀", "&write=");
+      "a", "b", "/", "*", "&", "=", "%", "%2A", "+", " ", ",", "#", "?", "\n", "é", "😀",
+      "&write=");
 
   @Test
   void uri_hasTheDocumentedForm() {
-    String text = "miso-site://miso/shop-17?parent=eu&function=orders&read=catalog/&write=caf%C3%A9/";
+    String text =
+        "miso-site://miso/shop-17?parent=eu&function=orders&read=catalog/&write=caf%C3%A9/";
     SiteUri uri = new SiteUri(
         "miso",
         new SitePermit(
             "shop-17",
             "eu",
             new Grant(
-                Set.of("orders"), new Prefixes(List.of("catalog/")), new Prefixes(List.of("café/")))));
+                Set.of("orders"),
+                new Prefixes(List.of("catalog/")),
+                new Prefixes(List.of("café/")))));
 
     assertThat(SiteUri.parse(text)).isEqualTo(uri);
     assertThat(uri.text()).isEqualTo(text);
@@ -95,7 +99,8 @@ class SiteUriTest {
       String valid = random(random).text();
       int from = random.nextInt(valid.length());
       int to = Math.min(valid.length(), from + random.nextInt(8));
-      String text = valid.substring(0, from) + (seed % 2 == 0 ? "" : word(random)) + valid.substring(to);
+      String text =
+          valid.substring(0, from) + (seed % 2 == 0 ? "" : word(random)) + valid.substring(to);
       Grant grant;
       try {
         grant = SiteUri.parse(text).permit().grant();
@@ -104,7 +109,10 @@ class SiteUriTest {
         continue;
       }
       accepted++;
-      assertThat(List.of(grant.readable().isAll(), grant.writable().isAll(), grant.functions().isEmpty()))
+      assertThat(List.of(
+              grant.readable().isAll(),
+              grant.writable().isAll(),
+              grant.functions().isEmpty()))
           .as("seed %d: %s", seed, text)
           .containsExactly(
               text.contains("=*"), text.contains("write=*"), !text.matches(".*[?&]function=.*"));
@@ -125,7 +133,8 @@ class SiteUriTest {
   }
 
   private static String word(SplittableRandom random) {
-    return random.ints(random.nextInt(1, 4), 0, PIECES.size())
+    return random
+        .ints(random.nextInt(1, 4), 0, PIECES.size())
         .mapToObj(PIECES::get)
         .collect(Collectors.joining());
   }

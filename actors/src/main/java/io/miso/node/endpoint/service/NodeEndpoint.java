@@ -43,7 +43,11 @@ import org.jspecify.annotations.Nullable;
  * @param ofCaller the caller's operations, for a call that continues on another thread
  * @param defaultTimeout the timeout of a sync request that specifies none
  */
-record NodeEndpoint(NodeOperations operations, Supplier<NodeOperations> ofCaller, Requests requests, Duration defaultTimeout)
+record NodeEndpoint(
+    NodeOperations operations,
+    Supplier<NodeOperations> ofCaller,
+    Requests requests,
+    Duration defaultTimeout)
     implements NodeService {
   private static final int MOST_OBJECTS = 1000;
 

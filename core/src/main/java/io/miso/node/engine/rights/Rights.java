@@ -188,7 +188,9 @@ public final class Rights {
     if (!handedOver.isDone() && !fetch.hasAny()) {
       handedOver.complete(null);
     }
-    if (!fetch.isOpen() && !copy.isReadOnly() && updates.stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
+    if (!fetch.isOpen()
+        && !copy.isReadOnly()
+        && updates.stream().anyMatch(Update.CounterSubtract.class::isInstance)) {
       fetch.lookAhead();
     }
   }
