@@ -1,4 +1,4 @@
-"""A node of an earlier release would ignore some fields of revision 1, so it must not get them."""
+"""A node of an earlier release would ignore some fields of later revisions, and gets none."""
 
 from __future__ import annotations
 
@@ -10,7 +10,10 @@ from test_session import Told, both_numberings, sent_by, session, welcome
 
 import miso
 from miso import _listings as listings
+from miso import _requests as requests
 from miso._core.rules import ProtocolFault
+from miso._places import Ask
+from miso._wire import node_pb2
 from miso._wire import session_pb2 as wire
 
 LIST = ("", "jobs", wire.LIST)
@@ -41,6 +44,8 @@ def test_an_older_node_gets_no_new_call(mock_node: MockNode) -> None:
             lambda: shop.pn_counter("n").get_and_renew(1),
             shop.bounded_counter("n").spread,
             lambda: shop.bounded_counter("n").transfer("a name", 1),
+            lambda: shop.sync(scope="parent"),
+            lambda: shop.delivery(scope="all").g_counter("n").add(),
             with_list.apply,
             delivered.apply,
             pipeline.execute,
@@ -84,3 +89,48 @@ def test_a_write_in_flight_is_not_resent_to_a_node_that_was_downgraded() -> None
     assert idle.is_up
     with pytest.raises(ProtocolFault, match="downgraded"):
         welcome(busy, resumed=True, sequence=True)
+
+
+@pytest.mark.parametrize(
+    ("scope", "encoded", "revision"),
+    [
+        ("site", node_pb2.SYNC_SCOPE_SITE, 0),
+        ("parent", node_pb2.SYNC_SCOPE_PARENT, 2),
+        ("all", node_pb2.SYNC_SCOPE_ALL, 2),
+    ],
+)
+def test_a_scope_beyond_the_site_needs_revision_2(
+    scope: miso.SyncScope, encoded: int, revision: int
+) -> None:
+    sync = requests.sync("o", 1, scope, 1)
+    assert (sync.request.sync.scope, sync.revision) == (encoded, revision)
+
+    reporting = requests.Reporting(None, 1, scope)
+    single, batched = (Ask(("o", "n", wire.GCOUNTER), int, {"count"}, 1) for _ in range(2))
+    reporting.ask(single)
+    single.report = Told().append
+    assert wire.Operation.FromString(single.encoded()).delivery.scope == encoded
+    assert (single.is_supported_by(1), single.is_supported_by(2)) == (revision < 2, True)
+
+    batch = requests.Gathering("o", reporting)
+    batch.add(batched)
+    inquiry = batch.inquiry(1)
+    assert inquiry is not None
+    assert (inquiry.request.batch.delivery.scope, inquiry.revision) == (encoded, max(1, revision))
+
+
+def test_an_unknown_scope_is_refused() -> None:
+    with pytest.raises(miso.InvalidRequest, match="'site', 'parent' or 'all', not 'cloud'"):
+        requests.Reporting(None, 1, "cloud")  # type: ignore[arg-type]
+
+
+def test_a_combined_report_keeps_every_node_and_every_unreachable_site() -> None:
+    nodes = [node_pb2.NodeLabel(node_id=f"{number:032x}") for number in range(1000)]
+    writes = [
+        wire.Delivered(acknowledged=nodes, unreachable=[node_pb2.NodeLabel(name=name)])
+        for name in ("site a", "site b", "site a")
+    ]
+    report = requests.Reporting(None, 1, "all").combined(writes)
+    assert len(report.acknowledged) == 1000
+    assert [site.name for site in report.unreachable] == ["site a", "site b"]
+    assert not report.enough

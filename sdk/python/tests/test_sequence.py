@@ -136,6 +136,7 @@ def test_a_delivery_report_does_not_hold_its_slot() -> None:
     for number in (1, 2):
         call = Call(COUNTER, 1)
         call.reply, call.report, call.report_timeout = told.append, reports.append, 1.0
+        call.report_revision = 0
         core.submit([call], 0.0)
         assert groups_of(core) == [(0, number)]
         answer(core, 0, number)
@@ -181,6 +182,7 @@ def test_a_rejection_among_many_counts_fails_only_its_call() -> None:
 def test_a_delivery_report_is_awaited_after_a_frame_of_many_counts() -> None:
     (core, calls, frame), reports = many_in_flight(), Told()
     calls[7].report, calls[7].report_timeout = reports.append, 1.0
+    calls[7].report_revision = 0
     core.received(frame, 0.0)
     core.received(wire.ServerFrame(delivered=wire.Delivered(number=8)), 0.0)
     assert [type(each) for each in reports] == [wire.Delivered]

@@ -374,7 +374,7 @@ def test_the_report_of_a_delivery() -> None:
     for _ in range(2):
         operation = wire.Operation(add=1, delivery=wire.Delivery(timeout_ms=1_000))
         call = Call(COUNTER, operation=operation.SerializeToString())
-        call.report_timeout = 1.0
+        call.report_timeout, call.report_revision = 1.0, 0
         call.reply, call.report = told.append, reports.append
         core.submit([call], 0.0)
     sent_by(core)

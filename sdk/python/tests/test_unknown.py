@@ -71,7 +71,7 @@ def test_a_read_is_unavailable(read: Ask[Any], result: wire.Result) -> None:
         (requests.register(1), miso.Unconfirmed),
         (requests.unregister(1), miso.Unconfirmed),
         (requests.list_object("o", 1), miso.Unavailable),
-        (requests.sync("o", 1, 1), miso.Unavailable),
+        (requests.sync("o", 1, "site", 1), miso.Unavailable),
     ],
 )
 def test_a_request_fails(inquiry: requests.Inquiry[Any], error: type[Exception]) -> None:

@@ -1,5 +1,5 @@
 import type { Gathering } from "./batch";
-import type { Delivered, Watch as WatchRequest } from "./generated/miso/session/v1/session";
+import type { Delivered, Delivery, Watch as WatchRequest } from "./generated/miso/session/v1/session";
 import { type Holders, type NodeInfo, holdersOf } from "./nodes";
 import type { CrdtRef } from "./types";
 import type { Lens, Watch } from "./watch";
@@ -17,11 +17,9 @@ export interface DeliveryReport extends Holders {
 export class Delivering implements Way {
   private readonly reports: Promise<DeliveryReport>[] = [];
 
-  /** @param nodes so many others are enough; 0 means all that run the function */
   constructor(
     private readonly direct: Direct,
-    private readonly nodes: number,
-    private readonly timeoutMs: number,
+    private readonly delivery: Delivery,
   ) {}
 
   get endings(): Way["endings"] {
@@ -32,7 +30,7 @@ export class Delivering implements Way {
     if (!changes(doing)) {
       return this.direct.perform(crdt, doing, read);
     }
-    const { answer, report } = this.direct.deliver(crdt, doing, read, this.nodes, this.timeoutMs);
+    const { answer, report } = this.direct.deliver(crdt, doing, read, this.delivery);
     this.expect(report);
     return answer;
   }
@@ -42,7 +40,7 @@ export class Delivering implements Way {
     if (!batch.hasWrites) {
       return batch.apply(objectId, callTimeoutMs);
     }
-    const applied = batch.apply(objectId, callTimeoutMs, { nodes: this.nodes, timeoutMs: this.timeoutMs });
+    const applied = batch.apply(objectId, callTimeoutMs, this.delivery);
     this.expect(
       applied.then((delivered) => {
         if (!delivered || delivered.refusal) {
@@ -78,24 +76,32 @@ export class Delivering implements Way {
   private reportOf(holders: Holders): DeliveryReport {
     const { acknowledged, missing, unreachable } = holders;
     const isComplete = missing.length === 0 && unreachable.length === 0;
-    return { enough: this.nodes === 0 ? isComplete : acknowledged.length >= this.nodes, ...holders };
+    const { nodes } = this.delivery;
+    return { enough: nodes === 0 ? isComplete : acknowledged.length >= nodes, ...holders };
   }
 }
 
 function both(one: DeliveryReport, other: DeliveryReport): DeliveryReport {
   const missing = either(one.missing, other.missing);
+  const acknowledged = new Set(other.acknowledged.map(identity));
   return {
     enough: one.enough && other.enough,
-    acknowledged: one.acknowledged.filter((node) => has(other.acknowledged, node)),
+    acknowledged: one.acknowledged.filter((node) => acknowledged.has(identity(node))),
     missing,
-    unreachable: either(one.unreachable, other.unreachable).filter((node) => !has(missing, node)),
+    unreachable: without(either(one.unreachable, other.unreachable), missing),
   };
 }
 
 function either(some: NodeInfo[], others: NodeInfo[]): NodeInfo[] {
-  return [...some, ...others.filter((node) => !has(some, node))];
+  return [...some, ...without(others, some)];
 }
 
-function has(nodes: NodeInfo[], { nodeId }: NodeInfo): boolean {
-  return nodes.some((node) => node.nodeId === nodeId);
+function without(nodes: NodeInfo[], excluded: NodeInfo[]): NodeInfo[] {
+  const identities = new Set(excluded.map(identity));
+  return nodes.filter((node) => !identities.has(identity(node)));
+}
+
+/** An unreachable site has a name, but no node id. */
+function identity({ nodeId, name }: NodeInfo): string {
+  return nodeId || name;
 }

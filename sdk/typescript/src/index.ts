@@ -27,6 +27,7 @@ export type { Holders, NodeInfo } from "./nodes";
 export { StatefulObject } from "./object";
 export type { CrdtChange, LogEntry, MapEntry, Page, Reading, ScoredMember } from "./reading";
 export type { ScanOrder, ScanRange } from "./scan";
+export type { SyncScope } from "./scope";
 export type { SetChange } from "./sets";
 export type { MisoOptions } from "./settings";
 export { type ScoreRange, SortedSet } from "./sorted-set";

@@ -5,6 +5,7 @@ import { requireName, requireText } from "./names";
 import { type Holders, holdersOf } from "./nodes";
 import { Place } from "./place";
 import { type CrdtChange, changeOf, unexpected } from "./reading";
+import { type SyncScope, encodeScope } from "./scope";
 import type { RequestKind } from "./session/requests";
 import { dataType, typeName } from "./types";
 import { ObjectView, waitMs } from "./views";
@@ -95,9 +96,11 @@ export class StatefulObject extends ObjectView {
   /**
    * Waits until every reachable node that runs the function has received the state that this node had at the time of the call. A
    * node that does not respond in time causes no error: the result lists it as `missing`.
+   *
+   * @param options `scope` selects the sites to wait for. The default is `"site"`.
    */
-  async sync(timeoutMs: number = 5_000): Promise<Holders> {
-    const value = { objectId: this.id, timeoutMs: waitMs(timeoutMs) };
+  async sync(timeoutMs: number = 5_000, options: { scope?: SyncScope } = {}): Promise<Holders> {
+    const value = { objectId: this.id, timeoutMs: waitMs(timeoutMs), scope: encodeScope(options.scope) };
     return this.ask(
       { $case: "sync", value },
       false,

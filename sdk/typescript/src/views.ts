@@ -6,6 +6,7 @@ import { after } from "./expiry";
 import type { Expire } from "./generated/miso/session/v1/session";
 import { Renewing } from "./lasting";
 import { requirePositive } from "./names";
+import { type SyncScope, encodeScope } from "./scope";
 import type { Direct, Way } from "./way";
 
 /** The results of the operations of a batch. */
@@ -15,6 +16,8 @@ export type Answers<T extends readonly unknown[]> = { -readonly [I in keyof T]: 
 export interface DeliveryOptions {
   /** The number of other nodes to wait for. The default is all that run the function. */
   nodes?: number;
+  /** The sites to wait for. The default is `"site"`. If the scope includes other sites, `nodes` counts only theirs. */
+  scope?: SyncScope;
   /** How long to wait after each write. */
   timeoutMs: number;
 }
@@ -140,8 +143,12 @@ export class BatchDelivery extends Batch {
   }
 }
 
-function newDelivering(direct: Direct, { nodes, timeoutMs }: DeliveryOptions): Delivering {
-  return new Delivering(direct, nodes === undefined ? 0 : requirePositive("nodes", nodes), waitMs(timeoutMs));
+function newDelivering(direct: Direct, { nodes, scope, timeoutMs }: DeliveryOptions): Delivering {
+  return new Delivering(direct, {
+    nodes: nodes === undefined ? 0 : requirePositive("nodes", nodes),
+    scope: encodeScope(scope),
+    timeoutMs: waitMs(timeoutMs),
+  });
 }
 
 function withEnd(way: Way, end: Expire | undefined): Way {

@@ -1,10 +1,10 @@
 import type { MisoError } from "./errors";
-import type { Delivered, Operation, Response, Result, Watch as WatchRequest } from "./generated/miso/session/v1/session";
+import type { Delivered, Delivery, Operation, Response, Result, Watch as WatchRequest } from "./generated/miso/session/v1/session";
 import { type Asked, Call, type Reply } from "./session/call";
 import type { Endings } from "./session/endings";
 import { encodeOperation } from "./session/frames";
 import { Question, type RequestKind } from "./session/requests";
-import { revisionOfOperation } from "./session/revisions";
+import { revisionOfOperation, revisionOfScope } from "./session/revisions";
 import type { Session } from "./session/session";
 import type { CrdtRef } from "./types";
 import { type Lens, Watch } from "./watch";
@@ -100,10 +100,9 @@ export class Direct implements Way {
     crdt: CrdtRef,
     doing: Doing,
     read: Reader<T>,
-    nodes: number,
-    timeoutMs: number,
+    delivery: Delivery,
   ): { answer: Promise<T>; report: Promise<Delivered> } {
-    const operation: Operation = { ...operationOf(doing), delivery: { nodes, timeoutMs } };
+    const operation: Operation = { ...operationOf(doing), delivery };
     let told: Pick<Reply, "delivered" | "notDelivered"> = {};
     const report = new Promise<Delivered>((resolve, reject) => {
       const delivered = (tale: Delivered): void =>
@@ -112,8 +111,8 @@ export class Direct implements Way {
     });
     const answer = new Promise<T>((resolve, reject) => {
       this.session.requireOpen();
-      const revision = revisionOfOperation(crdt.type, operation.kind);
-      const asked: Asked = { encoded: encodeOperation(operation), changes: true, revision, deliveryMs: timeoutMs };
+      const revision = Math.max(revisionOfOperation(crdt.type, operation.kind), revisionOfScope(delivery));
+      const asked: Asked = { encoded: encodeOperation(operation), changes: true, revision, deliveryMs: delivery.timeoutMs };
       const waiting = new Answer(this.endings, true, read, resolve, reject);
       this.session.submit(new Call(crdt, asked, Object.assign(waiting, told)));
     });

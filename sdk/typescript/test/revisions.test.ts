@@ -1,6 +1,7 @@
-// A node of an earlier release would ignore some fields of revision 1, so it must not get them.
+// A node of an earlier release would ignore some fields of later revisions, so it must not get them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { SyncScope } from "../src/generated/miso/node/v1/node";
 import { ClientFrame } from "../src/generated/miso/session/v1/session";
 import { scanObjects } from "../src/listing";
 import { StatefulObject } from "../src/object";
@@ -90,4 +91,52 @@ test("a write in flight is not resent to a node that was downgraded, but an idle
   idle.welcome(0, true, true);
   assert.ok(idle.core.isUp);
   assert.throws(() => busy.welcome(0, true, true), ProtocolFault);
+});
+
+for (const [scope, encoded] of [["parent", SyncScope.SYNC_SCOPE_PARENT], ["all", SyncScope.SYNC_SCOPE_ALL]] as const) {
+  const scopedCalls = ({ object }: Client): Promise<unknown>[] => [
+    object.sync(1, { scope }),
+    object.delivery({ scope, timeoutMs: 1 }).getGCounter("n").add(1),
+    object.delivery({ scope, timeoutMs: 1 }).batch((batch) => [batch.getGCounter("n").add(1)]),
+  ];
+
+  test(`the scope "${scope}" is refused for a node of revision 1, and sent to a later one`, async () => {
+    const [older, current] = [new Client(), new Client()];
+    older.welcome(1);
+    await Promise.all(scopedCalls(older).map((call) => assert.rejects(call, { name: "InvalidRequest", message: /Upgrade the node/ })));
+    assert.deepEqual(older.sent(), []);
+
+    current.welcome(2);
+    void scopedCalls(current);
+    const scopes = [1, 2, 3].map(() => {
+      const { frame } = ClientFrame.decode(current.core.nextFrame() ?? new Uint8Array());
+      const kind = frame?.$case === "request" ? frame.value.kind : frame;
+      if (kind?.$case === "operations") {
+        return kind.value.groups[0]?.operations[0]?.delivery?.scope;
+      }
+      return kind?.$case === "sync" ? kind.value.scope : kind?.$case === "batch" && kind.value.delivery?.scope;
+    });
+    assert.deepEqual(scopes, [encoded, encoded, encoded]);
+  });
+}
+
+test("an unknown scope is refused", async () => {
+  await assert.rejects(new Client().object.sync(1, { scope: "cloud" as "all" }), { name: "InvalidRequest", field: "scope" });
+});
+
+test("a combined report keeps every node, and every unreachable site", async () => {
+  const client = new Client();
+  client.welcome(2);
+  const delivery = client.object.delivery({ scope: "all", timeoutMs: 1 });
+  const acknowledged = Array.from({ length: 1_000 }, (_, i) => ({ nodeId: i.toString(16).padStart(32, "0"), name: "till", address: "" }));
+  ["site a", "site b", "site a"].forEach((name, i) => {
+    void delivery.batch((batch) => [batch.getGCounter("n").add(1)]);
+    assert.deepEqual(client.sent(), ["request"]);
+    const delivered = { crdt: 0, number: 0n, acknowledged, missing: [], unreachable: [{ nodeId: "", name, address: "" }], refusal: undefined };
+    const kind = { $case: "batch" as const, value: { results: [{ kind: { $case: "count" as const, value: 1n } }], delivered } };
+    client.core.received({ commit: 0n, frame: { $case: "response", value: { number: BigInt(i + 1), kind } } }, 0);
+  });
+  const report = await delivery.report();
+  assert.equal(report.acknowledged.length, 1_000);
+  assert.deepEqual(report.unreachable.map((site) => site.name), ["site a", "site b"]);
 });

@@ -64,6 +64,7 @@ from .results import (
     Node,
     SetChange,
     SyncResult,
+    SyncScope,
 )
 
 __all__ = [
@@ -111,6 +112,7 @@ __all__ = [
     "SortedSet",
     "StatefulObject",
     "SyncResult",
+    "SyncScope",
     "Unavailable",
     "Unconfirmed",
     "Watch",

@@ -111,7 +111,7 @@ class Lease:
         now, last_number = monotonic(), self.last_number
         if self._claim or now - (self.used_at or self._lent_at) > IDLE_TIMEOUT:
             return NOT_SENT
-        if self._revision < LATEST_REVISION and call.revision > self._revision:
+        if self._revision < LATEST_REVISION and not call.is_supported_by(self._revision):
             return NOT_SENT  # the session refuses it
         encoded = group(0, last_number + 1, call.crdt, call.amount, call.operation)
         if len(encoded) > self._max_bytes:

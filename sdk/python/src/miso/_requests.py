@@ -13,10 +13,15 @@ from ._places import TYPES, Ask, Outcome, kind_of
 from ._wire import node_pb2
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, MisoError, Unavailable, Unconfirmed
-from .results import CrdtEntry, DeliveryReport, Node, SyncResult
+from .results import CrdtEntry, DeliveryReport, Node, SyncResult, SyncScope
 
 T = TypeVar("T")
 _LONGEST_WAIT = 600.0
+_SCOPES = {
+    "site": node_pb2.SYNC_SCOPE_SITE,
+    "parent": node_pb2.SYNC_SCOPE_PARENT,
+    "all": node_pb2.SYNC_SCOPE_ALL,
+}
 
 
 class Inquiry(Question, Generic[T]):
@@ -65,7 +70,7 @@ def list_object(object_id: str, timeout: float) -> Inquiry[Sequence[CrdtEntry]]:
     return Inquiry(request, "list", read, timeout, changes=False)
 
 
-def sync(object_id: str, wait: Duration, timeout: float) -> Inquiry[SyncResult]:
+def sync(object_id: str, wait: Duration, scope: SyncScope, timeout: float) -> Inquiry[SyncResult]:
     def read(told: wire.Response) -> SyncResult:
         nodes = told.sync
         return SyncResult(
@@ -73,8 +78,11 @@ def sync(object_id: str, wait: Duration, timeout: float) -> Inquiry[SyncResult]:
         )
 
     wait_ms = millis(wait)
-    request = wire.Request(sync=wire.Sync(object_id=object_id, timeout_ms=wait_ms))
-    return Inquiry(request, "sync", read, wait_ms / 1000 + timeout, changes=False)
+    request = wire.Request(
+        sync=wire.Sync(object_id=object_id, timeout_ms=wait_ms, scope=_scope(scope))
+    )
+    timeout += wait_ms / 1000
+    return Inquiry(request, "sync", read, timeout, changes=False, revision=_revision(scope))
 
 
 def register(timeout: float) -> Inquiry[bool]:
@@ -96,6 +104,17 @@ def millis(timeout: Duration) -> int:
     return round(wait * 1000)
 
 
+def _scope(scope: SyncScope) -> node_pb2.SyncScope:
+    if not isinstance(scope, str) or scope not in _SCOPES:
+        raise InvalidRequest("scope", f"scope must be 'site', 'parent' or 'all', not {scope!r}")
+    return _SCOPES[scope]
+
+
+def _revision(scope: SyncScope) -> int:
+    """Returns the revision of the protocol that introduced a scope."""
+    return 0 if scope == "site" else 2
+
+
 def _nodes(labels: Iterable[node_pb2.NodeLabel]) -> Sequence[Node]:
     return [Node(each.node_id, each.name, each.address) for each in labels]
 
@@ -103,13 +122,16 @@ def _nodes(labels: Iterable[node_pb2.NodeLabel]) -> Sequence[Node]:
 class Reporting:
     """What a delivery asks for, and how to read who has it."""
 
-    def __init__(self, nodes: int | None, wait: Duration) -> None:
+    def __init__(self, nodes: int | None, wait: Duration, scope: SyncScope) -> None:
         if nodes is not None and not 0 < nodes < 2**32:
             raise InvalidRequest(
                 "nodes", f"nodes must be greater than 0 (or None for all), not {nodes}"
             )
         self._nodes = nodes or 0
-        self.delivery = wire.Delivery(nodes=self._nodes, timeout_ms=millis(wait))
+        self.delivery = wire.Delivery(
+            nodes=self._nodes, timeout_ms=millis(wait), scope=_scope(scope)
+        )
+        self.revision = _revision(scope)
         #: The report or the error of each batch that has ended.
         self.batches: list[wire.Delivered | MisoError] = []
 
@@ -119,6 +141,7 @@ class Reporting:
         # Concatenated messages are merged.
         change.operation = change.encoded() + wire.Operation(delivery=delivery).SerializeToString()
         change.report_timeout = delivery.timeout_ms / 1000
+        change.report_revision = self.revision
 
     def combined(self, writes: Sequence[wire.Delivered | MisoError]) -> DeliveryReport:
         """Returns one report on the given single writes and on all batches."""
@@ -214,7 +237,7 @@ class Gathering:
         if changes and self._reporting is not None:
             request.batch.delivery.CopyFrom(self._reporting.delivery)
             timeout += request.batch.delivery.timeout_ms / 1000
-            revision = 1
+            revision = max(1, self._reporting.revision)
         return Inquiry(request, "batch", self._settle, timeout, changes, revision)
 
     def fail(self, error: BaseException) -> None:

@@ -46,7 +46,16 @@ from ._wire import session_pb2 as wire
 from .batches import BatchCrdts, PipelineObjects
 from .elements import ANY, Elements, ElementType, element_type
 from .errors import InsufficientRights, MisoError
-from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
+from .results import (
+    Change,
+    CrdtEntry,
+    DeliveryReport,
+    MapChange,
+    MapValue,
+    SetChange,
+    SyncResult,
+    SyncScope,
+)
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -464,8 +473,10 @@ class WithTtl(_Named):
     def batch(self) -> Batch:
         return Batch(self._direct, self._object_id, self._renewal)
 
-    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
-        way = _Delivering(self._direct, requests.Reporting(nodes, timeout))
+    def delivery(
+        self, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"
+    ) -> Delivery:
+        way = _Delivering(self._direct, requests.Reporting(nodes, timeout, scope))
         return Delivery(way, self._object_id, self._renewal)
 
 
@@ -615,8 +626,10 @@ class StatefulObject(_Named):
         asks = lasting.all_over(self._object_id, await self.list(), end)
         return sum(await self._way.ask_all(asks))
 
-    async def sync(self, timeout: Duration = 5.0) -> SyncResult:
-        return await self._way.inquire(requests.sync(self._object_id, timeout, self._timeout))
+    async def sync(self, timeout: Duration = 5.0, *, scope: SyncScope = "site") -> SyncResult:
+        return await self._way.inquire(
+            requests.sync(self._object_id, timeout, scope, self._timeout)
+        )
 
     async def register(self) -> bool:
         return await self._way.inquire(requests.register(self._timeout))
@@ -627,8 +640,10 @@ class StatefulObject(_Named):
     def batch(self) -> Batch:
         return Batch(self._way, self._object_id)
 
-    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
-        way = _Delivering(self._way, requests.Reporting(nodes, timeout))
+    def delivery(
+        self, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"
+    ) -> Delivery:
+        way = _Delivering(self._way, requests.Reporting(nodes, timeout, scope))
         return Delivery(way, self._object_id)
 
     def watch(self, prefix: str = "", complete: _Complete | None = None) -> Watch[Change]:

@@ -16,6 +16,7 @@ from ._places import Kind, Outcome, Place
 from ._requests import Collector, Gathering, Reporting
 from ._settings import named
 from .elements import ANY, element_type
+from .results import SyncScope
 
 K = TypeVar("K")
 B = TypeVar("B", bound="BatchCrdts")
@@ -205,12 +206,14 @@ class BatchCrdts(_ObjectCrdts):
         view._gathering = TtlCollector(self._batch, Renewal(ttl))
         return view
 
-    def delivery(self: B, nodes: int | None = None, timeout: Duration = 5.0) -> B:
+    def delivery(
+        self: B, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"
+    ) -> B:
         """Makes the whole batch wait for other nodes, and returns it. ``report`` has the result.
 
         See :meth:`StatefulObject.delivery` for the parameters.
         """
-        self._batch.deliver(Reporting(nodes, timeout))
+        self._batch.deliver(Reporting(nodes, timeout, scope))
         return self
 
 

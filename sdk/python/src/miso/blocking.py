@@ -34,7 +34,16 @@ from ._worker import Answer, ThreadedSession, Wakeup, Worker
 from .batches import BatchCrdts, PipelineObjects
 from .elements import ANY, Elements, ElementType, element_type
 from .errors import InsufficientRights
-from .results import Change, CrdtEntry, DeliveryReport, MapChange, MapValue, SetChange, SyncResult
+from .results import (
+    Change,
+    CrdtEntry,
+    DeliveryReport,
+    MapChange,
+    MapValue,
+    SetChange,
+    SyncResult,
+    SyncScope,
+)
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -581,9 +590,11 @@ class WithTtl(_Named):
         """Starts a batch in which every write sets this TTL."""
         return Batch(self._direct, self._object_id, self._renewal)
 
-    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
+    def delivery(
+        self, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"
+    ) -> Delivery:
         """Returns a delivery with this TTL; see :meth:`StatefulObject.delivery`."""
-        way = _Delivering(self._direct, requests.Reporting(nodes, timeout))
+        way = _Delivering(self._direct, requests.Reporting(nodes, timeout, scope))
         return Delivery(way, self._object_id, self._renewal)
 
 
@@ -786,12 +797,14 @@ class StatefulObject(_Named):
     def _expire(self, end: bytes) -> int:
         return sum(self._way.ask_all(lasting.all_over(self._object_id, self.list(), end)))
 
-    def sync(self, timeout: Duration = 5.0) -> SyncResult:
+    def sync(self, timeout: Duration = 5.0, *, scope: SyncScope = "site") -> SyncResult:
         """Waits until every reachable node that runs the function has this node's changes.
 
         :param timeout: at most 600 s; nodes that have not responded by then are ``missing``
+        :param scope: ``"site"`` waits for the nodes of this site, ``"parent"`` for those of its
+            parent site too, and ``"all"`` for every site that replicates the object
         """
-        return self._way.inquire(requests.sync(self._object_id, timeout, self._timeout))
+        return self._way.inquire(requests.sync(self._object_id, timeout, scope, self._timeout))
 
     def register(self) -> bool:
         """Registers this instance, as every operation does; returns whether it was new."""
@@ -805,14 +818,17 @@ class StatefulObject(_Named):
         """Starts a batch, whose operations are applied atomically: all of them or none."""
         return Batch(self._way, self._object_id)
 
-    def delivery(self, nodes: int | None = None, timeout: Duration = 5.0) -> Delivery:
+    def delivery(
+        self, nodes: int | None = None, timeout: Duration = 5.0, *, scope: SyncScope = "site"
+    ) -> Delivery:
         """Returns a view whose writes are replicated immediately, with a delivery report.
 
         :param nodes: how many other nodes must have the changes; by default all that run the
             function
         :param timeout: how long to wait for them after each change; at most 600 s
+        :param scope: as for :meth:`sync`. If it includes other sites, ``nodes`` counts only theirs
         """
-        way = _Delivering(self._way, requests.Reporting(nodes, timeout))
+        way = _Delivering(self._way, requests.Reporting(nodes, timeout, scope))
         return Delivery(way, self._object_id)
 
     def watch(self, prefix: str = "", complete: _Complete | None = None) -> Watch[Change]:

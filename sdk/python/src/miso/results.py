@@ -5,12 +5,16 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Literal, TypeVar
 
 from ._items import Page, typed_page
 from ._readonly import ReadOnlyDict
 from .elements import ANY, DECODE_ERRORS, Elements, ElementType, Plain, element_type, identity
 from .errors import WrongType
+
+#: The sites whose nodes ``sync`` or a delivery waits for: the node's own site, its parent site
+#: too, or every site that replicates the object. Without uplinks, all three mean the same.
+SyncScope = Literal["site", "parent", "all"]
 
 E = TypeVar("E")
 K = TypeVar("K")
@@ -33,7 +37,7 @@ class _Record(ReadOnlyDict[str, Any]):
 class Node(_Record):
     """A node of the cluster."""
 
-    #: 32 hex digits.
+    #: 32 hex digits; empty if this entry stands for a whole site that is unreachable.
     node_id: str
     name: str
     address: str
@@ -80,12 +84,13 @@ class DeliveryReport(_Record):
 
     def both(self, other: DeliveryReport) -> DeliveryReport:
         """Returns one report that covers the changes of both reports."""
-        missing = tuple(dict.fromkeys([*self.missing, *other.missing]))
+        acknowledged = set(other.acknowledged)
+        missing = dict.fromkeys([*self.missing, *other.missing])
         unreachable = dict.fromkeys([*self.unreachable, *other.unreachable])
         return DeliveryReport(
             self.enough and other.enough,
-            tuple(node for node in self.acknowledged if node in other.acknowledged),
-            missing,
+            tuple(node for node in self.acknowledged if node in acknowledged),
+            tuple(missing),
             tuple(node for node in unreachable if node not in missing),
         )
 

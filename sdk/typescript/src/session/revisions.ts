@@ -1,9 +1,9 @@
 // Finds the revision of the protocol that a message needs. An older node would ignore some fields of a later revision and return
 // a wrong result, so the session does not send such a message.
-import { CrdtType, type Operation, type Read, type Request, type Watch } from "../generated/miso/session/v1/session";
+import { CrdtType, type Delivery, type Operation, type Read, type Request, type Sync, type Watch } from "../generated/miso/session/v1/session";
 
 /** The highest revision that this SDK uses. */
-export const LATEST_REVISION = 1;
+export const LATEST_REVISION = 2;
 
 const NODE_ID = /^[0-9a-f]{32}$/;
 
@@ -19,10 +19,21 @@ export function revisionOfOperation(type: CrdtType, kind: Operation["kind"]): nu
   return Number(isCollection(type) || isOfRevision1(kind));
 }
 
+/** Revision 2 introduced the scopes beyond the node's own site. */
+export function revisionOfScope({ scope }: Delivery | Sync): number {
+  return scope ? 2 : 0;
+}
+
 export function revisionOfRequest(kind: NonNullable<Request["kind"]>): number {
   if (kind.$case === "batch") {
     const { delivery, operations } = kind.value;
-    return Number(delivery !== undefined || operations.some(({ type, operation }) => revisionOfOperation(type, operation?.kind) > 0));
+    if (delivery) {
+      return Math.max(1, revisionOfScope(delivery));
+    }
+    return Number(operations.some(({ type, operation }) => revisionOfOperation(type, operation?.kind) > 0));
+  }
+  if (kind.$case === "sync") {
+    return revisionOfScope(kind.value);
   }
   return Number(kind.$case === "listObjects" || (kind.$case === "list" && kind.value.page !== undefined));
 }

@@ -23,7 +23,7 @@ MAX_CALLS_PER_WRITE = 128
 
 #: The highest revision of the protocol that this SDK uses. An older node would ignore some fields
 #: of a later revision and return a wrong result, so the session does not send them.
-LATEST_REVISION = 1
+LATEST_REVISION = 2
 
 
 def revision_of_type(crdt_type: wire.CrdtType) -> int:
@@ -44,6 +44,7 @@ class Call:
         "parts",
         "reply",
         "report",
+        "report_revision",
         "report_timeout",
         "slot",
         "told",
@@ -57,6 +58,8 @@ class Call:
     arrival: int
     #: How long the node waits for its peers, in seconds; set together with ``report``.
     report_timeout: float
+    #: The revision of the protocol that the delivery needs; set together with ``report``.
+    report_revision: int
 
     def __init__(
         self, crdt: Crdt, amount: int = 0, operation: bytes | None = None, changes: bool = True
@@ -80,6 +83,12 @@ class Call:
     def revision(self) -> int:
         """The revision of the protocol that the node must support."""
         return revision_of_type(self.crdt[2])
+
+    def is_supported_by(self, revision: int) -> bool:
+        """Returns whether a node of this revision knows the operation and its delivery."""
+        return self.revision <= revision and (
+            self.report is None or self.report_revision <= revision
+        )
 
     def size(self) -> int:
         """Returns the maximum encoded size within a group."""

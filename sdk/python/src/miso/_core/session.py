@@ -316,10 +316,10 @@ class Session:
         """Fails the calls that the node does not support, and returns the others."""
         supported = []
         for call in calls:
-            if call.revision > self._revision:
-                call.fail(self.endings.unsupported())
-            else:
+            if call.is_supported_by(self._revision):
                 supported.append(call)
+            else:
+                call.fail(self.endings.unsupported())
         return supported
 
     def _has_unanswered(self) -> bool:

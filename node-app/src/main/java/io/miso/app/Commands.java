@@ -10,6 +10,7 @@ import io.miso.app.object.ObjectsCommand;
 import io.miso.app.object.PopCommand;
 import io.miso.app.object.ReadCommand;
 import io.miso.app.object.RightsCommand;
+import io.miso.app.object.SyncCommand;
 import io.miso.app.status.StatusCommand;
 import io.miso.app.status.TopCommand;
 import io.miso.app.terminal.Launcher;
@@ -68,6 +69,7 @@ final class Commands implements Runnable {
       "rights",
       "spread",
       "transfer",
+      "sync",
       "export",
       "import",
       "backup",
@@ -138,6 +140,7 @@ final class Commands implements Runnable {
       case "rights" -> new RightsCommand.Show();
       case "spread" -> new RightsCommand.Spread();
       case "transfer" -> new RightsCommand.Transfer();
+      case "sync" -> new SyncCommand();
       case "export" -> new ExportCommand();
       case "import" -> new ImportCommand();
       case "backup" -> new BackupCommand();

@@ -57,4 +57,16 @@ public interface Batch extends ObjectCrdts {
   default BatchDelivery delivery(int nodes, Duration timeout) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
+
+  /** Makes this batch, with all its operations, a delivery to all nodes of the sites in a scope. */
+  @Override
+  default BatchDelivery delivery(SyncScope scope, Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Makes this batch, with all its operations, a delivery to the given number of nodes in a scope. */
+  @Override
+  default BatchDelivery delivery(SyncScope scope, int nodes, Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

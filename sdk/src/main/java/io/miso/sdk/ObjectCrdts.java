@@ -96,4 +96,23 @@ public interface ObjectCrdts extends Crdts<String> {
   default Delivery delivery(int nodes, Duration timeout) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
+
+  /**
+   * Like {@link #delivery(Duration)}, for the nodes of the sites in a scope.
+   *
+   * @throws IllegalStateException if this is a delivery
+   */
+  default Delivery delivery(SyncScope scope, Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
+   * Like {@link #delivery(int, Duration)}, for the nodes of the sites in a scope. If the scope
+   * includes other sites, only their nodes count.
+   *
+   * @throws IllegalStateException if this is a delivery
+   */
+  default Delivery delivery(SyncScope scope, int nodes, Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 }

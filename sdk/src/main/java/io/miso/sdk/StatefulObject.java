@@ -92,8 +92,8 @@ public interface StatefulObject extends ObjectCrdts {
   CompletionStage<Boolean> unregisterServerlessFunctionAsync();
 
   /**
-   * Waits until every reachable node that runs the function has the state of this object that the
-   * local node held at the time of the call.
+   * Waits until every reachable node of this site that runs the function has the state of this
+   * object that the local node held at the time of the call.
    *
    * <p>A peer that does not respond in time causes no exception; the result lists it as missing.
    * The call does not wait for peers that are unreachable or lose their connection; the result
@@ -105,6 +105,16 @@ public interface StatefulObject extends ObjectCrdts {
 
   /** Asynchronous version of {@link #sync}. */
   CompletionStage<SyncResult> syncAsync(Duration timeout);
+
+  /** Like {@link #sync(Duration)}, for the nodes of the sites in a scope. */
+  default SyncResult sync(SyncScope scope, Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #sync(SyncScope, Duration)}. */
+  default CompletionStage<SyncResult> syncAsync(SyncScope scope, Duration timeout) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 
   /**
    * Returns a view of this object in which every write also sets the TTL of the CRDT that it

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.NodeLabel;
+import io.miso.grpc.node.v1.SyncScope;
 import io.miso.grpc.session.v1.Batch;
 import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Delivery;
@@ -18,6 +19,7 @@ import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Refusal.Reason;
 import io.miso.grpc.session.v1.Request;
 import io.miso.grpc.session.v1.Result;
+import io.miso.grpc.session.v1.Sync;
 import io.miso.grpc.session.v1.UpdateField;
 import io.miso.grpc.session.v1.Value;
 import io.miso.grpc.session.v1.Welcome;
@@ -181,6 +183,35 @@ final class DeliveryTest {
           results.getResults(0),
           "delivery: set it on the map update, not on the operation of the field");
       assertThat(results.getResults(1).getMap().getEntriesList()).isEmpty();
+    }
+  }
+
+  @Test
+  void unknownScope_isRefused_andNothingIsApplied(TestInfo test) {
+    Delivery.Builder delivery = Delivery.newBuilder().setTimeoutMs(TIMEOUT_MS).setScopeValue(9);
+    Batch.Builder batch = Batch.newBuilder().setDelivery(delivery);
+    batch
+        .addOperationsBuilder()
+        .setName("n")
+        .setType(io.miso.grpc.session.v1.CrdtType.PNCOUNTER)
+        .setOperation(add(5));
+    Sync.Builder sync = Sync.newBuilder().setTimeoutMs(TIMEOUT_MS);
+    try (SessionClient client = new SessionClient(node)) {
+      client.greet(test.getDisplayName(), ByteString.EMPTY);
+      client.ask(Request.newBuilder().setNumber(1).setBatch(batch));
+      assertThat(client.next().getResponse().getRefusal().getField()).isEqualTo("delivery.scope");
+      client.ask(Request.newBuilder().setNumber(2).setSync(sync.setScopeValue(9)));
+      assertThat(client.next().getResponse().getRefusal().getField()).isEqualTo("scope");
+      client.ask(
+          Request.newBuilder().setNumber(3).setSync(sync.setScope(SyncScope.SYNC_SCOPE_ALL)));
+      assertThat(client.next().getResponse().getSync().getScope())
+          .isEqualTo(SyncScope.SYNC_SCOPE_ALL);
+
+      client.perform(0, 1, add(1).toBuilder().setDelivery(delivery).build(), read());
+
+      GroupResults results = client.results();
+      assertThat(results.getResults(0).getRefusal().getField()).isEqualTo("delivery.scope");
+      assertThat(results.getResults(1).getCount()).isZero();
     }
   }
 

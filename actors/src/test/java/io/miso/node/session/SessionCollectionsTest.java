@@ -105,7 +105,7 @@ final class SessionCollectionsTest {
             .setFunction(function)
             .setParts(true)
             .setCollections(collections)));
-    assertThat(client.next().getWelcome().getRevision()).isEqualTo(1);
+    assertThat(client.next().getWelcome().getRevision()).isEqualTo(2);
     return client;
   }
 

@@ -8,6 +8,7 @@ import io.miso.grpc.session.v1.Delivered;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
+import io.miso.node.codec.SyncCodec;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
@@ -58,6 +59,9 @@ final class BatchRequest {
       throw new FieldFault(
           "delivery.timeout_ms",
           "must be from 1 to " + StepCodec.LONGEST_WAIT_MS + ", not " + timeoutMs);
+    }
+    if (SyncCodec.scope(batch.getDelivery().getScope()).isEmpty()) {
+      throw new FieldFault("delivery.scope", SyncCodec.UNKNOWN_SCOPE);
     }
     for (int i = 0; i < count; i++) {
       BatchOperation operation = batch.getOperations(i);

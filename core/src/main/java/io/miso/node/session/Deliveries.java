@@ -11,6 +11,7 @@ import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.session.frame.Failures;
 import io.miso.node.session.frame.ResultCodec;
 import io.miso.node.session.frame.StepCodec;
@@ -103,8 +104,8 @@ final class Deliveries {
     List<Long> waiting = asking.subList(0, room);
     if (room > 0) {
       awaited += room;
-      CompletionStage<SyncResult> delivered =
-          node.deliver(key, StepCodec.unsigned(delivery.getNodes()), timeout(delivery));
+      CompletionStage<SyncResult> delivered = node.deliver(
+          key, scope(delivery), StepCodec.unsigned(delivery.getNodes()), timeout(delivery));
       long wait = begun++;
       underWay.put(wait, delivered.toCompletableFuture());
       delivered.whenComplete((result, failure) ->
@@ -138,6 +139,11 @@ final class Deliveries {
 
   private static boolean isApplied(StepResult result) {
     return !(result instanceof StepResult.Refused refused) || refused.applied();
+  }
+
+  /** Returns the scope of a delivery that has been validated. */
+  static SyncScope scope(Delivery delivery) {
+    return SyncCodec.scope(delivery.getScope()).orElseThrow();
   }
 
   static Duration timeout(Delivery delivery) {

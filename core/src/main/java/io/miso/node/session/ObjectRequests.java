@@ -15,6 +15,7 @@ import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.Failures;
 import io.miso.node.session.frame.FrameRoom;
@@ -193,6 +194,7 @@ final class ObjectRequests {
       Delivery delivery = request.getBatch().getDelivery();
       return node.deliverAll(
               batch.deliveredKeys(),
+              Deliveries.scope(delivery),
               StepCodec.unsigned(delivery.getNodes()),
               Deliveries.timeout(delivery))
           .handle(Deliveries::report)
@@ -208,8 +210,11 @@ final class ObjectRequests {
           "timeout_ms",
           "must be from 1 to " + StepCodec.LONGEST_WAIT_MS + ", not " + timeoutMs));
     }
-    return node.sync(keys.object(sync.getObjectId()), Duration.ofMillis(timeoutMs))
-        .thenApply(result -> Response.newBuilder().setSync(SyncCodec.response(result)));
+    SyncScope scope = SyncCodec.scope(sync.getScope())
+        .orElseThrow(() -> new FieldFault("scope", SyncCodec.UNKNOWN_SCOPE));
+    return node.sync(keys.object(sync.getObjectId()), scope, Duration.ofMillis(timeoutMs))
+        .thenApply(
+            result -> Response.newBuilder().setSync(SyncCodec.response(result, sync.getScope())));
   }
 
   private static CompletionStage<Response.Builder> refused(Refused refused) {

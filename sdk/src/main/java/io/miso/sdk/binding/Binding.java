@@ -2,6 +2,7 @@ package io.miso.sdk.binding;
 
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.SyncResult;
+import io.miso.sdk.SyncScope;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -38,19 +39,22 @@ public interface Binding {
   }
 
   /**
-   * Performs a write like {@link #perform}, and replicates it to other nodes immediately.
+   * The acknowledgements that a delivery waits for.
    *
-   * @param nodes the number of other nodes that must acknowledge the write; 0 means all nodes that
-   *     run the function
+   * @param nodes the number of other nodes that must acknowledge the write; 0 means all nodes in
+   *     the scope that run the function
    * @param timeout from 1 ms to 10 minutes, counted from when the write is applied
    */
-  Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout);
+  record DeliveryTarget(SyncScope scope, int nodes, Duration timeout) {}
+
+  /** Performs a write like {@link #perform}, and replicates it to other nodes immediately. */
+  Delivered<OpResult> deliver(CrdtRef crdt, Op op, DeliveryTarget target);
 
   /**
    * Performs a {@link #batch} with at least one write, and replicates it like a single write. The
    * results may arrive only together with the report.
    */
-  Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, int nodes, Duration timeout);
+  Delivered<List<OpResult>> deliver(String objectId, List<Part> parts, DeliveryTarget target);
 
   /**
    * The result and the delivery report of a write.
@@ -145,7 +149,7 @@ public interface Binding {
    *
    * @param timeout from 1 ms to 10 minutes
    */
-  CompletionStage<SyncResult> sync(String objectId, Duration timeout);
+  CompletionStage<SyncResult> sync(String objectId, SyncScope scope, Duration timeout);
 
   /** Registers this instance of the function. Returns true if it was not yet registered. */
   CompletionStage<Boolean> register();

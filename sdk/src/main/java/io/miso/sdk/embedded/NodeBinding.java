@@ -14,6 +14,7 @@ import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.NodeInfo;
 import io.miso.sdk.SyncResult;
+import io.miso.sdk.SyncScope;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
@@ -112,19 +113,19 @@ final class NodeBinding implements Binding {
   }
 
   @Override
-  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
+  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, DeliveryTarget target) {
     CompletionStage<OpResult> answer = perform(crdt, op);
     return new Delivered<>(
         answer,
         answer
-            .thenCompose(
-                applied -> NodeCall.DELIVERY.told(open().deliver(key(crdt), nodes, timeout)))
+            .thenCompose(applied -> NodeCall.DELIVERY.told(
+                open().deliver(key(crdt), scope(target.scope()), target.nodes(), target.timeout())))
             .thenApply(NodeBinding::result));
   }
 
   @Override
   public Delivered<List<OpResult>> deliver(
-      String objectId, List<Part> parts, int nodes, Duration timeout) {
+      String objectId, List<Part> parts, DeliveryTarget target) {
     CompletionStage<List<OpResult>> answers = batch(objectId, parts);
     List<CrdtKey> written = parts.stream()
         .filter(part -> part.op().changes())
@@ -134,8 +135,8 @@ final class NodeBinding implements Binding {
     return new Delivered<>(
         answers,
         answers
-            .thenCompose(
-                applied -> NodeCall.DELIVERY.told(open().deliverAll(written, nodes, timeout)))
+            .thenCompose(applied -> NodeCall.DELIVERY.told(open()
+                .deliverAll(written, scope(target.scope()), target.nodes(), target.timeout())))
             .thenApply(NodeBinding::result));
   }
 
@@ -208,9 +209,9 @@ final class NodeBinding implements Binding {
   }
 
   @Override
-  public CompletionStage<SyncResult> sync(String objectId, Duration timeout) {
+  public CompletionStage<SyncResult> sync(String objectId, SyncScope scope, Duration timeout) {
     return NodeCall.READ
-        .told(open().sync(object(objectId), timeout))
+        .told(open().sync(object(objectId), scope(scope), timeout))
         .thenApply(NodeBinding::result);
   }
 
@@ -258,6 +259,14 @@ final class NodeBinding implements Binding {
               + " bytes of UTF-8 (setting miso.limits.name-bytes)");
     }
     return name;
+  }
+
+  private static io.miso.node.operation.SyncScope scope(SyncScope scope) {
+    return switch (scope) {
+      case SITE -> io.miso.node.operation.SyncScope.SITE;
+      case PARENT -> io.miso.node.operation.SyncScope.PARENT;
+      case ALL -> io.miso.node.operation.SyncScope.ALL;
+    };
   }
 
   private static SyncResult result(io.miso.node.operation.SyncResult result) {

@@ -19,6 +19,7 @@ import io.miso.sdk.ConnectionSettings;
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.NodeInfo;
 import io.miso.sdk.SyncResult;
+import io.miso.sdk.SyncScope;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
@@ -108,10 +109,9 @@ final class RemoteBinding implements Binding {
   }
 
   @Override
-  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
-    Operation operation = OperationCodec.encode(op).toBuilder()
-        .setDelivery(delivery(nodes, timeout))
-        .build();
+  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, DeliveryTarget target) {
+    Operation operation =
+        OperationCodec.encode(op).toBuilder().setDelivery(delivery(target)).build();
     OpResult.Stage<io.miso.grpc.session.v1.Delivered> report = new OpResult.Stage<>(session);
     return new Delivered<>(
         handed(call(crdt, operation, report)), report.thenApply(RemoteBinding::result));
@@ -119,19 +119,30 @@ final class RemoteBinding implements Binding {
 
   @Override
   public Delivered<List<OpResult>> deliver(
-      String objectId, List<Part> parts, int nodes, Duration timeout) {
+      String objectId, List<Part> parts, DeliveryTarget target) {
     Request.Builder request = OperationCodec.encode(objectId, parts);
-    request.getBatchBuilder().setDelivery(delivery(nodes, timeout));
+    request.getBatchBuilder().setDelivery(delivery(target));
     CompletionStage<BatchResults> response =
-        ask(request, true, timeout.plus(settings.callTimeout()), Response::getBatch);
+        ask(request, true, target.timeout().plus(settings.callTimeout()), Response::getBatch);
     CompletionStage<List<OpResult>> results =
         response.thenApply(batch -> codec.decode(parts, batch));
     return new Delivered<>(
         results, results.thenCombine(response, (applied, batch) -> result(codec.report(batch))));
   }
 
-  private static Delivery.Builder delivery(int nodes, Duration timeout) {
-    return Delivery.newBuilder().setNodes(nodes).setTimeoutMs((int) timeout.toMillis());
+  private static Delivery.Builder delivery(DeliveryTarget target) {
+    return Delivery.newBuilder()
+        .setScope(scope(target.scope()))
+        .setNodes(target.nodes())
+        .setTimeoutMs((int) target.timeout().toMillis());
+  }
+
+  private static io.miso.grpc.node.v1.SyncScope scope(SyncScope scope) {
+    return switch (scope) {
+      case SITE -> io.miso.grpc.node.v1.SyncScope.SYNC_SCOPE_SITE;
+      case PARENT -> io.miso.grpc.node.v1.SyncScope.SYNC_SCOPE_PARENT;
+      case ALL -> io.miso.grpc.node.v1.SyncScope.SYNC_SCOPE_ALL;
+    };
   }
 
   @Override
@@ -207,9 +218,11 @@ final class RemoteBinding implements Binding {
   }
 
   @Override
-  public CompletionStage<SyncResult> sync(String objectId, Duration timeout) {
-    Sync.Builder sync =
-        Sync.newBuilder().setObjectId(objectId).setTimeoutMs((int) timeout.toMillis());
+  public CompletionStage<SyncResult> sync(String objectId, SyncScope scope, Duration timeout) {
+    Sync.Builder sync = Sync.newBuilder()
+        .setObjectId(objectId)
+        .setScope(scope(scope))
+        .setTimeoutMs((int) timeout.toMillis());
     return ask(
         Request.newBuilder().setSync(sync),
         false,

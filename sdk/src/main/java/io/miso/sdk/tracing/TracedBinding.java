@@ -2,6 +2,7 @@ package io.miso.sdk.tracing;
 
 import io.miso.sdk.CrdtEntry;
 import io.miso.sdk.SyncResult;
+import io.miso.sdk.SyncScope;
 import io.miso.sdk.binding.Binding;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Feed;
@@ -48,21 +49,21 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
-  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, int nodes, Duration timeout) {
+  public Delivered<OpResult> deliver(CrdtRef crdt, Op op, DeliveryTarget target) {
     return traced(
-        span(crdt, op).setAttribute("miso.nodes", nodes),
-        () -> binding.deliver(crdt, op, nodes, timeout),
+        span(crdt, op).setAttribute("miso.nodes", target.nodes()),
+        () -> binding.deliver(crdt, op, target),
         Delivered::holders);
   }
 
   @Override
   public Delivered<List<OpResult>> deliver(
-      String objectId, List<Part> parts, int nodes, Duration timeout) {
+      String objectId, List<Part> parts, DeliveryTarget target) {
     return traced(
         span("batch", objectId)
             .setAttribute("miso.operations", parts.size())
-            .setAttribute("miso.nodes", nodes),
-        () -> binding.deliver(objectId, parts, nodes, timeout),
+            .setAttribute("miso.nodes", target.nodes()),
+        () -> binding.deliver(objectId, parts, target),
         Delivered::holders);
   }
 
@@ -106,8 +107,8 @@ record TracedBinding(Binding binding, Tracer tracer) implements Binding {
   }
 
   @Override
-  public CompletionStage<SyncResult> sync(String objectId, Duration timeout) {
-    return traced(span("sync", objectId), () -> binding.sync(objectId, timeout));
+  public CompletionStage<SyncResult> sync(String objectId, SyncScope scope, Duration timeout) {
+    return traced(span("sync", objectId), () -> binding.sync(objectId, scope, timeout));
   }
 
   @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.miso.sdk.Delivery;
 import io.miso.sdk.DeliveryReport;
 import io.miso.sdk.MisoException;
+import io.miso.sdk.SyncScope;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,18 @@ interface DeliveryContract {
     });
     assertThat(report.missing()).isEmpty();
     assertThat(report.unreachable()).isEmpty();
+  }
+
+  @Test
+  default void withoutSites_everyScopeWaitsForThePeers() {
+    assertThat(pair().objectThere().getPNCounter("sum").getValue()).isZero();
+    for (SyncScope scope : SyncScope.values()) {
+      Delivery delivery = pair().objectHere().delivery(scope, TIMEOUT);
+      delivery.getPNCounter("sum").add(1);
+
+      assertThat(delivery.report().acknowledged()).hasSize(1);
+      assertThat(pair().objectHere().sync(scope, TIMEOUT).acknowledged()).hasSize(1);
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.miso.node.endpoint.http.JsonWriter.object;
 
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,6 +20,11 @@ record Deliveries(Duration defaultTimeout) {
       JsonType.integer(1, SyncResult.LONGEST_WAIT.toMillis()).map(Duration::ofMillis),
       "How long to wait for peers; by default the node's timeout for sync.");
 
+  static final Parameter<SyncScope> SCOPE = Parameter.optional(
+      "scope",
+      JsonType.oneOf(SyncScope.class),
+      "The sites to wait for: this one (the default), its parent too, or all.");
+
   private static final Parameter<Integer> NODES = Parameter.optional(
       "nodes",
       JsonType.smallInteger(0, Integer.MAX_VALUE),
@@ -26,7 +32,7 @@ record Deliveries(Duration defaultTimeout) {
 
   static final Parameter<Arguments> DELIVERY = Parameter.optional(
       "delivery",
-      JsonType.objectOf(List.of(NODES, TIMEOUT)),
+      JsonType.objectOf(List.of(NODES, SCOPE, TIMEOUT)),
       "Delays the response until peers have the write, and adds a report to it.");
 
   /** Returns the members to add to the response of an applied write: a report if the request asked for one. The stage never fails. */
@@ -38,7 +44,8 @@ record Deliveries(Duration defaultTimeout) {
     int nodes = asked.get(NODES, 0);
     return request
         .node()
-        .deliverAll(written, nodes, asked.get(TIMEOUT, defaultTimeout))
+        .deliverAll(
+            written, asked.get(SCOPE, SyncScope.SITE), nodes, asked.get(TIMEOUT, defaultTimeout))
         .handle((result, failure) ->
             object(DELIVERY.name(), failure == null ? report(result, nodes) : untracked(failure)));
   }
@@ -46,7 +53,10 @@ record Deliveries(Duration defaultTimeout) {
   CompletionStage<Map<String, Object>> sync(Request request) {
     return request
         .node()
-        .sync(request.object(), request.arguments().get(TIMEOUT, defaultTimeout))
+        .sync(
+            request.object(),
+            request.arguments().get(SCOPE, SyncScope.SITE),
+            request.arguments().get(TIMEOUT, defaultTimeout))
         .thenApply(result -> report(result, 0));
   }
 

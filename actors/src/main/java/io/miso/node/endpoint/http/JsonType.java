@@ -5,9 +5,11 @@ import static io.miso.node.endpoint.http.JsonWriter.object;
 import io.miso.crdt.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A type of argument: its JSON Schema, and the decoder that enforces it. */
 record JsonType<T>(Object schema, Decoder<T> decoder) {
@@ -82,6 +84,20 @@ record JsonType<T>(Object schema, Decoder<T> decoder) {
         return text;
       }
       throw Problem.invalid(field, "must be " + expected);
+    });
+  }
+
+  /** Returns the type of an enum's constants, which are written in lower case. */
+  static <E extends Enum<E>> JsonType<E> oneOf(Class<E> constants) {
+    List<String> names = Stream.of(constants.getEnumConstants())
+        .map(constant -> constant.name().toLowerCase(Locale.ROOT))
+        .toList();
+    return new JsonType<>(object("type", "string", "enum", names), (tree, field) -> {
+      int index = names.indexOf(text(tree, field));
+      if (index < 0) {
+        throw Problem.invalid(field, "must be one of " + String.join(", ", names));
+      }
+      return constants.getEnumConstants()[index];
     });
   }
 

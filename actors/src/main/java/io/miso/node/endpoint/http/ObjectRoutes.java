@@ -93,7 +93,7 @@ record ObjectRoutes(Deliveries deliveries) {
             POST,
             "{function}/{object}/sync",
             Kind.READ,
-            List.of(Deliveries.TIMEOUT),
+            List.of(Deliveries.SCOPE, Deliveries.TIMEOUT),
             Schemas.REPORT,
             "Waits until the peers have this node's state of the object.",
             deliveries::sync));

@@ -28,6 +28,7 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,9 +59,11 @@ record NodeEndpoint(
       throw Statuses.invalid("timeout_ms", "must be at most " + SyncResult.LONGEST_WAIT.toMillis());
     }
     Duration timeout = timeoutMs == 0 ? defaultTimeout : Duration.ofMillis(timeoutMs);
+    SyncScope scope = SyncCodec.scope(request.getScope())
+        .orElseThrow(() -> Statuses.invalid("scope", SyncCodec.UNKNOWN_SCOPE));
     return operations
-        .sync(requests.object(request.getObject()), timeout)
-        .thenApply(SyncCodec::response);
+        .sync(requests.object(request.getObject()), scope, timeout)
+        .thenApply(result -> SyncCodec.response(result, request.getScope()));
   }
 
   @Override

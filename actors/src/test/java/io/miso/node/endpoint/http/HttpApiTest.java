@@ -180,6 +180,17 @@ final class HttpApiTest {
   }
 
   @Test
+  void scope_isChecked_beforeTheWrite() {
+    Reply refused = NODE.post("scope/-/PNCounter/n/add", "{'delivery':{'scope':'cloud'}}");
+
+    assertThat(refused.body()).contains("'field':'delivery.scope'", "one of site, parent, all");
+    assertThat(NODE.post("scope/-/PNCounter/n/add", "{'delivery':{'scope':'parent'}}")
+            .body())
+        .contains("'value':1", "'complete':true");
+    assertThat(NODE.post("scope/-/sync", "{'scope':'all'}").body()).contains("'complete':true");
+  }
+
+  @Test
   void namesAndObjects_areListedInPagesAndDeleted() {
     for (String path : List.of("-/List/a%2Fb/pushBack", "-/ORSet/c/add", "--/ORSet/c/add")) {
       NODE.post("lists/" + path, "{'element':'x'}");

@@ -16,6 +16,7 @@ import io.miso.grpc.session.v1.Slice;
 import io.miso.grpc.session.v1.Spread;
 import io.miso.grpc.session.v1.Transfer;
 import io.miso.grpc.session.v1.UpdateField;
+import io.miso.node.codec.SyncCodec;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
@@ -37,7 +38,7 @@ import java.util.Optional;
  */
 public final class StepCodec {
   /** The revision of the operations that this node supports. */
-  public static final int REVISION = 1;
+  public static final int REVISION = 2;
 
   /** The longest timeout for a response from other nodes. */
   public static final long LONGEST_WAIT_MS = SyncResult.LONGEST_WAIT.toMillis();
@@ -189,6 +190,9 @@ public final class StepCodec {
     if (timeoutMs < 1 || timeoutMs > LONGEST_WAIT_MS) {
       throw new IllegalArgumentException(
           "delivery.timeout_ms: must be from 1 to " + LONGEST_WAIT_MS + ", not " + timeoutMs);
+    }
+    if (SyncCodec.scope(operation.getDelivery().getScope()).isEmpty()) {
+      throw new FieldFault("delivery.scope", SyncCodec.UNKNOWN_SCOPE);
     }
   }
 

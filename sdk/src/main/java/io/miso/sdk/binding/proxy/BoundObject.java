@@ -9,6 +9,7 @@ import io.miso.sdk.ObjectCrdts;
 import io.miso.sdk.Paged;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.SyncResult;
+import io.miso.sdk.SyncScope;
 import io.miso.sdk.Watch;
 import io.miso.sdk.Watcher;
 import io.miso.sdk.binding.Binding;
@@ -26,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -113,12 +115,23 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
 
   @Override
   public SyncResult sync(Duration timeout) {
-    return way.read(syncAsync(timeout), timeout);
+    return sync(SyncScope.SITE, timeout);
   }
 
   @Override
   public CompletionStage<SyncResult> syncAsync(Duration timeout) {
-    return way.binding.sync(objectId, Arguments.timeout(timeout));
+    return syncAsync(SyncScope.SITE, timeout);
+  }
+
+  @Override
+  public SyncResult sync(SyncScope scope, Duration timeout) {
+    return way.read(syncAsync(scope, timeout), timeout);
+  }
+
+  @Override
+  public CompletionStage<SyncResult> syncAsync(SyncScope scope, Duration timeout) {
+    return way.binding.sync(
+        objectId, Objects.requireNonNull(scope, "scope"), Arguments.timeout(timeout));
   }
 
   @Override
@@ -145,6 +158,16 @@ final class BoundObject extends BoundCrdts.OfObject implements StatefulObject {
   @Override
   public Delivery delivery(int nodes, Duration timeout) {
     return view().delivery(nodes, timeout);
+  }
+
+  @Override
+  public Delivery delivery(SyncScope scope, Duration timeout) {
+    return view().delivery(scope, timeout);
+  }
+
+  @Override
+  public Delivery delivery(SyncScope scope, int nodes, Duration timeout) {
+    return view().delivery(scope, nodes, timeout);
   }
 
   @Override

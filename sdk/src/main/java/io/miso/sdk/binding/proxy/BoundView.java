@@ -2,6 +2,8 @@ package io.miso.sdk.binding.proxy;
 
 import io.miso.sdk.BatchDelivery;
 import io.miso.sdk.DeliveryReport;
+import io.miso.sdk.SyncScope;
+import io.miso.sdk.binding.Binding.DeliveryTarget;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.proxy.Place.Way;
 import java.time.Duration;
@@ -57,19 +59,31 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
 
   @Override
   public BatchDelivery delivery(Duration timeout) {
-    return deliveryTo(0, timeout);
+    return delivery(SyncScope.SITE, timeout);
   }
 
   @Override
   public BatchDelivery delivery(int nodes, Duration timeout) {
-    return deliveryTo(Arguments.positive("nodes", nodes), timeout);
+    return delivery(SyncScope.SITE, nodes, timeout);
   }
 
-  private BatchDelivery deliveryTo(int nodes, Duration timeout) {
+  @Override
+  public BatchDelivery delivery(SyncScope scope, Duration timeout) {
+    return deliveryTo(scope, 0, timeout);
+  }
+
+  @Override
+  public BatchDelivery delivery(SyncScope scope, int nodes, Duration timeout) {
+    return deliveryTo(scope, Arguments.positive("nodes", nodes), timeout);
+  }
+
+  private BatchDelivery deliveryTo(SyncScope scope, int nodes, Duration timeout) {
     if (delivery != null) {
       throw new IllegalStateException("deliveries cannot be nested");
     }
-    return joined(batch, new Delivering(direct, nodes, Arguments.timeout(timeout)));
+    DeliveryTarget target = new DeliveryTarget(
+        Objects.requireNonNull(scope, "scope"), nodes, Arguments.timeout(timeout));
+    return joined(batch, new Delivering(direct, target));
   }
 
   private BoundView joined(@Nullable Gathering gathering, @Nullable Delivering delivering) {

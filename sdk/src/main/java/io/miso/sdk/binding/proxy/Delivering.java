@@ -4,12 +4,14 @@ import io.miso.sdk.DeliveryReport;
 import io.miso.sdk.NodeInfo;
 import io.miso.sdk.SyncResult;
 import io.miso.sdk.binding.Binding;
+import io.miso.sdk.binding.Binding.DeliveryTarget;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.proxy.Place.Way;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -18,17 +20,14 @@ import org.jspecify.annotations.Nullable;
 /** Replicates each write immediately, and tracks which nodes have all of them. */
 final class Delivering extends Way {
 
-  private final int nodes;
-  private final Duration timeout;
+  private final DeliveryTarget target;
 
   /** The combined report of all writes so far; null before the first write. */
   private @Nullable CompletionStage<DeliveryReport> report;
 
-  /** @param nodes how many other nodes must acknowledge; 0 means all that run the function */
-  Delivering(Way direct, int nodes, Duration timeout) {
+  Delivering(Way direct, DeliveryTarget target) {
     super(direct);
-    this.nodes = nodes;
-    this.timeout = timeout;
+    this.target = target;
   }
 
   @Override
@@ -37,15 +36,15 @@ final class Delivering extends Way {
     if (!op.changes()) {
       return super.perform(crdt, op, answer);
     }
-    return tracked(binding.deliver(crdt, op, nodes, timeout)).thenApply(answer);
+    return tracked(binding.deliver(crdt, op, target)).thenApply(answer);
   }
 
   CompletionStage<List<OpResult>> batch(String objectId, List<Binding.Part> parts) {
-    return tracked(binding.deliver(objectId, parts, nodes, timeout));
+    return tracked(binding.deliver(objectId, parts, target));
   }
 
   Duration timeout() {
-    return timeout;
+    return target.timeout();
   }
 
   private <T> CompletionStage<T> tracked(Binding.Delivered<T> delivered) {
@@ -66,6 +65,7 @@ final class Delivering extends Way {
   }
 
   private DeliveryReport reportOf(SyncResult result) {
+    int nodes = target.nodes();
     boolean enough = nodes == 0 ? result.complete() : result.acknowledged().size() >= nodes;
     return new DeliveryReport(
         enough, result.acknowledged(), result.missing(), result.unreachable());
@@ -73,12 +73,15 @@ final class Delivering extends Way {
 
   private static DeliveryReport both(DeliveryReport one, DeliveryReport other) {
     List<NodeInfo> missing = either(one.missing(), other.missing());
+    Set<NodeInfo> allMissing = Set.copyOf(missing);
     return new DeliveryReport(
         one.enough() && other.enough(),
-        one.acknowledged().stream().filter(other.acknowledged()::contains).toList(),
+        one.acknowledged().stream()
+            .filter(Set.copyOf(other.acknowledged())::contains)
+            .toList(),
         missing,
         either(one.unreachable(), other.unreachable()).stream()
-            .filter(node -> !missing.contains(node))
+            .filter(node -> !allMissing.contains(node))
             .toList());
   }
 

@@ -67,7 +67,7 @@ public final class Endings {
     return new MisoException.InvalidRequest(
         "",
         "not sent: the node at " + address
-            + " runs an older release without this type or operation; upgrade the node");
+            + " runs an older release without this type, operation or scope; upgrade the node");
   }
 
   MisoException tooManyWatches(int most) {

@@ -1,5 +1,6 @@
 package io.miso.sdk.remote.session;
 
+import io.miso.grpc.node.v1.SyncScope;
 import io.miso.grpc.session.v1.Batch;
 import io.miso.grpc.session.v1.BatchOperation;
 import io.miso.grpc.session.v1.Operation;
@@ -18,6 +19,14 @@ final class Revisions {
   }
 
   static int of(Operation operation) {
+    return Math.max(ofKind(operation), of(operation.getDelivery().getScope()));
+  }
+
+  private static int of(SyncScope scope) {
+    return scope == SyncScope.SYNC_SCOPE_SITE ? 0 : 2;
+  }
+
+  private static int ofKind(Operation operation) {
     return switch (operation.getKindCase()) {
       case ADD,
           ADD_ELEMENT,
@@ -58,11 +67,14 @@ final class Revisions {
     if (request.hasBatch()) {
       return of(request.getBatch());
     }
+    if (request.hasSync()) {
+      return of(request.getSync().getScope());
+    }
     return request.hasListObjects() || (request.hasList() && request.getList().hasPage()) ? 1 : 0;
   }
 
   private static int of(Batch batch) {
-    int revision = batch.hasDelivery() ? 1 : 0;
+    int revision = batch.hasDelivery() ? Math.max(1, of(batch.getDelivery().getScope())) : 0;
     for (BatchOperation each : batch.getOperationsList()) {
       revision = Math.max(
           revision, Math.max(of(OperationCodec.kind(each.getType())), of(each.getOperation())));

@@ -5,11 +5,13 @@ import static io.miso.sdk.remote.session.CoreFixture.set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.grpc.node.v1.SyncScope;
 import io.miso.grpc.session.v1.Delivery;
 import io.miso.grpc.session.v1.ListObject;
 import io.miso.grpc.session.v1.ListObjects;
 import io.miso.grpc.session.v1.Page;
 import io.miso.grpc.session.v1.Request;
+import io.miso.grpc.session.v1.Sync;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Binding;
@@ -24,8 +26,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node of revision 0 never receives a call of revision 1. */
+/** A node never receives a call of a later revision than its own. */
 final class OlderNodeCoreTest {
   private static final Element X = Element.of("x");
   private static final CrdtRef LIST = new CrdtRef("object", "jobs", CrdtKind.LIST);
@@ -77,6 +80,32 @@ final class OlderNodeCoreTest {
     assertThat(pop.failure).isInstanceOf(MisoException.Unconfirmed.class);
     fixture.connect();
     assertThat(fixture.core.isIdle()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SYNC_SCOPE_PARENT", "SYNC_SCOPE_ALL"})
+  void scopeBeyondTheSite_isRefusedForANodeOfRevision1(SyncScope scope) {
+    fixture.node.revision = 1;
+    fixture.connect();
+    CrdtRef tags = set("tags");
+    Op add = new Op.AddElement(X);
+    Delivery delivery = Delivery.newBuilder().setTimeoutMs(1).setScope(scope).build();
+    Request.Builder batch = batch(tags, add);
+    batch.getBatchBuilder().setDelivery(delivery);
+    Request sync =
+        Request.newBuilder().setSync(Sync.newBuilder().setScope(scope)).build();
+
+    List<Caller> refused = List.of(
+        fixture.perform(
+            tags, OperationCodec.encode(add).toBuilder().setDelivery(delivery).build()),
+        fixture.ask(tags, batch.build(), true),
+        fixture.ask(tags, sync, false));
+
+    assertThat(fixture.sent()).isEmpty();
+    assertThat(refused)
+        .allSatisfy(caller -> assertThat(caller.failure)
+            .isInstanceOf(MisoException.InvalidRequest.class)
+            .hasMessageEndingWith("upgrade the node"));
   }
 
   private List<Caller> newCalls() {
