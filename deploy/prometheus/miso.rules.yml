@@ -19,6 +19,23 @@ groups:
           summary: "{{ $labels.peer }} ({{ $labels.address }}) is lagging behind {{ $labels.instance }} by {{ $value | humanizeDuration }}"
           description: "The nodes are connected, so one of them is overloaded or the peer's heap is full (see MisoHeapFull)."
 
+      # All nodes of a site report the same, so each of these two alerts fires once per pair of sites.
+      - alert: MisoSiteOffline
+        expr: max by (job, site, seen_from) (miso_site_offline)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Site {{ $labels.site }} is offline, as seen from site {{ $labels.seen_from }}"
+          description: "Both sites keep serving and converge when they reconnect. Run `miso doctor` on a node of the child site."
+
+      - alert: MisoSiteBehind
+        expr: max by (job, site, seen_from) (miso_site_behind)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Site {{ $labels.site }} is behind, as seen from site {{ $labels.seen_from }}"
+          description: "The uplink works, but carries less than is written. Check the link, and MISO_UPLINK_BANDWIDTH in the child site."
+
       - alert: MisoHeapFull
         expr: miso_heap_full == 1
         for: 1m

@@ -47,6 +47,40 @@ tests:
               summary: "b (b:5001) is lagging behind a:8558 by 1m 30s"
               description: "The nodes are connected, so one of them is overloaded or the peer's heap is full (see MisoHeapFull)."
 
+  - name: two hubs see a shop offline for ten minutes, and then behind
+    interval: 1m
+    input_series:
+      - series: 'miso_site_offline{instance="a:8558", site="shop-1", seen_from="cloud"}'
+        values: "1x10 stale"
+      - series: 'miso_site_offline{instance="b:8558", site="shop-1", seen_from="cloud"}'
+        values: "1x10 stale"
+      - series: 'miso_site_behind{instance="a:8558", site="shop-1", seen_from="cloud"}'
+        values: "_x11 1x20"
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: MisoSiteOffline
+        exp_alerts: []
+      - eval_time: 6m
+        alertname: MisoSiteOffline
+        exp_alerts:
+          - exp_labels: {severity: warning, site: shop-1, seen_from: cloud}
+            exp_annotations:
+              summary: "Site shop-1 is offline, as seen from site cloud"
+              description: "Both sites keep serving and converge when they reconnect. Run `miso doctor` on a node of the child site."
+      - eval_time: 12m
+        alertname: MisoSiteOffline
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: MisoSiteBehind
+        exp_alerts: []
+      - eval_time: 28m
+        alertname: MisoSiteBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, site: shop-1, seen_from: cloud}
+            exp_annotations:
+              summary: "Site shop-1 is behind, as seen from site cloud"
+              description: "The uplink works, but carries less than is written. Check the link, and MISO_UPLINK_BANDWIDTH in the child site."
+
   - name: heap, disk and limits
     interval: 1m
     input_series:

@@ -69,6 +69,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
   private final MisoNode node;
   private final Map<String, OfPeer> peers = new HashMap<>();
   private final DamageMeters damaged = new DamageMeters();
+  private final SiteMeters sites = new SiteMeters();
   private final List<Meter> fixed = new ArrayList<>();
   private final Operations operations = new Operations();
   private final Peers exchange = new Peers();
@@ -127,6 +128,7 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
         operations.meters().forEach(from::remove);
         exchange.meters.forEach(from::remove);
         damaged.show(List.of(), from);
+        sites.remove(from);
         fixed.clear();
         peers.clear();
       }
@@ -258,6 +260,9 @@ public final class NodeMetrics implements MeterBinder, AutoCloseable {
     latest = seen;
     operations.look();
     damaged.show(seen.status().getStorage().getDamagedList(), into);
+    if (seen.status().hasSite()) {
+      sites.show(seen.status().getSite(), into);
+    }
     Map<String, PeerStatus> present = new HashMap<>();
     for (PeerStatus peer : seen.status().getPeersList()) {
       if (present.size() < MOST_PEERS) {

@@ -18,6 +18,7 @@ import io.miso.grpc.node.v1.NodeServiceGrpc.NodeServiceBlockingStub;
 import io.miso.grpc.node.v1.ObjectEntry;
 import io.miso.grpc.node.v1.StatusRequest;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.site.SiteOverview;
 import io.miso.sdk.Miso;
 import io.miso.sdk.MisoBuilder;
 import io.miso.sdk.MisoException;
@@ -87,15 +88,16 @@ public record NodeConnection(Address address, ManagedChannel channel) implements
   }
 
   /**
-   * Returns whether a node has peers. Also returns true if that is unknown, because the command may
-   * have only a function's token, which cannot read the status.
+   * Returns whether a node has peers or neighbouring sites. Also returns true if that is unknown,
+   * because the command may have only a function's token, which cannot read the status.
    */
   public static boolean mayHavePeers(Address address) {
     if (!Variables.text(System.getenv(), TokenFile.VARIABLE).isEmpty()) {
       return true;
     }
     try (NodeConnection connection = new NodeConnection(address)) {
-      return connection.stub().status(StatusRequest.getDefaultInstance()).getPeersCount() > 0;
+      return SiteOverview.hasNeighbours(
+          connection.stub().status(StatusRequest.getDefaultInstance()));
     } catch (StatusRuntimeException e) {
       return e.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
     }

@@ -4,6 +4,7 @@ import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.site.SiteOverview;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ final class History {
   /**
    * The figures at one point in time.
    *
-   * @param sentBytes the bytes sent to all peers since the node started
+   * @param sentBytes the bytes sent to all peers and sites since the node started
    * @param oldestMs the age of the oldest change that a connected peer lacks
    */
   record Sample(
@@ -35,7 +36,7 @@ final class History {
       long heapBytes) {
 
     static Sample of(StatusResponse status) {
-      List<PeerStatus> peers = status.getPeersList();
+      List<PeerStatus> peers = SiteOverview.connections(status);
       return new Sample(
           status.getUptimeMs(),
           peers.stream().mapToLong(PeerStatus::getFrameBytesSent).sum(),

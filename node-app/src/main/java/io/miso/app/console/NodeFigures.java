@@ -59,6 +59,9 @@ record NodeFigures(StatusResponse status, History history) {
             .limit(MOST_PEERS)
             .map(NodeFigures::peer)
             .toList());
+    if (status.hasSite()) {
+      members.put("site", new SiteFigures(status.getSite()).members());
+    }
     members.put(
         "refused", status.getLimitsList().stream().map(NodeFigures::limit).toList());
     members.put(

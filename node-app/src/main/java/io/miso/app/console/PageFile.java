@@ -30,6 +30,7 @@ record PageFile(String resource, ContentType type) {
       script("page.js"),
       script("lists.js"),
       script("plots.js"),
+      script("sites.js"),
       script("table.js"),
       script("text.js"),
       script("verdict.js"),

@@ -5,9 +5,17 @@ import io.miso.surroundings.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Checks whether peers can use the address that a node advertises. */
-record AddressCheck(LocalNetwork network) {
+/**
+ * Checks whether peers can use the address that a node advertises.
+ *
+ * @param hasUplinks whether the node dials a parent site, for which it needs no address of its own
+ */
+record AddressCheck(LocalNetwork network, boolean hasUplinks) {
   private static final Finding.Check CHECK = new Finding.Check("address");
+
+  AddressCheck(LocalNetwork network) {
+    this(network, false);
+  }
 
   /**
    * Checks an advertised address.
@@ -40,6 +48,9 @@ record AddressCheck(LocalNetwork network) {
     if (address.isAnyLocalAddress()) {
       return CHECK.ok(
           "the node advertises to each peer the local address on the route to that peer");
+    }
+    if (hasUplinks && !hasOthers) {
+      return CHECK.ok("the node advertises " + told + "; its uplink needs no incoming connections");
     }
     if (address.isLoopbackAddress()) {
       String what = "the node advertises " + told.host() + ", which only this machine can reach";

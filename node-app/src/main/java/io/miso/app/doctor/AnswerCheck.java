@@ -80,7 +80,7 @@ final class AnswerCheck {
             "give both nodes the same MISO_CLUSTER_NAME, or correct MISO_SEEDS");
   }
 
-  private static String reason(NodeQuestion.Answer answer) {
+  static String reason(NodeQuestion.Answer answer) {
     if (answer instanceof NodeQuestion.Answer.Unknown) {
       return "its name does not resolve";
     } else if (answer instanceof NodeQuestion.Answer.Silent silent) {

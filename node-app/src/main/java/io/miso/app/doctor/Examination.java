@@ -1,6 +1,5 @@
 package io.miso.app.doctor;
 
-import io.miso.grpc.node.v1.NodeLabel;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.node.settings.NodeSettings;
@@ -26,8 +25,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * Runs all checks: of the node, of its peers and seeds, and of this machine. It contacts no other
- * host and changes nothing.
+ * Runs all checks: of the node, of its peers, seeds and uplinks, and of this machine. It contacts
+ * no other host and changes nothing.
  */
 final class Examination {
   /** The timeout for a response, generous enough for a busy machine. */
@@ -71,11 +70,7 @@ final class Examination {
             .forEach(seed -> seeds.add(new Address(seed.host(), seed.port()))));
     status.ifPresent(told -> ofNode(told, network, check.settings(), seeds));
     others(
-        status,
-        seeds,
-        answer,
-        check.settings(),
-        toOthers(status, check.settings(), files, network));
+        status, seeds, answer, check.settings(), overTls(status, check.settings(), files, network));
     check
         .settings()
         .ifPresent(settings -> ofMachine(
@@ -92,16 +87,20 @@ final class Examination {
     Set<Address> named = new LinkedHashSet<>(seeds);
     named.addAll(peers(status));
     boolean hasOthers = named.stream().anyMatch(each -> !isLoopback(each));
+    AddressCheck addresses = new AddressCheck(network, status.getSite().getUplinksCount() > 0);
     if (hasCertificates(status)) {
       // The status has the address for functions; the peer address is known only from the settings.
       settings
           .filter(each -> each.security().isOn())
-          .ifPresent(each -> findings.add(new AddressCheck(network).ofPeerPort(each, hasOthers)));
+          .ifPresent(each -> findings.add(addresses.ofPeerPort(each, hasOthers)));
     } else {
-      address(status.getNode())
-          .ifPresent(told -> findings.add(new AddressCheck(network).of(told, hasOthers)));
+      address(status.getNode().getAddress())
+          .ifPresent(told -> findings.add(addresses.of(told, hasOthers)));
     }
     findings.addAll(PeerCheck.of(status));
+    if (status.hasSite()) {
+      findings.addAll(SiteCheck.of(status.getSite()));
+    }
     findings.addAll(SecurityCheck.of(status, Clock.systemUTC().instant()));
     findings.addAll(DiskCheck.ofProcess().ofNode(status.getStorage(), isHere(network)));
     findings.addAll(LimitCheck.ofNode(
@@ -110,14 +109,14 @@ final class Examination {
 
   private static List<Address> peers(StatusResponse status) {
     return status.getPeersList().stream()
-        .flatMap(peer -> address(peer.getNode()).stream())
+        .flatMap(peer -> address(peer.getNode().getAddress()).stream())
         .toList();
   }
 
   /** Returns empty for an invalid address, which a peer may have advertised. */
-  private static Optional<Address> address(NodeLabel node) {
+  private static Optional<Address> address(String text) {
     try {
-      return Optional.of(Address.parse(node.getAddress()));
+      return Optional.of(Address.parse(text));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -127,39 +126,40 @@ final class Examination {
     return status.getSecurity().getCertificateEndsMs() > 0;
   }
 
-  /** Returns how to contact seeds and peers, which is the way that the examined node does. */
-  private Function<Address, NodeQuestion.Answer> toOthers(
+  /** Returns how to contact other nodes if the examined node has a certificate. */
+  private Optional<PeerQuestion> overTls(
       Optional<StatusResponse> status,
       Optional<NodeSettings> settings,
       SecurityFilesCheck files,
       LocalNetwork network) {
     Security security = settings.map(NodeSettings::security).orElseGet(Security::defaults);
     if (!status.map(Examination::hasCertificates).orElse(security.isOn())) {
-      return question::askWithoutToken;
+      return Optional.empty();
     }
-    return new PeerQuestion(
+    return Optional.of(new PeerQuestion(
         question,
         files.tls(),
         security.port(),
         other -> network.isBoundBy(security.host(), other.host()),
         status
             .map(told -> told.getSecurity().getOpenToPeers())
-            .orElse(security.isOpenTo(Security.OpenTo.PEERS)))::ask;
+            .orElse(security.isOpenTo(Security.OpenTo.PEERS))));
   }
 
-  /** Checks the seeds, and the clocks of all nodes that respond. */
+  /** Checks the seeds and uplinks, and the clocks of all nodes that respond. */
   private void others(
       Optional<StatusResponse> status,
       Set<Address> seeds,
       NodeQuestion.Answer node,
       Optional<NodeSettings> settings,
-      Function<Address, NodeQuestion.Answer> toOthers) {
+      Optional<PeerQuestion> tls) {
     Set<Address> asked = new LinkedHashSet<>(seeds);
     status.ifPresent(told -> told.getPeersList().stream()
         .filter(peer -> peer.getReachability() == PeerStatus.Reachability.REACHABLE)
         .limit(MOST_ASKED)
-        .forEach(peer -> address(peer.getNode()).ifPresent(asked::add)));
-    Map<Address, NodeQuestion.Answer> answers = ask(asked, toOthers);
+        .forEach(peer -> address(peer.getNode().getAddress()).ifPresent(asked::add)));
+    Map<Address, NodeQuestion.Answer> answers =
+        ask(asked, tls.isPresent() ? tls.get()::ask : question::askWithoutToken);
     String cluster = status
         .map(StatusResponse::getCluster)
         .or(() -> settings.map(NodeSettings::clusterName))
@@ -167,6 +167,15 @@ final class Examination {
     Map<Address, NodeQuestion.Answer> ofSeeds = new LinkedHashMap<>(answers);
     ofSeeds.keySet().retainAll(seeds);
     findings.addAll(AnswerCheck.ofSeeds(cluster, ofSeeds));
+    String site = status
+        .map(told -> told.getSite().getName())
+        .or(() -> settings.map(each -> each.site().name()))
+        .orElse("");
+    Map<Address, NodeQuestion.Answer> ofUplinks = ask(
+        uplinks(status, settings),
+        tls.isPresent() ? tls.get()::askUplink : question::askWithoutToken);
+    findings.addAll(new UplinkCheck(cluster, site).of(ofUplinks));
+    answers.putAll(ofUplinks);
     answers.put(address, node);
     ClockCheck clocks = new ClockCheck(
         settings.map(each -> each.limits().clockSkew()).orElse(Duration.ofMinutes(1)));
@@ -175,6 +184,26 @@ final class Examination {
     if (answers.containsValue(new NodeQuestion.Answer.Listening())) {
       findings.add(ClockCheck.unchecked());
     }
+  }
+
+  /** Returns the addresses that the node dials, or those of the settings if the node does not respond. */
+  private static Set<Address> uplinks(
+      Optional<StatusResponse> status, Optional<NodeSettings> settings) {
+    Set<Address> uplinks = new LinkedHashSet<>();
+    if (status.isPresent()) {
+      status
+          .get()
+          .getSite()
+          .getUplinksList()
+          .forEach(each -> address(each).ifPresent(uplinks::add));
+    } else if (settings.isPresent()) {
+      settings
+          .get()
+          .site()
+          .uplinks()
+          .forEach(each -> uplinks.add(new Address(each.host(), each.port())));
+    }
+    return uplinks;
   }
 
   private Map<Address, NodeQuestion.Answer> ask(

@@ -57,6 +57,14 @@ record PeerQuestion(
         : answer;
   }
 
+  /** A node dials an uplink at exactly this address, and always with TLS. */
+  Answer askUplink(Address address) {
+    Answer answer = overTls(address);
+    return answer instanceof Answer.Other && plain.askWithoutToken(address) instanceof Answer.Denied
+        ? new Answer.Other("this is its port for functions; name its peer port")
+        : answer;
+  }
+
   private Answer overTls(Address address) {
     try (Socket socket = plain.connect(address)) {
       return tls.isEmpty() ? new Answer.Listening() : exchange(tls.get(), socket, address);

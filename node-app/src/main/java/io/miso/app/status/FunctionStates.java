@@ -4,11 +4,12 @@ import io.miso.grpc.node.v1.FunctionTraffic;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StateTraffic;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.site.SiteOverview;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The number of a function's states exchanged with all peers since the node started, and their
+ * The number of a function's states exchanged with all peers and sites since the node started, and their
  * bytes in both directions.
  */
 record FunctionStates(long sent, long received, long bytes) {
@@ -17,7 +18,7 @@ record FunctionStates(long sent, long received, long bytes) {
   /** Returns the figures by function name. */
   static Map<String, FunctionStates> of(StatusResponse status) {
     Map<String, FunctionStates> states = new TreeMap<>();
-    for (PeerStatus peer : status.getPeersList()) {
+    for (PeerStatus peer : SiteOverview.connections(status)) {
       for (FunctionTraffic part : peer.getTrafficList()) {
         states.put(
             part.getFunction(), states.getOrDefault(part.getFunction(), NONE).plus(part));

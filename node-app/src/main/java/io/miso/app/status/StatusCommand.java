@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code miso status}: shows a node's identity, peers, data and traffic. */
-@Command(name = "status", description = "Show a node, its functions and its peers.")
+@Command(name = "status", description = "Show a node, its functions, its peers and other sites.")
 public final class StatusCommand implements Callable<Integer> {
   @Mixin
   private NodeOption node = new NodeOption();

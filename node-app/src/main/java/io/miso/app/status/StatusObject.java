@@ -28,6 +28,9 @@ record StatusObject(StatusResponse status) {
     all.put("heapFull", status.getHeap().getFull());
     all.put("functions", functions());
     all.put("peers", status.getPeersList().stream().map(StatusObject::peer).toList());
+    if (status.hasSite()) {
+      all.put("site", new SiteObject(status.getSite()).all());
+    }
     all.put("limits", limits());
     return all;
   }
@@ -88,7 +91,7 @@ record StatusObject(StatusResponse status) {
     return members;
   }
 
-  private static Map<String, @Nullable Object> peer(PeerStatus peer) {
+  static Map<String, @Nullable Object> peer(PeerStatus peer) {
     Map<String, @Nullable Object> members = node(peer.getNode());
     long lagMs = StatusPage.medianMs(peer.getLag());
     members.put("reachability", reachability(peer));

@@ -15,6 +15,7 @@ import io.miso.grpc.node.v1.StatusResponse;
 import io.miso.grpc.node.v1.StorageStatus;
 import io.miso.grpc.node.v1.UnprovenUse;
 import io.miso.node.settings.Limit;
+import io.miso.node.site.SiteOverview;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -38,6 +39,10 @@ public record StatusPage(StatusResponse status) {
     lines.add("node       " + node.getName() + "  " + node.getAddress());
     lines.add("id         " + node.getNodeId() + ", incarnation " + status.getIncarnation());
     lines.add("cluster    " + status.getCluster());
+    SiteLines sites = new SiteLines(status.getSite());
+    if (status.hasSite()) {
+      lines.add("site       " + sites.own());
+    }
     lines.add("uptime     " + uptime(Duration.ofMillis(status.getUptimeMs())));
     lines.add("operations " + status.getOperations());
     lines.add("storage    " + storage());
@@ -51,6 +56,9 @@ public record StatusPage(StatusResponse status) {
     lines.add("");
     section(lines, "functions", functions());
     section(lines, "peers", peers());
+    if (status.hasSite()) {
+      lines.addAll(sites.section());
+    }
     if (!bulkTransfers().isEmpty()) {
       section(lines, "bulk transfers", bulkTransfers());
     }
@@ -221,7 +229,7 @@ public record StatusPage(StatusResponse status) {
 
   private Table bulkTransfers() {
     Table table = new Table("FUNCTION", "DIRECTION", "PEER", ">CRDTS", ">OF ABOUT", ">PROGRESS");
-    for (PeerStatus peer : status.getPeersList()) {
+    for (PeerStatus peer : SiteOverview.connections(status)) {
       for (BulkTransfer transfer : peer.getBulkTransfersList()) {
         table.row(
             transfer.getFunction(),

@@ -45,6 +45,7 @@ final class TopPage {
     lines.add("");
     lines.addAll(peers().lines(""));
     lines.add("");
+    lines.addAll(new SiteLines(status.getSite()).top());
     lines.addAll(functions().lines(""));
     return lines.stream().map(Printable::of).toList();
   }
@@ -88,6 +89,9 @@ final class TopPage {
     all.put("uptimeMs", status.getUptimeMs());
     all.put("operationsPerSecond", rate(before.getOperations(), status.getOperations()));
     all.put("peers", peerRates().stream().map(PeerRates::object).toList());
+    if (status.hasSite()) {
+      all.put("site", new SiteObject(status.getSite()).all());
+    }
     all.put("functions", functionRates().stream().map(FunctionRates::object).toList());
     return all;
   }

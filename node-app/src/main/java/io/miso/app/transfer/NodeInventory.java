@@ -4,6 +4,7 @@ import io.miso.app.connection.NodeConnection;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.StatusRequest;
 import io.miso.grpc.node.v1.StatusResponse;
+import io.miso.node.site.SiteOverview;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,7 @@ record NodeInventory(Map<String, FunctionStatus> functions, boolean hasPeers) {
     StatusResponse status = node.ask(stub -> stub.status(StatusRequest.getDefaultInstance()));
     Map<String, FunctionStatus> functions = new TreeMap<>();
     status.getFunctionsList().forEach(function -> functions.put(function.getFunction(), function));
-    return new NodeInventory(functions, status.getPeersCount() > 0);
+    return new NodeInventory(functions, SiteOverview.hasNeighbours(status));
   }
 
   /** Returns the functions that have data on the node, sorted. */

@@ -2,6 +2,7 @@
 import { bytes, count, duration, element, several, text, time } from './text.js';
 import { cell, fill } from './table.js';
 import { silence, verdict } from './verdict.js';
+import { showSites } from './sites.js';
 import { showPlots } from './plots.js';
 import { search, showList, showValue } from './lists.js';
 
@@ -73,7 +74,9 @@ async function showNode() {
   const data = await ask('node', { after: samples.at(-1)?.[0] ?? 0 });
   remember(data);
   document.title = `${data.cutOff ? `(${data.cutOff} unreachable) ` : ''}${data.name} \u00b7 MISO`;
-  find('node').replaceChildren(text(data.name), element('small', '', data.address, data.cluster === 'miso' ? '' : ', cluster ', data.cluster === 'miso' ? '' : text(data.cluster)));
+  const cluster = data.cluster === 'miso' ? [] : [', cluster ', text(data.cluster)];
+  const site = data.site ? [', site ', text(data.site.name)] : [];
+  find('node').replaceChildren(text(data.name), element('small', '', data.address, ...cluster, ...site));
   say(verdict(data, startedAt));
   find('facts').replaceChildren(...facts(data));
   fill(find('nodes').tBodies[0], data.peers.map((node) => ({ key: node.id, cells: nodeCells(node), className: node.state })),
@@ -81,6 +84,7 @@ async function showNode() {
   find('nodes').hidden = data.peersInAll === 0;
   find('more-nodes').textContent = data.peersInAll === 0 ? 'No peers found yet.'
     : data.peersInAll > data.peers.length ? `${count(data.peersInAll - data.peers.length)} more nodes are not shown. Unreachable nodes are listed first.` : '';
+  showSites(find('sites'), data.site);
   fill(find('refused').tBodies[0], data.refused.map((limit) => ({
     key: limit.setting,
     cells: [cell(limit.setting, () => element('code', '', limit.setting)), cell(limit.times, () => count(limit.times), 'number')],

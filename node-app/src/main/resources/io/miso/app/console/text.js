@@ -24,6 +24,9 @@ export function text(value, className = 'text') {
   return shown;
 }
 
+export const notice = (kind, head, ...rest) =>
+  element('div', `notice ${kind}`, element('strong', '', ...head), element('p', '', ...rest));
+
 export const count = (number) => number.toLocaleString('en');
 
 export const several = (number, one, more = one + 's') => `${count(number)} ${number === 1 ? one : more}`;

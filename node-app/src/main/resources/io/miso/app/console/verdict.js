@@ -1,12 +1,10 @@
 // Whether the nodes agree, in a sentence: what is wrong comes first, and what is over stays for a while.
-import { count, duration, element, several, text, time } from './text.js';
+import { count, duration, notice, several, text, time } from './text.js';
+import { siteNotices } from './sites.js';
 
 const BEHIND_MS = 5_000;
 const TOLD_MS = 10 * 60_000;
 const MOST = 3;
-
-const notice = (kind, head, ...rest) =>
-  element('div', `notice ${kind}`, element('strong', '', ...head), element('p', '', ...rest));
 
 const peer = (node) => text(node.name || node.address);
 
@@ -55,8 +53,9 @@ function overall(data) {
     const state = haveAll ? `No changes are pending for ${there === 1 ? 'it' : 'them'}.` : onTheWay;
     return notice('plain', there === 1 && reached.length === 1 ? [peer(reached[0]), ' is connected'] : [`${count(there)} other nodes are connected`], state);
   }
-  return notice('good', [`${there === 1 ? 'Both' : `All ${count(there + 1)}`} nodes ${haveAll ? 'agree' : 'are connected'}`],
-    haveAll ? 'Every change made here has reached the nodes that run its function.' : onTheWay);
+  const nodes = data.site?.sitesInAll ? 'nodes of this site' : 'nodes';
+  return notice('good', [`${there === 1 ? 'Both' : `All ${count(there + 1)}`} ${nodes} ${haveAll ? 'agree' : 'are connected'}`],
+    haveAll ? `Every change made here has reached the ${nodes} that run its function.` : onTheWay);
 }
 
 export const silence = (since) => notice('bad', ['This node is not responding'],
@@ -79,7 +78,11 @@ export function verdict(data, startedAt) {
   const transfers = data.peers
     .filter((node) => node.state === 'reachable')
     .flatMap((node) => (node.bulkTransfers ?? []).map((transfer) => catchUp(node, transfer)));
-  notices.push(...(transfers.length > 0 ? transfers.slice(0, MOST) : [overall(data)]));
+  if (data.site) notices.push(...siteNotices(data.site));
+  // A site often has a single node.
+  if (data.peersInAll > 0 || !data.site?.sitesInAll) {
+    notices.push(...(transfers.length > 0 ? transfers.slice(0, MOST) : [overall(data)]));
+  }
   const isAway = (absence) => away.some((node) => node.name === absence.name && node.address === absence.address);
   notices.push(...data.absences
     .filter((absence) => data.uptimeMs - absence.untilMs < TOLD_MS && !isAway(absence))

@@ -71,6 +71,7 @@ final class NodePageTest {
         "/page.js",
         "/lists.js",
         "/plots.js",
+        "/sites.js",
         "/table.js",
         "/text.js",
         "/verdict.js",
