@@ -46,22 +46,34 @@ public final class StatusReport {
     NodeAssembly node = life.node();
     CompletableFuture<List<PeerStatus>> reply = new CompletableFuture<>();
     life.peers().tell(peers -> peers.status(reply));
-    return reply.thenApply(statuses -> StatusResponse.newBuilder()
-        .setNode(NodeLabel.newBuilder()
-            .setNodeId(node.id().hex())
-            .setName(node.settings().nodeName())
-            .setAddress(address))
-        .setIncarnation(node.incarnation())
-        .setCluster(node.settings().clusterName())
-        .setUptimeMs(node.clock().millis() - startedMs)
-        .addAllFunctions(functions(node))
-        .addAllPeers(statuses)
-        .setOperations(operations)
-        .addAllLimits(limits(node))
-        .setStorage(storage(node))
-        .setHeap(heap(node.heap().seen()))
-        .setSecurity(security.get())
-        .build());
+    CompletableFuture<List<PeerStatus>> uplinks = new CompletableFuture<>();
+    life.peers().tell(peers -> peers.uplinkStatus(uplinks));
+    return reply.thenCombine(
+        uplinks,
+        (statuses, links) -> withSite(node, links)
+            .setNode(NodeLabel.newBuilder()
+                .setNodeId(node.id().hex())
+                .setName(node.settings().nodeName())
+                .setAddress(address))
+            .setIncarnation(node.incarnation())
+            .setCluster(node.settings().clusterName())
+            .setUptimeMs(node.clock().millis() - startedMs)
+            .addAllFunctions(functions(node))
+            .addAllPeers(statuses)
+            .setOperations(operations)
+            .addAllLimits(limits(node))
+            .setStorage(storage(node))
+            .setHeap(heap(node.heap().seen()))
+            .setSecurity(security.get())
+            .build());
+  }
+
+  private StatusResponse.Builder withSite(NodeAssembly node, List<PeerStatus> links) {
+    StatusResponse.Builder status = StatusResponse.newBuilder();
+    new SiteReport(node, links, node.clock().millis() - startedMs)
+        .build()
+        .ifPresent(status::setSite);
+    return status;
   }
 
   private static HeapStatus heap(HeapRoom.Seen seen) {

@@ -165,6 +165,7 @@ public record Life(
         node.firstRound(),
         node.births(),
         node.kept().peers(),
+        node.directory(),
         peers,
         functions,
         node.limits(),

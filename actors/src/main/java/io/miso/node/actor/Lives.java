@@ -9,6 +9,7 @@ import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.function.FunctionView;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
@@ -19,6 +20,7 @@ import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.peer.PeersCore;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -122,7 +124,16 @@ public final class Lives implements Present {
   @Override
   public boolean hearsOthers() {
     NodeAssembly node = current.node();
-    return node.firstRound().isOver() && node.directory().view().rows().size() > 1;
+    FunctionView view = node.directory().view();
+    // In a site with a parent, only the parent knows what was deleted.
+    return node.firstRound().isOver()
+        && (view.hasParent()
+            ? !node.directory()
+                .topology()
+                .connections()
+                .routesTo(SiteNames.PARENT)
+                .isEmpty()
+            : view.rows().size() > 1);
   }
 
   @Override

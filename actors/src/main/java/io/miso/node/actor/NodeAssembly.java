@@ -2,6 +2,7 @@ package io.miso.node.actor;
 
 import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.ReadOnlyObjects;
 import io.miso.node.engine.debounce.ReplicationIntervals;
@@ -79,7 +80,7 @@ public record NodeAssembly(
       Function<NodeId, List<PeerFinder>> finding,
       LimitCounts limits) {
     NodeClock agreed = new AgreedClock(clock, settings.limits().clockSkew());
-    FunctionDirectory directory = directory(kept, storage);
+    FunctionDirectory directory = directory(kept, kept.known(), storage);
     CrdtTable crdts = new CrdtTable();
     PeerTable peers = peers(kept, storage, new Broadcasts());
     return new NodeAssembly(
@@ -114,7 +115,10 @@ public record NodeAssembly(
     NodeId fresh = new NodeId(random.nextLong(), random.nextLong());
     StoredNode next =
         storage.map(disk -> disk.startOver(fresh)).orElseGet(() -> StoredNode.inMemory(fresh));
-    FunctionDirectory unknown = directory(next, storage);
+    // Nodes that were removed together with this one must not bring their data to its new id.
+    FunctionTable removed =
+        FunctionTable.newBuilder().addAllGone(directory.view().certainMarks()).build();
+    FunctionDirectory unknown = directory(next, removed, storage);
     CrdtTable none = new CrdtTable();
     return new NodeAssembly(
         next,
@@ -199,9 +203,10 @@ public record NodeAssembly(
     return peers;
   }
 
-  private static FunctionDirectory directory(StoredNode kept, Optional<Storage> storage) {
+  private static FunctionDirectory directory(
+      StoredNode kept, FunctionTable known, Optional<Storage> storage) {
     FunctionDirectory directory = new FunctionDirectory(
-        kept.id(), kept.known(), kept.absentHours(), () -> storage.ifPresent(Storage::knowsMore));
+        kept.id(), known, kept.absentHours(), () -> storage.ifPresent(Storage::knowsMore));
     storage.ifPresent(disk -> disk.knows(directory::others, directory::absentHours));
     return directory;
   }

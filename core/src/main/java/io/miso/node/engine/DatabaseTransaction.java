@@ -101,7 +101,7 @@ public final class DatabaseTransaction {
 
   /** Returns true if this node knows of a peer that has an object's function, connected or not. */
   public boolean hasPeers(ObjectKey key) {
-    return !shard.scope.replication().holders(key.function()).holding().isEmpty();
+    return shard.scope.replication().hasHolders(key.function());
   }
 
   /** Returns the maximum size of a value in bytes, for callers that must check it before they allocate. */

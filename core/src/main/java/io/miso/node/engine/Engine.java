@@ -206,7 +206,7 @@ public final class Engine {
       CrdtHandle intact = table.here(key);
       if (intact != null && intact.durable().version() > 0) {
         scope.durability().stored().checkpoint(List.of(intact), () -> {});
-      } else if (!scope.replication().holders(key.object().function()).holding().isEmpty()) {
+      } else if (scope.replication().hasHolders(key.object().function())) {
         onObject(key.object(), object -> {
           object.backlog().whenAdmitted(List.of(key.name()), Request.internal(same -> {}), false);
           object.release();

@@ -74,7 +74,8 @@ public record EngineScope(
         intervals,
         new VersionRanges(),
         durability,
-        new TombstoneRule(clock, retention, replication::hasOlderPeers),
+        new TombstoneRule(
+            clock, retention, replication::hasOlderPeers, replication.relayedTombstones()),
         new Collected(clock, retention),
         replication,
         limits,
@@ -108,8 +109,8 @@ public record EngineScope(
           }
 
           @Override
-          public boolean peersInSync(String function) {
-            return replication.holdersInSync(function);
+          public boolean peersInSync(ObjectKey object) {
+            return replication.holdersInSync(object);
           }
         });
   }

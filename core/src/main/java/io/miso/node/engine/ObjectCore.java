@@ -3,11 +3,14 @@ package io.miso.node.engine;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.LifeCycle.Event;
+import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.debounce.Versions;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.ObjectReplicas;
 import io.miso.node.engine.table.SavedCrdt;
 import io.miso.node.engine.table.StoredName;
@@ -298,12 +301,19 @@ final class ObjectCore {
     }
     Replica replica = known == null ? obtain(crdt, isFetched(crdt.name())) : known;
     replica.enterCurrentEra();
+    long before = replica.published().version();
     try {
       if (!replica.updater().tryJoinAdditions(theirs.state())) {
         replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
       }
       if (replica.isTombstone()) {
         report.tombstone().accept(theirs);
+      }
+      Consumer<LocalChange> changed = report.changed();
+      if (changed != null && replica.published().version() != before) {
+        Versions versions = new Versions(before, replica.published().version());
+        changed.accept(new LocalChange(
+            replica, new Delta(theirs.state(), shard().clock.steadyMillis(), versions), false));
       }
       return true;
     } catch (RuntimeException bug) {

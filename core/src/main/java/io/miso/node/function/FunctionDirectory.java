@@ -8,6 +8,7 @@ import java.util.Map;
 public final class FunctionDirectory {
   private final Runnable changed;
   private final Absences absences;
+  private final Topology topology;
   private volatile FunctionView view;
   private volatile Others others;
 
@@ -29,6 +30,7 @@ public final class FunctionDirectory {
   public FunctionDirectory(
       NodeId self, FunctionTable known, Map<NodeId, Integer> absentHours, Runnable changed) {
     this.changed = changed;
+    this.topology = new Topology(self);
     this.absences = new Absences(absentHours, changed);
     this.view = FunctionView.empty(self).merge(known);
     this.others = new Others(view, view.others());
@@ -55,6 +57,11 @@ public final class FunctionDirectory {
   /** Returns the hours of absence of each node that has been absent for at least an hour. */
   public Map<NodeId, Integer> absentHours() {
     return absences.hours();
+  }
+
+  /** Returns the connections of this node and of its peers. Unlike the view, they are not stored. */
+  public Topology topology() {
+    return topology;
   }
 
   public Absences absences() {

@@ -3,6 +3,7 @@ package io.miso.node.function;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
+import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.identity.NodeId;
 
 /**
@@ -21,6 +22,15 @@ public interface FunctionDiscoveryStrategy {
      */
     void heard(FunctionTable table, Runnable counted);
 
+    /**
+     * Receives what an uplink has shown of a neighbouring site.
+     *
+     * @param counted runs once that is in the view; must only send a message
+     */
+    default void neighbour(SiteRecord site, Runnable counted) {
+      counted.run();
+    }
+
     /** Records that a node is alive. */
     void alive(NodeId node);
   }
@@ -36,4 +46,7 @@ public interface FunctionDiscoveryStrategy {
    * from the next table that they receive.
    */
   default void publish(GoneNode gone) {}
+
+  /** Announces the changed record of a neighbouring site. Without this announcement, peers learn it from the next table that they receive. */
+  default void publish(SiteRecord site) {}
 }

@@ -1,15 +1,20 @@
 package io.miso.node.function;
 
+import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
+import io.miso.grpc.replication.v1.SiteMember;
+import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +31,7 @@ public final class FunctionRows {
    * @param publish announces this node's record
    * @param publishGone announces immediately that a node has left permanently; otherwise a node
    *     that took its address and had already learnt of it would keep counting on it
+   * @param publishSite announces the changed record of a neighbouring site
    * @param gone reports that an absent node was removed
    * @param forgotten reports, once, that the peers have removed this node
    */
@@ -33,6 +39,7 @@ public final class FunctionRows {
       Consumer<FunctionView> known,
       Consumer<FunctionRow> publish,
       Consumer<GoneNode> publishGone,
+      Consumer<SiteRecord> publishSite,
       Consumer<NodeId> gone,
       Runnable forgotten) {}
 
@@ -52,6 +59,7 @@ public final class FunctionRows {
   private final Effects effects;
   private final Absences absences;
   private final Keepers keepers;
+  private final Topology topology;
   private FunctionView view;
   private long passedMs;
   private long publishedMs;
@@ -65,6 +73,7 @@ public final class FunctionRows {
   public FunctionRows(
       FunctionView known,
       Absences absences,
+      Topology topology,
       NodeId self,
       NodeSettings settings,
       OwnRow own,
@@ -76,8 +85,12 @@ public final class FunctionRows {
     this.effects = effects;
     this.absences = absences;
     this.view = known;
+    this.topology = topology;
     this.passedMs = nowMs;
     this.keepers = new Keepers(self, settings.functions().minCopies());
+    own.describe(
+        settings.site().name().isEmpty() ? "" : settings.nodeName(),
+        !settings.site().uplinks().isEmpty());
     ownChanged(nowMs);
   }
 
@@ -123,13 +136,64 @@ public final class FunctionRows {
     chooseKept(nowMs);
   }
 
+  /** Stores what an uplink has shown of a neighbouring site, unless that is known. The record's version is ignored. */
+  void setSite(SiteRecord latest, long nowMs) {
+    NeighbourSite known = view.sites().get(latest.getKey());
+    SiteRecord before = known == null ? SiteRecord.getDefaultInstance() : known.record();
+    SiteRecord.Builder record =
+        latest.toBuilder().setVersion(before.getVersion()).addAllExpelled(before.getExpelledList());
+    if (UplinkRows.hasMember(latest.getOutline(), before.getGateway())) {
+      record.setGateway(before.getGateway());
+    }
+    if (!record.build().equals(before)) {
+      write(record);
+      chooseKept(nowMs);
+    }
+  }
+
+  private void write(SiteRecord.Builder changed) {
+    SiteRecord record = changed.setVersion(changed.getVersion() + 1).build();
+    know(view.merge(FunctionTable.newBuilder().addSites(record).build()));
+    effects.publishSite().accept(record);
+  }
+
+  /** Removes the child sites that have been offline for too long. Their nodes can return only under new ids. */
+  private void removeSites(Set<NodeId> absent) {
+    for (NeighbourSite child : view.sites().children()) {
+      if (absent.contains(child.absenceId())) {
+        LOG.warn(
+            "site '{}' has been offline for {} (miso.peers.forget-after); removing it",
+            child.key(),
+            settings.peers().forgetAfter());
+        SiteRecord record = child.record();
+        List<ByteString> expelled = Stream.concat(
+                record.getOutline().getMembersList().stream().map(SiteMember::getNodeId),
+                record.getExpelledList().stream())
+            .distinct()
+            .limit(UplinkRows.MAX_MEMBERS)
+            .toList();
+        write(record.toBuilder().setIsRemoved(true).clearExpelled().addAllExpelled(expelled));
+      }
+    }
+  }
+
   /** Accounts for elapsed time. Must be called once per check interval. */
   public void passed(long nowMs) {
     long mostMs = 2 * settings.functions().checkInterval().toMillis();
-    absences.passed(Math.min(Math.max(0, nowMs - passedMs), mostMs), others());
+    Set<NodeId> watched = others();
+    Set<String> online = topology.connections().onlineSites();
+    for (NeighbourSite site : view.sites().all()) {
+      watched.add(site.absenceId());
+      if (online.contains(site.key())) {
+        absences.alive(site.absenceId());
+      }
+    }
+    absences.passed(Math.min(Math.max(0, nowMs - passedMs), mostMs), watched);
     passedMs = nowMs;
     long forgetMs = settings.peers().forgetAfter().toMillis();
     Set<NodeId> toForget = absences.forAtLeast(forgetMs);
+    removeSites(toForget);
+    toForget.retainAll(others());
     GoneMarks.Part here = partHere(forgetMs);
     for (NodeId node : toForget) {
       LOG.warn(
@@ -152,7 +216,9 @@ public final class FunctionRows {
    */
   private void chooseKept(long nowMs) {
     Set<NodeId> away = absences.forAtLeast(settings.functions().awayAfter().toMillis());
-    if (own.keep(view.forgottenHere() ? Set.of() : keepers.chosen(view.rows(), away))) {
+    Set<String> kept = ForwardedFunctions.of(settings.site(), view, topology.connections());
+    kept.addAll(keepers.chosen(view.rows(), away));
+    if (own.keep(view.forgottenHere() ? Set.of() : kept)) {
       ownChanged(nowMs);
     }
   }
@@ -165,7 +231,7 @@ public final class FunctionRows {
     return new GoneMarks.Part(there.size(), there.iterator().next());
   }
 
-  private Set<NodeId> others() {
+  Set<NodeId> others() {
     Set<NodeId> others = new HashSet<>(view.rows().keySet());
     others.remove(self);
     return others;

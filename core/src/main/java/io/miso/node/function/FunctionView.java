@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -23,21 +24,27 @@ import org.jspecify.annotations.Nullable;
 public final class FunctionView {
   private final NodeId self;
   private final RowTable table;
+  private final SiteTable sites;
+  private final long digest;
+  private final boolean hasParent;
   private final Map<String, List<NodeId>> interested;
   private final Map<String, List<NodeId>> holders;
 
   /** This node's entries by function. Built lazily, because many views are never queried. */
   private volatile @Nullable Map<String, FunctionEntry> own;
 
-  private FunctionView(NodeId self, RowTable table) {
+  private FunctionView(NodeId self, RowTable table, SiteTable sites) {
     this.self = self;
     this.table = table;
+    this.sites = sites;
+    this.digest = table.digest() + sites.digest();
+    this.hasParent = table.rows().values().stream().anyMatch(FunctionRow::getHasUplinks);
     this.interested = index(FunctionView::wants);
     this.holders = index(entry -> wants(entry) || entry.getHolds());
   }
 
   static FunctionView empty(NodeId self) {
-    return new FunctionView(self, RowTable.empty(self));
+    return new FunctionView(self, RowTable.empty(self), SiteTable.EMPTY);
   }
 
   /** Returns whether an entry's node receives the function's updates: it runs or keeps it. */
@@ -57,7 +64,9 @@ public final class FunctionView {
 
   /** Returns a view with the removal marks and the newer records of a table merged in. */
   FunctionView merge(FunctionTable heard) {
-    return with(table.merge(heard));
+    RowTable rows = table.merge(heard);
+    SiteTable neighbours = sites.merge(heard.getSitesList());
+    return neighbours == sites ? with(rows) : new FunctionView(self, rows, neighbours);
   }
 
   /** Marks a node as removed, because it left or another node took its address. */
@@ -166,16 +175,45 @@ public final class FunctionView {
         others.addRows(row);
       }
     });
+    sites.all().forEach(site -> others.addSites(site.record()));
     return others.build();
   }
 
   /** Returns a digest that is equal on nodes with the same table. */
   public long digest() {
-    return table.digest();
+    return digest;
+  }
+
+  /** Returns the records of the neighbouring sites. */
+  public SiteTable sites() {
+    return sites;
+  }
+
+  /** Returns true if a node of this site is configured to dial a parent site. */
+  public boolean hasParent() {
+    return hasParent;
+  }
+
+  /** Returns the neighbouring sites that may have replicas of an object, online or not. A parent that was never reached is not among them. */
+  public List<NeighbourSite> holdingSites(ObjectKey object) {
+    if (sites.isEmpty()) {
+      return List.of();
+    }
+    List<NeighbourSite> holding = sites.holding(object);
+    return hasParent
+        ? holding
+        : holding.stream().filter(site -> !site.isParent()).toList();
+  }
+
+  /** Returns the marks of the nodes whose removal cannot be disputed by another side of a partition. */
+  public List<GoneNode> certainMarks() {
+    return marks().stream()
+        .filter(mark -> mark.getForgottenByLowest().isEmpty())
+        .toList();
   }
 
   private FunctionView with(RowTable changed) {
-    return changed == table ? this : new FunctionView(self, changed);
+    return changed == table ? this : new FunctionView(self, changed, sites);
   }
 
   private Set<String> functions(NodeId node, Predicate<FunctionEntry> which) {

@@ -2,6 +2,7 @@ package io.miso.node.function;
 
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.function.OwnRow.Registration;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.LimitException;
@@ -71,11 +72,13 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     this.rows = new FunctionRows(
         scope.directory().view(),
         scope.directory().absences(),
+        scope.directory().topology(),
         scope.self(),
         scope.settings(),
         own,
         new FunctionRows.Effects(
             scope.directory()::publish,
+            scope.strategy()::publish,
             scope.strategy()::publish,
             scope.strategy()::publish,
             listeners.gone(),
@@ -218,6 +221,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     scope
         .uses()
         .releaseUnless(function -> own.runs(function) || listeners.holds().test(function));
+    scope.directory().topology().check(rows.others(), scope.uses().now());
     rows.passed(scope.uses().now());
   }
 
@@ -261,6 +265,16 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     @Override
     public void heard(FunctionTable table, Runnable counted) {
       runner.tell(functions -> functions.heard(table, counted));
+    }
+
+    @Override
+    public void neighbour(SiteRecord site, Runnable counted) {
+      runner.tell(functions -> {
+        if (functions.successor == null) {
+          functions.rows.setSite(site, scope.uses().now());
+        }
+        counted.run();
+      });
     }
 
     @Override

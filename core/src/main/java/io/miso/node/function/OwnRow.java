@@ -36,6 +36,8 @@ public final class OwnRow {
   private final SortedMap<String, FunctionEntry> entries = new TreeMap<>();
 
   private long version = 1;
+  private boolean hasUplinks;
+  private String name = "";
 
   public OwnRow(NodeId node, long incarnation, int instancesLimit) {
     this(node, incarnation, instancesLimit, FunctionRow.getDefaultInstance());
@@ -60,6 +62,12 @@ public final class OwnRow {
         .forEach(held::add);
     running.keySet().forEach(this::write);
     held.forEach(this::write);
+  }
+
+  /** Sets what the record says about the node's settings. Call this before the record is first published. */
+  void describe(String nodeName, boolean dialsParent) {
+    name = nodeName;
+    hasUplinks = dialsParent;
   }
 
   /** Marks a function as running. Returns true if the record changed. */
@@ -179,6 +187,8 @@ public final class OwnRow {
         .setIncarnation(incarnation)
         .setVersion(version)
         .addAllFunctions(entries.values())
+        .setHasUplinks(hasUplinks)
+        .setName(name)
         .build();
   }
 

@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,7 @@ final class TableFrames {
         cut.add(row);
       }
     });
+    view.sites().all().forEach(site -> cut.add(site.record()));
     cut.close();
     return cut.frames;
   }
@@ -52,6 +54,11 @@ final class TableFrames {
   private void add(GoneNode mark) {
     makeRoom(mark);
     open.addGone(mark);
+  }
+
+  private void add(SiteRecord site) {
+    makeRoom(site);
+    open.addSites(site);
   }
 
   private void add(FunctionRow row) {

@@ -7,11 +7,17 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.SiteNames;
+import io.miso.node.site.SitePermit;
+import java.util.Optional;
 
 /** Builds and validates the first frames of a peer stream. Performs no I/O. */
 public final class Handshake {
   /** Incremented with every change that an older node would misinterpret. */
   public static final int PROTOCOL_VERSION = 1;
+
+  /** The version on an uplink, which a release without sites would take for a stream between peers. */
+  static final int UPLINK_PROTOCOL_VERSION = 2;
 
   private static final int MAX_NAME_LENGTH = NodeSettings.LONGEST_NODE_NAME;
   private static final long MIN_FRAME_BYTES = NodeSettings.Replication.LEAST_FRAME_BYTES;
@@ -75,7 +81,9 @@ public final class Handshake {
             .setReadsEncodedStates(true)
             .setReadsCellTypes(true)
             .setReadsBroadcasts(true)
-            .setSpreadsRights(true))
+            .setSpreadsRights(true)
+            .setRelays(true)
+            .setSite(settings.site().name()))
         .build();
   }
 
@@ -118,7 +126,38 @@ public final class Handshake {
             + " already uses it; restart one of the two nodes so that it takes a new id");
   }
 
+  /** Judges a node that wants to be a peer. */
   Verdict judge(PeerFrame first) {
+    return judge(first, Optional.empty());
+  }
+
+  /** @param permit the limits in the node's certificate */
+  Verdict judge(PeerFrame first, Optional<SitePermit> permit) {
+    Verdict verdict = judge(first, PROTOCOL_VERSION);
+    if (!(verdict instanceof Verdict.Accepted)) {
+      return verdict;
+    }
+    String site = first.getHello().getSite();
+    String own = SiteNames.describe(settings.site().name());
+    if (!site.equals(settings.site().name())) {
+      return otherSite(
+          first.getHello(),
+          "it belongs to " + SiteNames.describe(shortened(site)) + ", not " + own
+              + "; give peers the same MISO_SITE, and connect sites with MISO_UPLINKS");
+    }
+    return permit.isEmpty() || permit.get().site().equals(site)
+        ? verdict
+        : otherSite(
+            first.getHello(),
+            "its certificate is for " + SiteNames.describe(permit.get().site()) + ", not " + own);
+  }
+
+  static Verdict.Rejected otherSite(Hello hello, String detail) {
+    return new Verdict.Rejected(Goodbye.Reason.OTHER_SITE, who(hello), detail);
+  }
+
+  /** Judges everything but the site. */
+  Verdict judge(PeerFrame first, int version) {
     if (first.hasGoodbye()) {
       return new Verdict.TurnedAway(first.getGoodbye());
     }
@@ -126,12 +165,12 @@ public final class Handshake {
       return malformed("a node", "its first frame is not a Hello");
     }
     Hello hello = first.getHello();
-    if (hello.getProtocolVersion() != PROTOCOL_VERSION) {
+    if (hello.getProtocolVersion() != version) {
       return new Verdict.Rejected(
           Goodbye.Reason.PROTOCOL_VERSION,
           who(hello),
           "it uses protocol version " + hello.getProtocolVersion() + " and this node uses version "
-              + PROTOCOL_VERSION + "; run the same release on both");
+              + version + "; run the same release on both");
     }
     if (!hello.getCluster().equals(settings.clusterName())) {
       return new Verdict.Rejected(
@@ -182,7 +221,9 @@ public final class Handshake {
             hello.getReadsEncodedStates(),
             hello.getReadsCellTypes(),
             hello.getReadsBroadcasts(),
-            hello.getSpreadsRights()),
+            hello.getSpreadsRights(),
+            hello.getRelays(),
+            null),
         hello.getStream(),
         hello.getProcess());
   }

@@ -105,7 +105,7 @@ public final class Membership {
       link.end(farewell);
       return;
     }
-    Verdict verdict = handshake.judge(frame);
+    Verdict verdict = handshake.judge(frame, link.permit());
     if (verdict instanceof Verdict.Accepted accepted) {
       accept(link, accepted, handled);
       return;
@@ -156,6 +156,15 @@ public final class Membership {
     streams.overdue(link);
     dialling.failed(dialled, new TimeoutException("no response"));
     return true;
+  }
+
+  /** Gives up an incoming stream that turns out to be an uplink. Returns false if it no longer waits for its first frame. */
+  boolean release(StreamLink link) {
+    boolean isWaiting = !leaving && !link.dialledHere() && streams.awaitsHandshake(link);
+    if (isWaiting) {
+      streams.drop(link);
+    }
+    return isWaiting;
   }
 
   /** Handles the end of a stream. */

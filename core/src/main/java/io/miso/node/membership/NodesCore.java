@@ -11,6 +11,7 @@ import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.SiteLink;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,6 +39,11 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final Dialling dialling;
   private final Membership membership;
   private final Notices notices;
+  private final ChildUplinks children;
+
+  /** Null if this node dials no parent. */
+  private final @Nullable ParentUplink parent;
+
   private final NewStreams newStreams = new NewStreams();
   private boolean leaving;
 
@@ -51,10 +57,20 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     this.notices = new Notices(settings.peers().maxKnown(), scope.clock()::steadyMillis);
     AddressBook book = new AddressBook(settings.peers(), scope.random());
     this.dialling = new Dialling(scope.self(), book, scope.firstRound(), streams, new Dials());
-    this.membership = new Membership(
-        handshake, settings, streams, dialling, notices, new Peers(), scope.limits());
+    Peers effects = new Peers();
+    this.membership =
+        new Membership(handshake, settings, streams, dialling, notices, effects, scope.limits());
+    UplinkScope uplinks = new UplinkScope(
+        scope,
+        new UplinkHandshake(handshake, settings.site()),
+        notices,
+        effects,
+        task -> runner.tell(nodes -> task.run()),
+        Handshake.leaving(false));
+    this.children = new ChildUplinks(uplinks);
+    this.parent = settings.site().uplinks().isEmpty() ? null : new ParentUplink(uplinks);
     scope.transport().acceptWith(newStreams::accepted);
-    scope.firstRound().expectLooks(scope.finders().size());
+    scope.firstRound().expectLooks(scope.finders().size() + (parent == null ? 0 : 1));
     scope.listen((finder, found) -> runner.tell(nodes -> nodes.looked(finder, found, null)));
     later("first round", settings.restore().firstRoundTimeout(), this::firstRoundTimedOut);
     later("no peer yet", settings.discovery().noPeerNotice(), this::noPeerYet);
@@ -81,7 +97,12 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
   /** Records that a peer's membership record was merged. */
   public void rowReceived(PeerIdentity peer) {
-    membership.rowReceived(peer.id());
+    SiteLink uplink = peer.uplink();
+    if (uplink == null) {
+      membership.rowReceived(peer.id());
+    } else if (uplink.isToParent() && parent != null) {
+      parent.rowReceived();
+    }
   }
 
   /** Removes a peer that has left permanently. */
@@ -93,6 +114,10 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   public void leave(Runnable left) {
     leaving = true;
     membership.leave();
+    children.leave();
+    if (parent != null) {
+      parent.leave();
+    }
     scope.leaveFinders().thenRun(left);
   }
 
@@ -139,13 +164,20 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
   private void firstRoundTimedOut() {
     scope.firstRound().timeOut();
-    notices.firstRoundOver(streams.peers(), scope.finders());
+    if (!hasUplinks()) {
+      notices.firstRoundOver(streams.peers(), scope.finders());
+    }
   }
 
   private void noPeerYet() {
-    if (streams.peers().isEmpty()) {
+    if (streams.peers().isEmpty() && !hasUplinks()) {
       notices.noPeerYet(scope.settings().discovery());
     }
+  }
+
+  /** A site may consist of one node, which is then not alone. */
+  private boolean hasUplinks() {
+    return parent != null || !children.isEmpty();
   }
 
   private void stillUnreachable(Seed address, String cause) {
@@ -177,7 +209,11 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
       runner.tell(nodes -> {
         runner.cancel(link);
-        membership.firstFrame(link, frame, handled);
+        if (frame.getHello().hasUplink() && membership.release(link)) {
+          children.opened(link, frame, handled);
+        } else {
+          membership.firstFrame(link, frame, handled);
+        }
       });
     }
 
@@ -186,6 +222,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
       runner.tell(nodes -> {
         runner.cancel(link);
         membership.ended(link, cause);
+        children.ended(link, cause);
       });
     }
   }

@@ -1,6 +1,7 @@
 package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
@@ -33,6 +34,7 @@ public record OverlayScope(
     FirstRound firstRound,
     Births births,
     KnownNodes before,
+    FunctionDirectory directory,
     Mailbox<Consumer<PeersCore>> peers,
     Mailbox<Consumer<FunctionsCore>> functions,
     LimitCounts limits,

@@ -89,7 +89,12 @@ final class Refusals {
   /** Handles a Goodbye that arrives instead of a Hello. */
   void turnedAway(StreamLink link, Goodbye goodbye) {
     switch (goodbye.getReason()) {
-      case OTHER_CLUSTER, PROTOCOL_VERSION, MALFORMED, TOO_MANY_PEERS, COPIED_NODE_ID -> {
+      case OTHER_CLUSTER,
+          OTHER_SITE,
+          PROTOCOL_VERSION,
+          MALFORMED,
+          TOO_MANY_PEERS,
+          COPIED_NODE_ID -> {
         Seed dialled = streams.dialledAddress(link).orElse(null);
         if (dialled == null || !dialling.known(dialled) || dialling.reportable(dialled)) {
           notices.refusedBy(link.remote(), goodbye);

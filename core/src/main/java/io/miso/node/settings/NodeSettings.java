@@ -516,6 +516,26 @@ public record NodeSettings(
 
     /** Peers reject a node with a lower frame size limit. */
     public static final long LEAST_FRAME_BYTES = 64 * 1024;
+
+    /**
+     * Returns the settings for an uplink. Its batches are small, because the link may be slow, so more of them are in flight. Its queue is short, because a
+     * parent has many.
+     */
+    public Replication on(UplinkTerms terms) {
+      Duration repairs = repairInterval.multipliedBy(3);
+      Duration ofTerms = terms.interval().multipliedBy(10);
+      return new Replication(
+          interval,
+          intervals,
+          2 * window,
+          Math.min(batchBytes, terms.batchBytes()),
+          Math.max(1, pendingBytes / 4),
+          maxFrameBytes,
+          batchesPerSecond,
+          resendAfter.multipliedBy(4),
+          repairs.compareTo(ofTerms) > 0 ? repairs : ofTerms,
+          collectAfter);
+    }
   }
 
   /**

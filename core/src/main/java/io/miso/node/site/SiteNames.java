@@ -7,6 +7,9 @@ public final class SiteNames {
   /** The key of the parent site. No name equals it. */
   public static final String PARENT = "..";
 
+  /** The key of the node's own site. No name equals it. */
+  public static final String OWN = ".";
+
   /** The rule for a name, to complete "must be". */
   public static final String RULE =
       "1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit";

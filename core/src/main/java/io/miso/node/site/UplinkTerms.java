@@ -19,6 +19,9 @@ public record UplinkTerms(
   public static final Duration MAX_DURATION = Duration.ofHours(1);
   public static final long MIN_BYTES_PER_SECOND = 1024;
 
+  public static final long MIN_BATCH_BYTES = 16 * 1024;
+  private static final long MAX_BATCH_BYTES = 64 * 1024;
+
   /** Decodes a peer's terms. A value that is out of range becomes the nearest valid one. */
   public static UplinkTerms of(Uplink encoded) {
     long bandwidth = encoded.getBytesPerSecond();
@@ -33,6 +36,13 @@ public record UplinkTerms(
   private static Duration clamp(int millis, Duration min) {
     return Duration.ofMillis(Math.min(
         MAX_DURATION.toMillis(), Math.max(min.toMillis(), Integer.toUnsignedLong(millis))));
+  }
+
+  /** Returns the size of a batch. A batch that takes long on a slow link looks like a failure of that link. */
+  public long batchBytes() {
+    return bytesPerSecond == 0
+        ? MAX_BATCH_BYTES
+        : Math.max(MIN_BATCH_BYTES, Math.min(MAX_BATCH_BYTES, bytesPerSecond));
   }
 
   public Uplink encode(Grant grant) {

@@ -23,7 +23,14 @@ final class FunctionRowsCoreTest {
   private final OwnRow own = new OwnRow(SELF, 1, 10);
   private final Recorded effects = new Recorded();
   private final FunctionRows rows = new FunctionRows(
-      FunctionView.empty(SELF), new Absences(), SELF, settings, own, effects.effects(), 0);
+      FunctionView.empty(SELF),
+      new Absences(),
+      new Topology(SELF),
+      SELF,
+      settings,
+      own,
+      effects.effects(),
+      0);
   private long nowMs;
 
   @Test
@@ -145,6 +152,7 @@ final class FunctionRowsCoreTest {
           latest -> view = latest,
           published::add,
           publishedGone::add,
+          site -> {},
           gone::add,
           () -> forgotten++);
     }

@@ -51,6 +51,7 @@ final class RowRelayCoreTest {
       this.rows = new FunctionRows(
           view,
           new Absences(),
+          new Topology(id),
           id,
           SETTINGS,
           own,
@@ -59,6 +60,7 @@ final class RowRelayCoreTest {
               row -> exchanges.forEach(
                   (peer, exchange) -> net.send(this, peer, exchange.row(row, net.nowMs))),
               gone -> exchanges.keySet().forEach(peer -> net.send(this, peer, Frames.gone(gone))),
+              site -> {},
               gone -> {},
               () -> {
                 throw new AssertionError("only dead nodes are found gone");

@@ -46,6 +46,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final Map<Integer, SimulatedClock> clocks = new HashMap<>();
   private final Map<Integer, MemoryDisk> disks = new HashMap<>();
+ private final Map<Integer, Config> ownSettings = new HashMap<>();
 
   private SimulatedCluster(long seed, Config overrides) {
     this.random = new Random(seed);
@@ -86,6 +87,24 @@ public final class SimulatedCluster implements AutoCloseable {
   /** Starts another node, with the given seed node. */
   public SimulatedNode startNode(SimulatedNode seed) {
     return startNode(seed.address());
+  }
+
+  /**
+   * Starts another node with settings of its own, which it keeps after a restart. Its seed nodes are those in {@code miso.discovery.seeds}, so it has none by
+   * default. Use this to build sites.
+   *
+   * @param settings values by full key, for example {@code miso.site.name}
+   */
+  public synchronized SimulatedNode startNode(Map<String, ?> settings) {
+    ownSettings.put(nodes.size(), ConfigFactory.parseMap(settings));
+    nodes.add(SimulatedNode.start(this, nodes.size(), List.of()));
+    settle();
+    return nodes.get(nodes.size() - 1);
+  }
+
+  /** Returns the address of the node with this index, which need not have started. */
+  public static Seed addressOf(int index) {
+    return new Seed("10.0." + (index + 1) / 256 + "." + (index + 1) % 256, 5001);
   }
 
   private synchronized SimulatedNode startNode(Seed seed) {
@@ -140,8 +159,10 @@ public final class SimulatedCluster implements AutoCloseable {
    * starts empty with a new id.
    */
   public synchronized SimulatedNode restart(int index) {
-    SimulatedNode restarted = SimulatedNode.start(
-        this, index, List.of(nodes.get(index == 0 ? nodes.size() - 1 : 0).address()));
+    List<Seed> seeds = ownSettings.containsKey(index)
+        ? List.of()
+        : List.of(nodes.get(index == 0 ? nodes.size() - 1 : 0).address());
+    SimulatedNode restarted = SimulatedNode.start(this, index, seeds);
     nodes.set(index, restarted);
     settle();
     return restarted;
@@ -253,12 +274,11 @@ public final class SimulatedCluster implements AutoCloseable {
     return random;
   }
 
-  Config overrides() {
-    return overrides;
+  Config overrides(int index) { return ownSettings.getOrDefault(index, ConfigFactory.empty()).withFallback(overrides);
   }
 
   private Seed seedAddress() {
-    return nodes.isEmpty() ? new Seed("10.0.0.1", 5001) : nodes.get(0).address();
+    return nodes.isEmpty() ? addressOf(0) : nodes.get(0).address();
   }
 
   /** Goes to what is due next, but not beyond the end; answers whether there was anything. */

@@ -56,6 +56,12 @@ public final class SimulatedNetwork {
     partitionOneWay(other, one);
   }
 
+  /** Like the method above, for addresses whose nodes need not have started. */
+  public synchronized void partition(Seed one, Seed other) {
+    cuts.add(new Direction(one, other));
+    cuts.add(new Direction(other, one));
+  }
+
   /** Alias of {@link #partition}. */
   public synchronized void cut(SimulatedNode one, SimulatedNode other) {
     partition(one, other);

@@ -52,9 +52,9 @@ public final class SimulatedNode implements LocalNode {
 
   static SimulatedNode start(SimulatedCluster cluster, int index, List<Seed> seeds) {
     String name = "node-" + index;
-    Seed address = new Seed("10.0.0." + (index + 1), 5001);
+    Seed address = SimulatedCluster.addressOf(index);
     NodeId id = new NodeId(cluster.random().nextLong(), cluster.random().nextLong());
-    NodeSettings settings = settings(name, cluster.overrides());
+    NodeSettings settings = settings(name, cluster.overrides(index));
     ActorTestKit kit = ActorTestKit.create(name, systemConfig(cluster.id(), name));
     SimulatedActors actors = SimulatedActors.spawn(
         kit,
@@ -64,7 +64,7 @@ public final class SimulatedNode implements LocalNode {
         cluster.clock(index),
         new Random(cluster.random().nextLong()),
         cluster.network().transportOf(address),
-        List.of(new StaticFinder(seeds)));
+        List.of(new StaticFinder(seeds.isEmpty() ? settings.discovery().seeds() : seeds)));
     return new SimulatedNode(
         name, address, kit, actors, cluster.callers(), settings, cluster.clock(index));
   }

@@ -12,6 +12,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncResult.NodeInfo;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import java.time.Duration;
@@ -30,7 +31,8 @@ final class SyncActorTest {
   private final TestScope node =
       new TestScope(KIT, KnownRows.running(TestNodes.id(1), "f", TestNodes.id(2), TestNodes.id(3)));
   private final PeerTable table = new PeerTable();
-  private final CompletableFuture<SyncResult> reply = new CompletableFuture<>();
+  private final CompletableFuture<SyncReport> report = new CompletableFuture<>();
+  private final CompletableFuture<SyncResult> reply = report.thenApply(SyncReport::result);
 
   @Test
   void syncFlushesFirst_andIsCompleteOnceEveryPeerAcknowledged() throws Exception {
@@ -169,7 +171,7 @@ final class SyncActorTest {
     ActorRef<Runnable> sync = start();
     PeerCore.Sync open = two.expectMessageClass(PeerCore.Sync.class);
 
-    reply.cancel(false);
+    report.cancel(false);
 
     KIT.probe().expectTerminated(sync);
     assertThat(open.cancelled()).isCompleted();
@@ -180,8 +182,12 @@ final class SyncActorTest {
   }
 
   private ActorRef<Runnable> start(Covered covered, int enough) {
-    return KIT.spawn(CoreActor.create(runner ->
-        new SyncCore(node.scope, table, List.of(covered), enough, TIMEOUT, reply, runner)));
+    return KIT.spawn(CoreActor.create(runner -> new SyncCore(
+        node.scope,
+        table,
+        SyncPlan.of(List.of(covered), SyncScope.SITE, List.of(), enough, TIMEOUT),
+        report,
+        runner)));
   }
 
   private TestProbe<PeerCore.Command> peer(long number) {

@@ -97,8 +97,8 @@ public final class ReplicaUpdater {
     /** Returns true if a peer applies deadlines by the rules of release 0.2. */
     boolean hasLegacyExpiryPeers();
 
-    /** Returns true if all peers that hold the function have been reachable for a while. */
-    boolean peersInSync(String function);
+    /** Returns true if all nodes that hold the object have been reachable for a while. */
+    boolean peersInSync(ObjectKey object);
   }
 
   /**
@@ -466,7 +466,7 @@ public final class ReplicaUpdater {
         ? ExpiryTimer.purged(
             state,
             scope.clock().millis(),
-            () -> scope.environment().peersInSync(key().object().function()))
+            () -> scope.environment().peersInSync(key().object()))
         : state;
   }
 

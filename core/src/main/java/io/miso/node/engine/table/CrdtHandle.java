@@ -39,6 +39,9 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     private static final Acknowledged NONE = new Acknowledged(0, Set.of());
   }
 
+  /** When the tombstone rule first looked at a version. */
+  private record Checked(long version, long atMs) {}
+
   private static final class Extras {
     /** The replicas of all types under the name, by type number; empty if there is only one. */
     private volatile List<CrdtHandle> namesakes = List.of();
@@ -46,6 +49,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     private volatile @Nullable SessionRecords sessions;
     private volatile @Nullable Marks marks;
     private volatile Acknowledged acknowledged = Acknowledged.NONE;
+    private volatile @Nullable Checked checked;
     private volatile boolean hadNamesakes;
     private volatile boolean withheld;
 
@@ -340,6 +344,16 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     Acknowledged now = extras.acknowledged;
     return holders.isEmpty()
         || (now.version() == published.version() && now.peers().containsAll(holders));
+  }
+
+  @Override
+  public final long firstCheckedMs(long nowMs) {
+    Checked first = extras.checked;
+    if (first == null || first.version() != published.version()) {
+      first = new Checked(published.version(), nowMs);
+      extras().checked = first;
+    }
+    return first.atMs();
   }
 
   /** Returns null unless the node is asking peers whether it may drop this replica. */

@@ -15,6 +15,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.WatchedNames;
 import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
+import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -46,6 +47,10 @@ public final class CrdtTable {
   private final AtomicLong nextEvictedDueMs = new AtomicLong(Deadlines.NEVER);
 
   private final AtomicLong evictions = new AtomicLong();
+
+  /** The number of open {@link WithinPrefixes} for each set of prefixes. */
+  private final Map<Prefixes, Integer> prefixUsers = new ConcurrentHashMap<>();
+
   private volatile StoredReplicas stored = StoredReplicas.NONE;
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
@@ -286,6 +291,22 @@ public final class CrdtTable {
     return new WithoutCells(functions.get(function));
   }
 
+  /** Opens a view of the objects whose ids have one of the prefixes. Views with equal prefixes share their digests. */
+  public WithinPrefixes within(Prefixes prefixes) {
+    prefixUsers.merge(prefixes, 1, Integer::sum);
+    return new WithinPrefixes(prefixes, functions::get, () -> release(prefixes));
+  }
+
+  private void release(Prefixes prefixes) {
+    if (prefixUsers.computeIfPresent(prefixes, (same, users) -> users == 1 ? null : users - 1)
+        == null) {
+      for (FunctionReplicas function : functions.values()) {
+        function.digests.release(prefixes);
+        function.evicted.release(prefixes);
+      }
+    }
+  }
+
   /** Returns the result of the latest {@link #digests}. */
   public FunctionDigests lastDigests(String function) {
     FunctionReplicas replicas = functions.get(function);
@@ -453,7 +474,7 @@ public final class CrdtTable {
 
   /** Stops counting an evicted replica that was replaced or deleted without being loaded. Returns true if it was the function's last. */
   public boolean forgetEvicted(ObjectReplicas object, Digest replica) {
-    object.function().evicted.remove(replica);
+    object.function().evicted.forget(replica);
     object.setEvicted(object.evicted() - 1);
     return object.function().count.decrementAndGet() == 0;
   }

@@ -8,12 +8,14 @@ import io.miso.node.engine.table.StoredReplicas.Totals;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.EvictedDigests.Range;
+import io.miso.node.site.Prefixes;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The totals of one function's evicted replicas: their number by type, and their digest sums by
@@ -35,6 +37,8 @@ final class EvictedReplicas {
 
   /** The ranges whose totals from the start may include cell-based types. {@link #withoutCells} lacks them until they are counted again. */
   private final NavigableSet<Long> mixed = new TreeSet<>();
+
+  private final EvictedByPrefix byPrefix = new EvictedByPrefix();
 
   /** Adds the replicas that were on disk at startup. */
   synchronized void addAll(Totals totals) {
@@ -86,6 +90,7 @@ final class EvictedReplicas {
     boolean isShared = withoutCells == ranges;
     Range before = rangeOf(ranges, replica.hash());
     ranges = ranges.plus(change.apply(before));
+    byPrefix.change(replica, change);
     if (!replica.key().type().isCellBased() && !mixed.contains(before.key())) {
       withoutCells = isShared
           ? ranges
@@ -117,6 +122,21 @@ final class EvictedReplicas {
     return true;
   }
 
+  /** Like {@link #remove}, for a replica that was replaced or dropped while the monitor was not held. */
+  synchronized void forget(Digest replica) {
+    byPrefix.invalidate(replica.key());
+    remove(replica);
+  }
+
+  /** See {@link EvictedByPrefix#countNext}. */
+  synchronized @Nullable Trie<Range> countNextWithin(Prefixes prefixes, FunctionReplicas function) {
+    return byPrefix.countNext(prefixes, function, ranges);
+  }
+
+  synchronized void release(Prefixes prefixes) {
+    byPrefix.release(prefixes);
+  }
+
   Trie<Range> withoutCells() {
     return withoutCells;
   }
@@ -128,7 +148,7 @@ final class EvictedReplicas {
     }
   }
 
-  private static Range rangeOf(Trie<Range> ranges, long hash) {
+  static Range rangeOf(Trie<Range> ranges, long hash) {
     long key = EvictedDigests.rangeKey(hash);
     Range range = ranges.get(key);
     return range == null ? new Range(key, 0, 0, 0, NEVER_FETCHED) : range;

@@ -7,6 +7,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.DigestEntry;
 import io.miso.node.replication.digest.DigestIndex;
 import io.miso.node.replication.digest.EvictedDigests;
+import io.miso.node.site.Prefixes;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +27,7 @@ public final class FunctionReplicas {
   /** Written replicas, including tombstones and evicted ones. */
   final AtomicInteger count = new AtomicInteger();
 
-  private final String name;
+  final String name;
   private final AtomicInteger occupiedObjects = new AtomicInteger();
 
   FunctionReplicas(String name, StoredReplicas stored) {
@@ -92,6 +93,15 @@ public final class FunctionReplicas {
                 || visitor.test(new DigestEntry.Evicted(each.key(), each.hash(), each.digest())));
   }
 
+  /** Returns the ranges of the evicted replicas within some prefixes. It reads one page at a time, so that evictions and loads continue. */
+  Trie<EvictedDigests.Range> evictedWithin(Prefixes prefixes) {
+    Trie<EvictedDigests.Range> ranges = null;
+    while (ranges == null) {
+      ranges = evicted.countNextWithin(prefixes, this);
+    }
+    return ranges;
+  }
+
   int countInMemory() {
     return Math.max(0, count.get() - evicted.count());
   }
@@ -134,6 +144,11 @@ public final class FunctionReplicas {
     @Override
     public Trie<EvictedDigests.Range> rangesWithoutCells() {
       return evicted.withoutCells();
+    }
+
+    @Override
+    public Trie<EvictedDigests.Range> rangesWithin(Prefixes prefixes) {
+      return evictedWithin(prefixes);
     }
 
     @Override

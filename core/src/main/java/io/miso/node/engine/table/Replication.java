@@ -4,6 +4,7 @@ import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -139,6 +140,21 @@ public interface Replication {
   /** Returns true if every peer that holds the function has been connected for long enough to exchange all changes. */
   default boolean holdersInSync(String function) {
     return holders(function).holding().isEmpty();
+  }
+
+  /** Like {@link #holdersInSync(String)}, and for all sites that replicate the object. Only the topmost of them can know that. */
+  default boolean holdersInSync(ObjectKey object) {
+    return holdersInSync(object.function());
+  }
+
+  /** Returns true if a node of this site or of a neighbouring one may hold the function, connected or not. */
+  default boolean hasHolders(String function) {
+    return !holders(function).holding().isEmpty();
+  }
+
+  /** Returns the confirmations of tombstones from nodes that this one is not connected to. */
+  default TombstoneRule.Relayed relayedTombstones() {
+    return TombstoneRule.Relayed.NONE;
   }
 
   /** Returns true if a peer that holds the function is connected. */

@@ -5,6 +5,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
+import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -211,6 +212,24 @@ public final class TableScans {
         function -> flatMap(
             objectIds(function, table.objectsHere(function)),
             id -> replicas(new ObjectKey(function, id))));
+  }
+
+  /** Like the method above, for the objects of one function whose ids have one of the prefixes. */
+  public Iterator<CrdtHandle> replicas(String function, Prefixes prefixes) {
+    return flatMap(
+        prefixes.list().iterator(),
+        prefix ->
+            flatMap(objectIds(function, prefix), id -> replicas(new ObjectKey(function, id))));
+  }
+
+  private Iterator<String> objectIds(String function, String prefix) {
+    return new MergedCursor(
+        prefix,
+        table.objectsHere(function).stream().filter(id -> id.startsWith(prefix)).toList(),
+        (from, limit) -> storedObjects(function, from, limit).stream()
+            .map(StoredObject::objectId)
+            .takeWhile(id -> id.startsWith(prefix))
+            .toList());
   }
 
   private Iterator<CrdtHandle> replicas(ObjectKey object) {

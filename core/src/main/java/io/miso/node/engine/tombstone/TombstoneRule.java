@@ -4,6 +4,7 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.BooleanSupplier;
@@ -46,11 +47,42 @@ public final class TombstoneRule {
 
     /** Returns true if all these peers are known to have the latest tombstone. */
     boolean isWithAll(Collection<NodeId> holders);
+
+    /** Returns the time of the first call for the latest version. A replica that expires becomes a tombstone without a change. */
+    default long firstCheckedMs(long nowMs) {
+      return quietAtMs();
+    }
+  }
+
+  /** The confirmations of nodes that this one hears from only through others (docs/adr/0047-sites.md). Thread-safe. */
+  public interface Relayed {
+    Relayed NONE = new Relayed() {
+      @Override
+      public boolean isNeeded() {
+        return false;
+      }
+
+      @Override
+      public boolean haveAll(ObjectKey object, boolean isWithPeers, long sinceMs) {
+        return isWithPeers;
+      }
+    };
+
+    /** Returns false if there are no such nodes. */
+    boolean isNeeded();
+
+    /**
+     * Returns true if all holders of an object have the tombstones that this node had at a time. Otherwise asks them soon.
+     *
+     * @param isWithPeers true if all holders in this site have confirmed the tombstone themselves
+     */
+    boolean haveAll(ObjectKey object, boolean isWithPeers, long sinceMs);
   }
 
   private final NodeClock clock;
   private final long restMs;
   private final BooleanSupplier hasOlderPeers;
+  private final Relayed relayed;
 
   /**
    * Creates the rule of a node.
@@ -60,6 +92,13 @@ public final class TombstoneRule {
    * @param hasOlderPeers whether some peer treats all generations of a bounded counter as one
    */
   public TombstoneRule(NodeClock clock, Duration collectAfter, BooleanSupplier hasOlderPeers) {
+    this(clock, collectAfter, hasOlderPeers, Relayed.NONE);
+  }
+
+  /** Like the constructor above, for a node that may have neighbouring sites. */
+  public TombstoneRule(
+      NodeClock clock, Duration collectAfter, BooleanSupplier hasOlderPeers, Relayed relayed) {
+    this.relayed = relayed;
     this.clock = clock;
     this.hasOlderPeers = hasOlderPeers;
     this.restMs = collectAfter.toMillis() / PARTS_OF_REST;
@@ -78,9 +117,18 @@ public final class TombstoneRule {
     }
     // An older peer cannot distinguish a recreated bounded counter from the previous one, whose
     // epoch wins.
-    return copy.isLeft()
-        && (copy.key().type() != CrdtType.BOUNDED_COUNTER || !hasOlderPeers.getAsBoolean())
-        && clock.steadyMillis() >= copy.quietAtMs() + restMs
-        && copy.isWithAll(holders.of(copy.key().type()).holding());
+    if (!copy.isLeft()
+        || (copy.key().type() == CrdtType.BOUNDED_COUNTER && hasOlderPeers.getAsBoolean())) {
+      return false;
+    }
+    long nowMs = clock.steadyMillis();
+    boolean isRelayed = relayed.isNeeded();
+    long restedMs = restMs
+        + Math.max(copy.quietAtMs(), isRelayed ? copy.firstCheckedMs(nowMs) : Long.MIN_VALUE);
+    if (nowMs < restedMs) {
+      return false;
+    }
+    boolean isWithPeers = copy.isWithAll(holders.of(copy.key().type()).holding());
+    return isRelayed ? relayed.haveAll(copy.key().object(), isWithPeers, restedMs) : isWithPeers;
   }
 }

@@ -21,6 +21,7 @@ import io.miso.node.replication.outbox.Packing;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -83,6 +84,10 @@ public final class AntiEntropy {
 
   private Set<CrdtKey> onTheirWay = Set.of();
   private @Nullable NodeId peerId;
+
+  /** Null unless the peer is at the other end of an uplink. */
+  private @Nullable IdleRounds idleRounds;
+
   private boolean takesLeftovers;
   private boolean takesBulk;
   private boolean verifiesAfterIncomingBulk;
@@ -139,6 +144,26 @@ public final class AntiEntropy {
     this.divergence = new Divergence(outbox.bounds().minBulk(), settings.repairInterval());
   }
 
+  /** Lets rounds be up to this far apart while no replica changes. */
+  public void skipIdleRounds(Duration idleInterval) {
+    idleRounds = new IdleRounds(settings.repairInterval(), idleInterval);
+  }
+
+  /** Compares the replicas now, because another node has failed to pass changes on to the peer. */
+  public void repairNow(long now) {
+    if (sharing.isPeerKnown()) {
+      startRound(now);
+      followUp(now);
+    }
+  }
+
+  /** Queues the tombstones of a function that the peer is not known to have, and returns their versions. */
+  public Map<CrdtKey, Long> bringTombstones(String function) {
+    Map<CrdtKey, Long> versions = leftovers.unknown(function);
+    outbox.bring(versions);
+    return versions;
+  }
+
   private void reopen(CrdtKey key) {
     differing.reopen(key);
     leftovers.reopen(key);
@@ -182,6 +207,11 @@ public final class AntiEntropy {
     @Override
     public boolean isKnown(CopyDigest copy) {
       return outbox.known().has(copy.key(), copy.version());
+    }
+
+    @Override
+    public boolean maySend(CopyDigest copy) {
+      return copies.maySend(copy.key().object());
     }
 
     @Override
@@ -241,6 +271,9 @@ public final class AntiEntropy {
     @Override
     public void same(DigestTable table, long first, long last) {
       divergence.equal(first, last);
+      if (idleRounds != null && first == 0 && last == -1) {
+        idleRounds.equal(table.fingerprint(first, last));
+      }
       table.functions().forEach((function, digests) -> {
         differing.settle(function, digests.live(), first, last, this::settled);
         settled.settle(function, digests.evicted(), first, last);
@@ -427,7 +460,11 @@ public final class AntiEntropy {
     long extraMs = churn.extraIntervals() * interval;
     boolean isDue = now >= nextRoundMs + (followsUp ? 0 : extraMs);
     if (!isPostponed && (goesOn || isDue || nextRoundMs - now > 2 * interval)) {
-      startRound(now);
+      if (goesOn || !isIdle(now)) {
+        startRound(now);
+      } else {
+        schedule(now);
+      }
     }
     if (outbox.waiting() >= maxEvicted) {
       reconciliation.mayFindMore();
@@ -451,6 +488,10 @@ public final class AntiEntropy {
       leftovers.acknowledge(union(sharing.compared(), union(sharing.offered(), broughtTo())));
       forgetDropped();
     }
+  }
+
+  private boolean isIdle(long now) {
+    return idleRounds != null && !followsUp && idleRounds.skips(table().fingerprint(0, -1), now);
   }
 
   /** With many evicted replicas, a round examines only some of the ranges that differ, so finding nothing proves nothing. */
@@ -652,6 +693,9 @@ public final class AntiEntropy {
   private void followUp(long now) {
     nextRoundMs = now + FOLLOW_UP_MS;
     followsUp = true;
+    if (idleRounds != null) {
+      idleRounds.reset();
+    }
   }
 
   private void beginRound(long now) {
@@ -659,6 +703,9 @@ public final class AntiEntropy {
     verifiesAfterIncomingBulk = false;
     divergence.beginRound();
     churn.roundBegan(sharing.compared());
+    if (idleRounds != null) {
+      idleRounds.roundBegan(table().fingerprint(0, -1), now);
+    }
   }
 
   private void schedule(long now) {

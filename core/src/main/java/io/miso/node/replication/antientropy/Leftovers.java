@@ -12,6 +12,7 @@ import io.miso.node.replication.outbox.Outbox;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,18 @@ public final class Leftovers {
             .forEach(outbox::addFull);
       }
     }
+  }
+
+  /** Returns the versions of a function's tombstones that the peer may receive and is not known to have. */
+  Map<CrdtKey, Long> unknown(String function) {
+    open.settle(function, copies.digests(function).leftovers(), 0, -1, this::isKnown);
+    Map<CrdtKey, Long> versions = new LinkedHashMap<>();
+    for (DigestEntry entry : open.open(function)) {
+      entry.copies().stream()
+          .filter(copy -> copies.maySend(copy.key().object()))
+          .forEach(copy -> versions.put(copy.key(), copy.version()));
+    }
+    return versions;
   }
 
   /** Returns the digests of those joined states whose local replicas are tombstones. */

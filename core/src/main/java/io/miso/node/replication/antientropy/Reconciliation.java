@@ -46,6 +46,11 @@ public final class Reconciliation {
     /** Returns true if the peer is known to have all of the replica. */
     boolean isKnown(CopyDigest copy);
 
+    /** Returns false if the peer accepts no state of the replica from this node. */
+    default boolean maySend(CopyDigest copy) {
+      return true;
+    }
+
     /** Reports that the peer lacks part of the replica. */
     void repair(CopyDigest copy);
 
@@ -293,11 +298,12 @@ public final class Reconciliation {
   }
 
   private List<CopyDigest> toRepair(DigestEntry entry) {
+    List<CopyDigest> sendable = entry.copies().stream().filter(view::maySend).toList();
     if (entry.isEvicted()) {
       evictedLeft--;
-      evictedRepaired++;
+      evictedRepaired += sendable.size();
     }
-    return entry.copies();
+    return sendable;
   }
 
   /**

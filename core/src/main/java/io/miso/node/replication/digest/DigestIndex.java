@@ -3,6 +3,7 @@ package io.miso.node.replication.digest;
 import io.miso.crdt.Trie;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
+import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -45,6 +46,11 @@ public final class DigestIndex {
     /** Reads from disk what {@link #rangesWithoutCells} needs, once after a start. */
     default void prepareWithoutCells() {}
 
+    /** Returns the ranges of the replicas within some prefixes. Reads the disk, unless an earlier call has done so. */
+    default Trie<EvictedDigests.Range> rangesWithin(Prefixes prefixes) {
+      return ranges();
+    }
+
     /** Runs an action during which no replica is evicted or loaded. Each of those moves has been {@link #note noted} before it ends. */
     void withoutMoves(Runnable action);
   }
@@ -81,6 +87,8 @@ public final class DigestIndex {
 
   /** The part of {@link #latest} that earlier releases can decode; null while that is all of it. */
   private @Nullable FunctionDigests withoutCells;
+
+  private final PrefixDigests byPrefix = new PrefixDigests();
 
   /** True after the first {@link #look}. No change is noted before it. */
   private volatile boolean looked;
@@ -160,6 +168,42 @@ public final class DigestIndex {
         before.live(), before.leftovers(), new EvictedDigests(source.rangesWithoutCells(), some));
   }
 
+  /** Like {@link #look}, for the objects whose ids have one of the prefixes. Call {@link #release} once they are no longer compared. */
+  public FunctionDigests lookWithin(Prefixes prefixes) {
+    if (evicted != null) {
+      // Reads the disk now, while no lock is held for long.
+      var unused = evicted.rangesWithin(prefixes);
+    }
+    synchronized (this) {
+      FunctionDigests[] within = {byPrefix.of(prefixes, look())};
+      if (evicted != null && !evicted.ranges().isEmpty()) {
+        Evicted source = evicted;
+        source.withoutMoves(() -> within[0] = withEvicted(prefixes, source));
+      }
+      return within[0];
+    }
+  }
+
+  private FunctionDigests withEvicted(Prefixes prefixes, Evicted source) {
+    addEvicted(source, latest);
+    FunctionDigests inMemory = byPrefix.of(prefixes, latest);
+    EvictedDigests.Scanner all = without(inMemory, source);
+    EvictedDigests.Scanner some = (first, last, visitor) -> all.scan(
+        first,
+        last,
+        entry -> (entry instanceof DigestEntry.Evicted stored
+                && !prefixes.matches(stored.crdt().object().objectId()))
+            || visitor.test(entry));
+    return new FunctionDigests(
+        inMemory.live(),
+        inMemory.leftovers(),
+        new EvictedDigests(source.rangesWithin(prefixes), some));
+  }
+
+  public synchronized void release(Prefixes prefixes) {
+    byPrefix.release(prefixes);
+  }
+
   /** Returns the result of the latest {@link #look}, without updating it. */
   public synchronized FunctionDigests last() {
     return latest;
@@ -237,6 +281,7 @@ public final class DigestIndex {
         withoutCells = withoutCells.with(hash, key, digest);
       }
       latest = latest.with(hash, key, digest);
+      byPrefix.changed(key, hash, latest);
     }
   }
 
@@ -250,6 +295,7 @@ public final class DigestIndex {
       }
     });
     latest = FunctionDigests.of(digests);
+    byPrefix.rebuilt(latest);
     withoutCells = digests.removeIf(digest -> digest.key().type().isCellBased())
         ? FunctionDigests.of(digests)
         : null;

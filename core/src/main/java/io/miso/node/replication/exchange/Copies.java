@@ -11,6 +11,7 @@ import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
+import io.miso.node.site.SiteLink;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +150,19 @@ public interface Copies extends LogReview.Replicas {
   static Copies withoutCellsIn(CrdtTable table) {
     return new CopiesWithoutCells(table);
   }
+
+  /** Returns the replicas that an uplink's grant includes. The caller must {@link #close} them. */
+  static Copies onUplink(CrdtTable table, SiteLink link) {
+    return new UplinkCopies(table, link);
+  }
+
+  /** Returns false if the peer may not receive states of the object from this node. It may still be compared. */
+  default boolean maySend(ObjectKey object) {
+    return true;
+  }
+
+  /** Frees what this view holds. */
+  default void close() {}
 
   /** Returns true if this view hides covered content, so that the peer cannot have all of it. It may also do so if it cannot tell. */
   default boolean hides(Covered covered) {

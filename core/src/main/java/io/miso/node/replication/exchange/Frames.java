@@ -51,9 +51,12 @@ public final class Frames {
 
   /** Returns a frame that announces the permanent removal of a node. */
   public static PeerFrame gone(GoneNode gone) {
-    return PeerFrame.newBuilder()
-        .setFunctionTable(FunctionTable.newBuilder().addGone(gone))
-        .build();
+    return table(FunctionTable.newBuilder().addGone(gone));
+  }
+
+  /** Returns a frame with some of a membership table. */
+  public static PeerFrame table(FunctionTable.Builder part) {
+    return PeerFrame.newBuilder().setFunctionTable(part).build();
   }
 
   public static PeerFrame batch(Batch batch) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The replicas of a {@link CrdtTable} as peers may see them. A damaged replica has no state to send,
  * so a sync that covers it fails.
  */
-sealed class TableCopies implements Copies permits CopiesWithoutCells {
+sealed class TableCopies implements Copies permits CopiesWithoutCells, UplinkCopies {
   final CrdtTable table;
 
   TableCopies(CrdtTable table) {
@@ -165,7 +165,10 @@ sealed class TableCopies implements Copies permits CopiesWithoutCells {
 
   @Override
   public Iterator<Copy> scan(String function) {
-    Iterator<CrdtHandle> replicas = table.scans().replicas(List.of(function));
+    return copies(table.scans().replicas(List.of(function)));
+  }
+
+  static Iterator<Copy> copies(Iterator<CrdtHandle> replicas) {
     return new Iterator<>() {
       @Override
       public boolean hasNext() {

@@ -32,7 +32,9 @@ record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link)
     long room = FetchReply.room(maxFrameBytes);
     for (int i = 0; i < addresses.size(); i++) {
       CrdtAddress address = addresses.get(i);
-      if (!address.getName().isEmpty() && copies.areSaved(address)) {
+      if (!address.getName().isEmpty()
+          && copies.areSaved(address)
+          && !link.mustRelay(Frames.object(address))) {
         List<Copies.Copy> replicas = copies.asked(address);
         if (replicas.isEmpty()) {
           continue;
@@ -62,7 +64,9 @@ record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link)
     @Nullable ObjectKey object = null;
     for (CrdtAddress address : request.getAddressesList()) {
       object = Frames.object(address, object);
-      if (address.getName().isEmpty() || copies.mayHave(object, address.getName())) {
+      if (address.getName().isEmpty()
+          || copies.mayHave(object, address.getName())
+          || link.mustRelay(object)) {
         return false;
       }
     }

@@ -22,6 +22,9 @@ public final class FetchTarget {
 
   volatile boolean connected;
 
+  /** True if the peer belongs to another site. It is then never near. */
+  volatile boolean isAcrossUplink;
+
   /** True if the failure detector suspected the peer at the last heartbeat. */
   volatile boolean suspected;
 

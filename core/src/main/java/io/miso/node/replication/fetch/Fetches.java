@@ -2,7 +2,11 @@ package io.miso.node.replication.fetch;
 
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.NeighbourSite;
+import io.miso.node.function.Topology;
+import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
@@ -10,6 +14,8 @@ import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.Grant;
+import io.miso.node.site.SiteNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +46,7 @@ public final class Fetches {
       NodeSettings.Restore settings,
       NodeClock clock,
       Supplier<FunctionView> view,
+      Topology topology,
       Function<String, CompletionStage<Void>> firstRound,
       Function<NodeId, @Nullable FetchTarget> peers,
       HeapRoom heap,
@@ -48,6 +55,9 @@ public final class Fetches {
   private record Selection(List<FetchTarget> peers, long deadlineMs) {}
 
   private static final Selection NOBODY = new Selection(List.of(), 0);
+
+  /** A whole object may be large, and a removed node that fetches it has no deadline. */
+  private static final long RELAYED_OBJECT_MS = 30_000;
 
   private final Scope scope;
   private final long timeoutMs;
@@ -64,7 +74,7 @@ public final class Fetches {
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
   public boolean needsNoPeer(String function, RestoreMode mode) {
-    if (!firstRound(function).isDone() || !select(function, mode).peers().isEmpty()) {
+    if (!firstRound(function).isDone() || !select(function, null, mode).peers().isEmpty()) {
       return false;
     }
     if (mode != RestoreMode.READS) {
@@ -95,7 +105,10 @@ public final class Fetches {
         return false;
       }
     }
-    if (holders.isEmpty() || !view.wantsHere(function) || scope.heap().isFull()) {
+    if (holders.isEmpty()
+        || !view.wantsHere(function)
+        || scope.heap().isFull()
+        || !upstream(function, null).stream().allMatch(peer -> peer.isCaughtUp(function))) {
       return false;
     }
     scope.events().restored(Restored.NOTHING);
@@ -134,12 +147,83 @@ public final class Fetches {
   }
 
   private void start(ObjectKey object, String name, RestoreMode mode, FetchEnd end) {
-    Selection selection = withPromises(select(object.function(), mode), object.function());
+    Selection selection = withPromises(select(object.function(), object, mode), object.function());
     if (selection.peers().isEmpty()) {
       scope.events().restored(Restored.NOTHING);
       end.unanswered();
       return;
     }
+    send(object, name, selection, end);
+  }
+
+  /**
+   * Returns true if this node has to ask other nodes before it answers a fetch, because it has not caught up with them.
+   *
+   * @param isForChild true if a child site asks; a peer asks the nodes of this site itself
+   */
+  public boolean mustRelay(ObjectKey object, boolean isForChild) {
+    return !relayedTo(object, isForChild).isEmpty();
+  }
+
+  /** Runs the fetch that {@link #mustRelay} has called for. */
+  public void relay(ObjectKey object, String name, boolean isForChild, FetchEnd end) {
+    List<FetchTarget> peers = relayedTo(object, isForChild);
+    if (peers.isEmpty()) {
+      end.run();
+    } else {
+      send(object, name, new Selection(peers, name.isEmpty() ? RELAYED_OBJECT_MS : timeoutMs), end);
+    }
+  }
+
+  /** Returns true if this node has an uplink to its parent, and has not caught up on the function over it. */
+  public boolean isBehindParent(String function) {
+    FetchTarget parent = parent(function, null);
+    return parent != null && !parent.isCaughtUp(function);
+  }
+
+  private List<FetchTarget> relayedTo(ObjectKey object, boolean isForChild) {
+    if (isForChild) {
+      return select(object.function(), object, RestoreMode.NEVER).peers();
+    }
+    FetchTarget parent = parent(object.function(), object);
+    return parent == null || parent.isCaughtUp(object.function()) ? List.of() : List.of(parent);
+  }
+
+  /** Returns the nodes that a fetch from the parent site goes through: the parent's own, or else the peers that have an uplink. */
+  public List<NodeId> upstreamNodes(String function, @Nullable ObjectKey object) {
+    Connections connections = scope.topology().connections();
+    UplinkState uplink = connections.uplinkTo(SiteNames.PARENT);
+    if (uplink == null && connections.gateways().isEmpty()) {
+      return List.of();
+    }
+    NeighbourSite parent = scope.view().get().sites().get(SiteNames.PARENT);
+    Grant grant =
+        uplink != null ? uplink.link().grant() : parent != null ? parent.grant() : Grant.ALL;
+    if (object == null ? !grant.covers(function) : !grant.mayRead(object)) {
+      return List.of();
+    }
+    return uplink == null ? connections.gateways() : List.of(uplink.node());
+  }
+
+  private List<FetchTarget> upstream(String function, @Nullable ObjectKey object) {
+    List<NodeId> nodes = upstreamNodes(function, object);
+    return nodes.isEmpty()
+        ? List.of()
+        : nodes.stream()
+            .map(scope.peers())
+            .filter(peer -> peer != null && peer.connected)
+            .toList();
+  }
+
+  private @Nullable FetchTarget parent(String function, @Nullable ObjectKey object) {
+    if (scope.topology().connections().uplinkTo(SiteNames.PARENT) == null) {
+      return null;
+    }
+    List<FetchTarget> own = upstream(function, object);
+    return own.size() == 1 && own.get(0).isAcrossUplink ? own.get(0) : null;
+  }
+
+  private void send(ObjectKey object, String name, Selection selection, FetchEnd end) {
     Runnable begin = () -> begin(object, name, selection, end);
     List<Runnable> flushes = new ArrayList<>(selection.peers().size());
     boolean sendsItself = false;
@@ -163,17 +247,19 @@ public final class Fetches {
         name,
         selection.peers(),
         nowMs + selection.deadlineMs(),
-        nowMs + timeoutMs,
+        nowMs + Math.max(timeoutMs, selection.deadlineMs()),
         end,
         scope.events());
     deadlines.add(fetch);
     fetch.start();
   }
 
-  private Selection select(String function, RestoreMode mode) {
+  /** @param object null to select for any object of the function */
+  private Selection select(String function, @Nullable ObjectKey object, RestoreMode mode) {
     FunctionView view = scope.view().get();
     List<NodeId> holders = view.holdingPeers(function);
-    if (holders.isEmpty()) {
+    List<FetchTarget> upstream = upstream(function, object);
+    if (holders.isEmpty() && upstream.isEmpty()) {
       return NOBODY;
     }
     List<FetchTarget> peers = new ArrayList<>(holders.size());
@@ -182,6 +268,12 @@ public final class Fetches {
     for (NodeId holder : holders) {
       FetchTarget peer = scope.peers().apply(holder);
       if (peer != null && peer.connected) {
+        peers.add(peer);
+        isCaughtUp &= peer.isCaughtUp(function);
+      }
+    }
+    for (FetchTarget peer : upstream) {
+      if (!peers.contains(peer)) {
         peers.add(peer);
         isCaughtUp &= peer.isCaughtUp(function);
       }

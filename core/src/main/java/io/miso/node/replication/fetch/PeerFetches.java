@@ -48,6 +48,11 @@ public final class PeerFetches {
     /** Sends a {@code RestoreAnswer}, after a commit and a transfer of large states if those are needed. */
     void answerLater(RestoreRequest request, long nowMs);
 
+    /** Returns true if this node has to ask others before it answers the peer about the object. */
+    default boolean mustRelay(ObjectKey object) {
+      return false;
+    }
+
     /** Runs an action after the next commit, unless the stream ends first. */
     void afterCommit(Runnable action);
 
@@ -121,7 +126,8 @@ public final class PeerFetches {
     peer = identity;
     hasStream = true;
     distance = new Distance(near);
-    target.near = true;
+    target.isAcrossUplink = identity.uplink() != null;
+    target.near = !target.isAcrossUplink;
     target.silent = false;
     target.suspected = false;
     target.connected = true;
@@ -243,7 +249,7 @@ public final class PeerFetches {
   public void answered(FetchAnswer answer, long nowMs) {
     target.silent = false;
     open.answered(answer).ifPresent(atMs -> distance.add(nowMs - atMs, nowMs));
-    target.near = distance.isNear();
+    target.near = distance.isNear() && !target.isAcrossUplink;
     flush(nowMs);
     if (distance.isUndecided(nowMs)) {
       probe(nowMs);
@@ -282,7 +288,11 @@ public final class PeerFetches {
   }
 
   private void probe(long nowMs) {
-    if (hasStream && peer.batchesFetches() && !wanted.isEmpty() && open.unansweredFrames() == 0) {
+    if (hasStream
+        && !target.isAcrossUplink
+        && peer.batchesFetches()
+        && !wanted.isEmpty()
+        && open.unansweredFrames() == 0) {
       send(List.of(), nowMs);
     }
   }

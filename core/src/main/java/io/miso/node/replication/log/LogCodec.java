@@ -7,19 +7,12 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.storage.JournalEntry;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.Deflater;
-import java.util.zip.DeflaterOutputStream;
-import java.util.zip.InflaterInputStream;
 
 /** Converts between records and {@code EncodedStates}. Decoding does not trust the peer. */
 public final class LogCodec {
-
-  private static final int BUFFER_BYTES = 16 * 1024;
 
   private LogCodec() {}
 
@@ -37,20 +30,12 @@ public final class LogCodec {
 
   /** Returns the argument if compression does not make it smaller. */
   static EncodedStates compress(EncodedStates plain) {
-    ByteString.Output compressed = ByteString.newOutput();
-    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
-    try (OutputStream out = new DeflaterOutputStream(compressed, deflater, BUFFER_BYTES)) {
-      plain.getRecords().writeTo(out);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot compress in memory", e);
-    } finally {
-      deflater.end();
-    }
+    ByteString compressed = Zlib.deflate(plain.getRecords(), Deflater.BEST_SPEED);
     return compressed.size() >= plain.getRecords().size()
         ? plain
         : plain.toBuilder()
             .setInflatedBytes(plain.getRecords().size())
-            .setRecords(compressed.toByteString())
+            .setRecords(compressed)
             .build();
   }
 
@@ -91,15 +76,8 @@ public final class LogCodec {
 
   private static byte[] inflate(EncodedStates encoded) throws IOException {
     int size = encoded.getInflatedBytes();
-    if (size == 0) {
-      return encoded.getRecords().toByteArray();
-    }
-    try (InputStream in = new InflaterInputStream(encoded.getRecords().newInput())) {
-      byte[] plain = in.readNBytes(size);
-      if (plain.length != size || in.read() >= 0) {
-        throw new IOException("the inflated size is not the stated one");
-      }
-      return plain;
-    }
+    return size == 0
+        ? encoded.getRecords().toByteArray()
+        : Zlib.inflate(encoded.getRecords(), size);
   }
 }

@@ -478,6 +478,11 @@ public final class Outbox {
     waits.stop(over);
   }
 
+  /** Returns true if the next batch has to wait for an acknowledgement. */
+  public boolean isWindowFull() {
+    return packing.isWindowFull();
+  }
+
   /** Returns true if a caller waits for the peer, which makes sending urgent. */
   public boolean isAwaited() {
     return !waits.isEmpty();

@@ -99,7 +99,7 @@ public final class Packing {
    * exceeds the batch size, so the window also counts bytes: the transport closes a stream on which
    * twice the pending bytes are queued.
    */
-  private boolean isWindowFull() {
+  boolean isWindowFull() {
     long maxBytes = Math.max(bounds.window() * bounds.batchBytes(), bounds.pendingBytes() / 2);
     return inFlight.size() >= bounds.window() || inFlight.weight() > maxBytes;
   }

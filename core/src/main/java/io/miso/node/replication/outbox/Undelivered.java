@@ -180,7 +180,7 @@ public final class Undelivered {
   }
 
   /** Returns the time of the oldest unacknowledged local update. */
-  OptionalLong oldestMs() {
+  public OptionalLong oldestMs() {
     return changes().mapToLong(entry -> entry.getValue().sinceMs()).min();
   }
 

@@ -1,7 +1,6 @@
 package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.BatchRefusal;
-import io.miso.node.engine.Engine;
 import io.miso.node.engine.JoinReport;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
@@ -21,7 +20,7 @@ import java.util.function.BiConsumer;
 /** Joins a batch in steps of about one log entry. Local calls run between the steps, and each step checks the heap. */
 final class BatchJoin {
 
-  private final Engine engine;
+  private final ForwardingJoin engine;
   private final Intake intake;
   private final Peer sender;
   private final Executor actor;
@@ -38,7 +37,7 @@ final class BatchJoin {
    * @param done receives the states that were not joined, and those whose local replicas may be tombstones
    */
   BatchJoin(
-      Engine engine,
+      ForwardingJoin engine,
       Intake intake,
       Peer sender,
       Executor actor,

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.settings.NodeSettings.Peers;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  * <p>Each stream gets a new detector. The statistics of a broken connection say little about the
  * next one, and the gap between the two is not a heartbeat interval.
  */
-public final class Liveness {
+public sealed class Liveness permits UplinkLiveness {
   /** How long to wait for a replacement stream. It is longer than a Hello takes to arrive. */
   public static final Duration BETWEEN_STREAMS = Duration.ofSeconds(1);
 
@@ -60,6 +61,14 @@ public final class Liveness {
   void opened(long nowMs) {
     detector = detectors.get();
     heartbeat(nowMs);
+  }
+
+  /** A frame was sent. */
+  void sent(PeerFrame frame) {}
+
+  /** Runs at each heartbeat interval. Returns true if a heartbeat is to be sent. */
+  boolean tick(long nowMs) {
+    return true;
   }
 
   /** A heartbeat came. */

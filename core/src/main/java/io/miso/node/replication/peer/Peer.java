@@ -21,6 +21,7 @@ import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.RowExchange;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.antientropy.AntiEntropy;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
@@ -35,10 +36,11 @@ import io.miso.node.replication.log.LogWriter;
 import io.miso.node.replication.outbox.LogReview;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.PeerTraffic;
-import io.miso.node.replication.peer.Shipping.BatchRateLimiter;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteLink;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -120,9 +122,33 @@ public final class Peer {
       result.accept(false);
     }
 
+    /** See {@link io.miso.node.replication.fetch.Fetches#mustRelay}. */
+    default boolean mustRelay(ObjectKey object) {
+      return false;
+    }
+
+    /** Fetches a name on the peer's behalf, and then runs the action in the actor. */
+    default void relayFetch(ObjectKey object, String name, Runnable fetched) {
+      fetched.run();
+    }
+
+    /** Returns the version of the peer's routes that this node has. */
+    default long knownRoutesVersion() {
+      return 0;
+    }
+
     /** The peer offers its rights in a counter. */
     default void offered(CrdtKey key) {}
   }
+
+  /** Changes wait so long on an uplink with a longer interval that joining them pays. */
+  private static final Duration MAX_UNJOINED_INTERVAL = Duration.ofSeconds(1);
+
+  /** A peer is behind if a change has waited this long for it, apart from the interval of an uplink. */
+  private static final long BEHIND_AFTER_MS = 10_000;
+
+  /** Null if the peer is a node of this site. A peer whose uplink changes gets a new state machine. */
+  private final @Nullable SiteLink uplink;
 
   private final Copies copies;
   private final PeerTraffic traffic;
@@ -134,7 +160,7 @@ public final class Peer {
   private final GapWaits gapWaits;
   private final List<PeerCore.Drain> drainsAfterBulk = new ArrayList<>();
   private final IncomingBulk incomingBulk = new IncomingBulk();
-  private final BatchRateLimiter pace;
+  private final Pacing pace;
   private final StreamInUse stream;
   private final AntiEntropy antiEntropy;
   private final PeerFetches fetches;
@@ -144,6 +170,7 @@ public final class Peer {
   private PeerIdentity identity;
   private long attachedAtMs;
   private boolean bulkCompleted;
+  private boolean announcedFull;
 
   public Peer(
       NodeSettings settings,
@@ -153,7 +180,9 @@ public final class Peer {
       PeerTraffic traffic,
       Liveness liveness,
       Effects effects) {
-    NodeSettings.Replication replication = settings.replication();
+    this.uplink = identity.uplink();
+    NodeSettings.Replication replication =
+        uplink == null ? settings.replication() : settings.replication().on(uplink.terms());
     this.identity = identity;
     this.theirRow = new TheirRow(view);
     this.rows = new RowExchange(settings, view, identity.rowReceiver());
@@ -167,8 +196,11 @@ public final class Peer {
     this.gapWaits = new GapWaits(outbox);
     this.evicted = new EvictedTransfers(outbox, copies);
     this.shipping = new Shipping(identity, outbox, copies, evicted, traffic, this::isUnwanted);
-    this.pace = new BatchRateLimiter(replication.batchesPerSecond());
-    this.stream = new StreamInUse(liveness, traffic);
+    this.pace = uplink == null
+        ? new BatchRateLimiter(replication.batchesPerSecond())
+        : new UplinkPacing(uplink.terms());
+    this.stream = new StreamInUse(
+        liveness, traffic, pace, uplink != null && uplink.terms().compresses());
     // Seeded with the random node ids, so pairs do not run in lockstep and a simulation is
     // repeatable.
     FunctionRow ownRow = view.get().ownRow();
@@ -179,6 +211,9 @@ public final class Peer {
         replication, ownRow, outbox, traffic, copies, jitter, this::send, effects::acknowledged);
     this.fetches =
         new PeerFetches(settings.restore(), identity, ownRow, copies, traffic, new FetchLink());
+    if (uplink != null) {
+      antiEntropy.skipIdleRounds(settings.site().idleRepairInterval());
+    }
   }
 
   private final class FetchLink implements PeerFetches.Link {
@@ -200,6 +235,11 @@ public final class Peer {
     @Override
     public void answerLater(RestoreRequest request, long nowMs) {
       answer(request, nowMs);
+    }
+
+    @Override
+    public boolean mustRelay(ObjectKey object) {
+      return effects.mustRelay(object);
     }
 
     @Override
@@ -285,11 +325,15 @@ public final class Peer {
     antiEntropy.attached(who);
     stream.opened(link, nowMs);
     pace.reset();
+    announcedFull = false;
+    if (uplink != null) {
+      theirRow.reset();
+    }
     if (effects.isFull()) {
       // Before the membership record, after which the peer starts to send states.
-      send(heartbeat());
+      sendHeartbeat(false);
     }
-    rows.attached(who.rowReceiver(), nowMs).forEach(this::send);
+    rows.attached(who.rowReceiver(), nowMs).forEach(this::sendMembership);
     fetches.attached(who, nowMs);
     rights.again().forEach(this::send);
   }
@@ -324,7 +368,9 @@ public final class Peer {
     String function = deltas.keySet().iterator().next().object().function();
     if (!antiEntropy.isUnwanted(function)) {
       Map<CrdtKey, Delta> readable = new LinkedHashMap<>(deltas);
-      readable.keySet().removeIf(key -> !identity.reads(key.type()));
+      readable
+          .keySet()
+          .removeIf(key -> !identity.reads(key.type()) || !copies.maySend(key.object()));
       outbox.add(antiEntropy.sent(readable));
       ship(nowMs);
     }
@@ -336,7 +382,11 @@ public final class Peer {
       return;
     }
     for (LogEntry entry : identity.readsCells() ? entries : LogWriter.withoutCells(entries)) {
-      if (identity.readsLog() && !antiEntropy.withheld().isFull()) {
+      if (uplink != null && !entry.keys().stream().allMatch(key -> copies.maySend(key.object()))) {
+        // It was encoded for an earlier grant. The new stream's first round makes up for it.
+        continue;
+      }
+      if (identity.readsLog() && !antiEntropy.withheld().isFull() && !joinsWaitingDeltas()) {
         outbox.log().append(entry);
       } else {
         LogWriter.forEachTransaction(
@@ -344,6 +394,10 @@ public final class Peer {
       }
     }
     ship(nowMs);
+  }
+
+  private boolean joinsWaitingDeltas() {
+    return uplink != null && uplink.terms().interval().compareTo(MAX_UNJOINED_INTERVAL) > 0;
   }
 
   /**
@@ -424,6 +478,47 @@ public final class Peer {
     ship(nowMs);
   }
 
+  /**
+   * Sends the peer the tombstones of a function that this node has now.
+   *
+   * @param over receives true once they are on its disk
+   * @return the callback to pass to {@link #stopWaiting}
+   */
+  Consumer<Boolean> syncTombstones(String function, Consumer<Boolean> over, long nowMs) {
+    if (!reachable(nowMs)
+        || !antiEntropy.isPeerKnown()
+        || (uplink != null && isUnwanted(function))) {
+      over.accept(false);
+      return over;
+    }
+    Map<CrdtKey, Long> versions = antiEntropy.bringTombstones(function);
+    Consumer<Boolean> acknowledged = all -> over.accept(all
+        && versions.entrySet().stream()
+            .allMatch(each -> outbox.known().has(each.getKey(), each.getValue())));
+    outbox.whenAcknowledged(versions::containsKey, acknowledged);
+    ship(nowMs);
+    return acknowledged;
+  }
+
+  /** Returns true if the peer is reachable, but has not announced on this stream that it wants the function. */
+  boolean hasYetToWant(String function, long nowMs) {
+    return reachable(nowMs) && isUnwanted(function);
+  }
+
+  /** See {@link AntiEntropy#repairNow}. */
+  void repairNow(long nowMs) {
+    antiEntropy.repairNow(nowMs);
+  }
+
+  /** Returns true if changes have waited long for the peer, or if either node lacks much. */
+  boolean isBehind(long nowMs) {
+    long intervalMs = uplink == null ? 0 : uplink.terms().interval().toMillis();
+    return bulk.isRunning()
+        || incomingBulk.status(nowMs).isPresent()
+        || (outbox.waitingStates() > LogEntry.MAX_RECORDS && !joinsWaitingDeltas())
+        || nowMs - outbox.undelivered().oldestMs().orElse(nowMs) > BEHIND_AFTER_MS + intervalMs;
+  }
+
   /** Returns true if the peer cannot decode some of the covered content. A {@link #sync} brings it only the rest. */
   boolean cannotDecode(Covered covered) {
     return copies.hides(covered);
@@ -500,7 +595,7 @@ public final class Peer {
    *     does not support the request
    */
   public void askForRights(RightsQuestion question, Runnable answered, long nowMs) {
-    if (identity.givesRights() && reachable(nowMs)) {
+    if (identity.givesRights() && mayMoveRights(question.key()) && reachable(nowMs)) {
       send(rights.ask(question, answered));
     } else {
       answered.run();
@@ -513,7 +608,7 @@ public final class Peer {
    * @param answered receives null if the peer is not reachable, does not support this, or declines
    */
   public void inviteToRights(CrdtKey key, Consumer<@Nullable ReplicaId> answered, long nowMs) {
-    if (identity.spreadsRights() && reachable(nowMs)) {
+    if (identity.spreadsRights() && mayMoveRights(key) && reachable(nowMs)) {
       send(rights.invite(key, copies, answered));
     } else {
       answered.accept(null);
@@ -522,9 +617,13 @@ public final class Peer {
 
   /** Invites the peer to request the rights of a local replica that is about to be dropped. */
   public void offerRights(CrdtKey key) {
-    if (identity.givesRights()) {
+    if (identity.givesRights() && mayMoveRights(key)) {
       send(RightsExchange.offer(key));
     }
+  }
+
+  private boolean mayMoveRights(CrdtKey key) {
+    return uplink == null || uplink.grant().mayWrite(key.object());
   }
 
   /**
@@ -588,7 +687,10 @@ public final class Peer {
       case SUMMARY_ANSWER -> shipping.answered(frame.getSummaryAnswer(), nowMs);
       case HEARTBEAT -> {
         antiEntropy.full(frame.getHeartbeat().getFull(), shipping::isAsked, nowMs);
-        rows.heard(frame.getHeartbeat(), nowMs).forEach(this::send);
+        rows.heard(frame.getHeartbeat(), nowMs).forEach(this::sendMembership);
+        if (frame.getHeartbeat().getWantsReply()) {
+          sendHeartbeat(false);
+        }
         if (frame.getHeartbeat().getTimeMs() > 0) {
           effects.hasTime(frame.getHeartbeat().getTimeMs());
         }
@@ -630,6 +732,21 @@ public final class Peer {
    * function, so it waits for a commit, but only if the requested replicas are unsaved.
    */
   private void answer(RestoreRequest request, long nowMs) {
+    ObjectKey object = Frames.object(request.getAddress());
+    if (!effects.mustRelay(object)) {
+      answerWhenSaved(request, nowMs);
+      return;
+    }
+    StreamLink from = stream.link();
+    effects.relayFetch(object, request.getAddress().getName(), () -> {
+      if (from == stream.link()) {
+        answerWhenSaved(request, nowMs);
+        effects.wakeAfter(0);
+      }
+    });
+  }
+
+  private void answerWhenSaved(RestoreRequest request, long nowMs) {
     if (copies.areSaved(request.getAddress())) {
       shipping.answer(request, antiEntropy::unsettled, this::send);
       return;
@@ -687,7 +804,9 @@ public final class Peer {
       detached(nowMs);
       open.abandon(new TimeoutException("no frame received for " + stream.silentMs(nowMs) + " ms"));
     } else {
-      send(heartbeat());
+      if (stream.isHeartbeatDue(nowMs) || announcedFull != effects.isFull()) {
+        sendHeartbeat(uplink != null);
+      }
       outbox.resendOverdue(nowMs);
       if ((bulk.isRunning() && !isFull()) || incomingBulk.status(nowMs).isPresent()) {
         antiEntropy.postpone(nowMs);
@@ -702,8 +821,22 @@ public final class Peer {
     return stream.link() == null ? 0 : nowMs - attachedAtMs;
   }
 
-  private PeerFrame heartbeat() {
-    return Frames.heartbeat(rows.heartbeat(), effects.isFull(), effects.timeMs());
+  private void sendHeartbeat(boolean wantsReply) {
+    announcedFull = effects.isFull();
+    PeerFrame.Builder frame =
+        Frames.heartbeat(rows.heartbeat(), announcedFull, effects.timeMs()).toBuilder();
+    frame
+        .getHeartbeatBuilder()
+        .setKnownRoutesVersion(effects.knownRoutesVersion())
+        .setWantsReply(wantsReply);
+    send(frame.build());
+  }
+
+  /** The table of an uplink has nothing but the two ends' records. */
+  private void sendMembership(PeerFrame frame) {
+    if (uplink == null || !frame.hasFunctionTable()) {
+      send(frame);
+    }
   }
 
   /** Resumes sending after the pause between two batches. */
@@ -741,13 +874,16 @@ public final class Peer {
     if (isReady) {
       continues |= advanceBulk(nowMs);
     }
-    while (isReady && stream.isOpen() && (outbox.isAwaited() || !pace.waits(nowMs, effects))) {
+    while (isReady && stream.isOpen() && !pace.waits(nowMs, outbox.isAwaited(), effects)) {
       Optional<PeerFrame> frame = shipping.next(nowMs);
       if (frame.isEmpty()) {
+        if (!outbox.isWindowFull() && !bulk.isRunning()) {
+          pace.drained(nowMs);
+        }
         break;
       }
       if (frame.get().hasBatch()) {
-        pace.sent(
+        pace.batchSent(
             nowMs,
             shipping.functionsSent().stream().mapToInt(effects::receivers).max().orElse(1));
       }
@@ -802,7 +938,7 @@ public final class Peer {
     return drains;
   }
 
-  private boolean reachable(long nowMs) {
+  boolean reachable(long nowMs) {
     return stream.reachability(nowMs) == Reachability.REACHABLE;
   }
 }

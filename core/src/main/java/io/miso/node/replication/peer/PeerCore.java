@@ -9,25 +9,32 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.Engine;
+import io.miso.node.engine.JoinReport;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionDiscoveryStrategy;
+import io.miso.node.function.Topology;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.FrameCompression;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.ReceivedBatch;
+import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.fetch.Question;
 import io.miso.node.replication.log.LogEntry;
 import io.miso.node.replication.outbox.PeerTraffic;
@@ -41,11 +48,14 @@ import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -119,9 +129,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   record Attached(PeerIdentity identity, StreamLink link) implements Command {
     @Override
     public void on(PeerCore core) {
-      core.peer.attached(identity, link, core.now());
-      core.shortcut.attached(link);
-      core.broadcasts.attached(link);
+      core.attached(identity, link);
     }
   }
 
@@ -129,7 +137,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
   record OwnRow(FunctionRow row) implements Command {
     @Override
     public void on(PeerCore core) {
-      core.peer.ownRow(row, core.now());
+      if (core.uplink == null) {
+        core.peer.ownRow(row, core.now());
+      } else {
+        core.uplink.refresh(core.peer);
+      }
     }
   }
 
@@ -157,8 +169,35 @@ public final class PeerCore implements Core<PeerCore.Command> {
    *     full
    * @param full true if it cannot take all of the data, because its heap is full or it does not
    *     know a type
+   * @param isEarly true if the peer is reachable, but has not announced that it wants the function
    */
-  record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {}
+  record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full, boolean isEarly) {
+    SyncAnswer(NodeInfo node, boolean acknowledged, boolean full) {
+      this(node, acknowledged, full, false);
+    }
+  }
+
+  /** Like {@link Sync}, for all tombstones of a function. */
+  record SyncTombstones(
+      String function, Consumer<SyncAnswer> reply, CompletableFuture<Void> cancelled)
+      implements Command {
+    @Override
+    public void on(PeerCore core) {
+      NodeInfo info = core.peer.identity().info();
+      core.stopOnCancel(
+          core.peer.syncTombstones(
+              function, had -> reply.accept(new SyncAnswer(info, had, false)), core.now()),
+          cancelled);
+    }
+  }
+
+  /** Asks the peer to continue a sync. The reply is empty if it does not answer. */
+  record Relay(RelayRequest request, Consumer<Optional<SyncReport>> reply) implements Command {
+    @Override
+    public void on(PeerCore core) {
+      core.relays.ask(request, reply);
+    }
+  }
 
   /** Asks the peer for its replicas, without a deadline. */
   record Ask(ObjectKey object, String name, Consumer<Boolean> reply) implements Command, Question {
@@ -223,6 +262,19 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private final Peer peer;
   private final FetchShortcut shortcut;
   private final PeerBroadcasts broadcasts;
+  private final PeerTable table;
+  private final Topology topology;
+  private final Copies copies;
+  private final Fanout fanout;
+  private final ForwardingJoin joins;
+  private final PeerRelays relays;
+  private final RouteExchange routes;
+
+  /** Null if the peer is a node of this site. */
+  private final @Nullable PeerUplink uplink;
+
+  /** The latest stream, which may have ended. */
+  private @Nullable StreamLink stream;
 
   private PeerCore(
       Scope scope,
@@ -235,27 +287,79 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.runner = runner;
     this.traffic = new PeerTraffic(scope.settings().limits().functions(), scope.events());
     this.intake = new Intake(scope.objects().table(), scope.heap());
+    this.table = table;
+    this.topology = scope.directory().topology();
+    this.fanout = new Fanout(scope.directory(), table, scope.settings().replication());
+    this.joins = new ForwardingJoin(scope.objects(), scope.durability(), fanout, identity);
+    SiteLink link = identity.uplink();
+    this.uplink = link == null ? null : new PeerUplink(scope, table, identity.id(), link);
+    this.copies = copiesFor(identity, scope.objects().table());
     this.peer = new Peer(
         scope.settings(),
         identity,
-        scope.directory()::view,
-        identity.readsCells()
-            ? Copies.in(scope.objects().table())
-            : Copies.withoutCellsIn(scope.objects().table()),
+        uplink == null ? scope.directory()::view : uplink::view,
+        copies,
         traffic,
-        scope.liveness().get(),
+        link == null ? scope.liveness().get() : new UplinkLiveness(link),
         new Effects(identity));
+    this.relays = new PeerRelays(scope, table, peer, task -> runner.tell(core -> task.run()));
+    this.routes = new RouteExchange(topology, peer);
     this.shortcut = new FetchShortcut(peer, scope.clock(), () -> !isGone());
     this.broadcasts = new PeerBroadcasts(scope, table.broadcasts(), peer, runner);
     table.setFetchTarget(identity.id(), peer.fetchTarget());
-    runner.tellEvery(
-        "heartbeat", scope.settings().peers().heartbeatInterval(), core -> core.tick(table));
+    runner.tellEvery("heartbeat", scope.settings().peers().heartbeatInterval(), PeerCore::tick);
   }
 
-  private void tick(PeerTable table) {
+  private static Copies copiesFor(PeerIdentity identity, CrdtTable replicas) {
+    SiteLink link = identity.uplink();
+    if (link != null) {
+      return Copies.onUplink(replicas, link);
+    }
+    return identity.readsCells() ? Copies.in(replicas) : Copies.withoutCellsIn(replicas);
+  }
+
+  private void attached(PeerIdentity identity, StreamLink link) {
+    stream = link;
+    if (uplink == null) {
+      peer.attached(identity, link, now());
+      shortcut.attached(link);
+      broadcasts.attached(link);
+      routes.attached();
+    } else {
+      uplink.streamOpened(peer);
+      peer.attached(identity, link, now());
+    }
+    relays.attached(link);
+    updateTopology();
+  }
+
+  private void tick() {
+    NodeId id = peer.identity().id();
+    if (uplink != null && stream != null && peer.uses(stream)) {
+      uplink.refresh(peer);
+      uplink.admit(stream);
+    }
     peer.tick(now());
-    table.setConnected(peer.identity().id(), peer.connectedForMs(now()) > 0);
-    table.setInSync(peer.identity().id(), peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
+    relays.tick();
+    table.setConnected(id, peer.connectedForMs(now()) > 0);
+    table.setInSync(id, peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
+    updateTopology();
+    if (topology.takeRepair(id)) {
+      peer.repairNow(now());
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the target identifies this actor
+  private void updateTopology() {
+    if (table.fetchTarget(peer.identity().id()) != peer.fetchTarget()) {
+      // The peer has been removed, and may have another actor by now.
+      return;
+    }
+    if (uplink == null) {
+      routes.update(now());
+    } else {
+      topology.setUplink(uplink.state(peer, peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS, now()));
+    }
   }
 
   static Function<Runner<Command>, Core<Command>> of(
@@ -268,6 +372,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     shortcut.exclude(() -> {
       command.on(this);
       broadcasts.closeIfEnded();
+      relays.failIfEnded();
     });
   }
 
@@ -280,15 +385,19 @@ public final class PeerCore implements Core<PeerCore.Command> {
     return scope.clock().steadyMillis();
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   private void sync(Sync sync) {
     NodeInfo info = peer.identity().info();
     boolean isPartial = peer.cannotDecode(sync.covered());
+    boolean isEarly = peer.hasYetToWant(sync.covered().object().function(), now());
     Consumer<Boolean> over = had -> sync.reply()
-        .accept(new SyncAnswer(info, had && !isPartial, had ? isPartial : peer.isFull()));
+        .accept(new SyncAnswer(info, had && !isPartial, had ? isPartial : peer.isFull(), isEarly));
     peer.sync(sync.covered(), over, now());
-    sync.cancelled()
-        .whenComplete((done, error) -> runner.tell(core -> core.peer.stopWaiting(over)));
+    stopOnCancel(over, sync.cancelled());
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  private void stopOnCancel(Consumer<Boolean> wait, CompletableFuture<Void> cancelled) {
+    cancelled.whenComplete((done, error) -> runner.tell(core -> core.peer.stopWaiting(wait)));
   }
 
   /** Returns a receiver that forwards an attached link's events to the peer's actor. */
@@ -304,6 +413,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         peer.tell(core -> {
           if (core.peer.uses(link)) {
             core.peer.detached(core.now());
+            core.updateTopology();
           }
         });
       }
@@ -316,12 +426,14 @@ public final class PeerCore implements Core<PeerCore.Command> {
       return;
     }
     peer.heard(frame, now());
-    if (isGone() && !isOfTheOverlay(frame)) {
-      handled.run();
-      return;
-    }
     try {
-      merge(link, frame, handled);
+      PeerFrame plain =
+          FrameCompression.inflate(frame, scope.settings().replication().maxFrameBytes());
+      if (isIgnored(plain)) {
+        handled.run();
+      } else {
+        merge(link, plain, handled);
+      }
     } catch (MalformedStateException e) {
       handled.run();
       malformed(link, e);
@@ -334,7 +446,20 @@ public final class PeerCore implements Core<PeerCore.Command> {
    * over (docs/adr/0015-forgotten-nodes.md).
    */
   private boolean isGone() {
-    return scope.directory().view().isGone(peer.identity().id());
+    return uplink == null
+        ? scope.directory().view().isGone(peer.identity().id())
+        : !uplink.isAdmitted();
+  }
+
+  private boolean isIgnored(PeerFrame frame) {
+    if (uplink == null) {
+      return isGone() && !isOfTheOverlay(frame);
+    }
+    return switch (frame.getFrameCase()) {
+      case FUNCTION_TABLE, KNOWN_NODES, ROUTES -> true;
+      case FUNCTION_ROW, HEARTBEAT, GOODBYE -> false;
+      default -> !uplink.isAdmitted();
+    };
   }
 
   private static boolean isOfTheOverlay(PeerFrame frame) {
@@ -357,28 +482,38 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private void merge(StreamLink link, PeerFrame frame, Runnable handled)
       throws MalformedStateException {
     Runnable counted = () -> runner.tell(core -> core.count(link, frame, handled));
+    if (uplink != null) {
+      uplink.check(frame);
+    }
     switch (frame.getFrameCase()) {
-      case FUNCTION_ROW, FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);
+      case FUNCTION_ROW -> {
+        if (uplink == null) {
+          scope.rows().heard(rows(frame), counted);
+        } else {
+          uplink.heard(frame.getFunctionRow(), link, peer, counted);
+        }
+      }
+      case FUNCTION_TABLE -> scope.rows().heard(rows(frame), counted);
       case BATCH -> join(link, frame.getBatch(), handled);
       case RESTORE_ANSWER ->
-        scope.objects().join(decode(frame.getRestoreAnswer().getUpdatesList()), counted);
+        joins.join(decode(frame.getRestoreAnswer().getUpdatesList()), JoinReport.NONE, counted);
       case FETCH_ANSWER -> {
         List<CrdtUpdate> updates = frame.getFetchAnswer().getUpdatesList();
         if (updates.isEmpty()) {
           count(link, frame, handled);
         } else {
-          scope.objects().join(decode(updates), counted);
+          joins.join(decode(updates), JoinReport.NONE, counted);
         }
       }
       case RIGHTS_ANSWER ->
-        scope.objects().join(decode(frame.getRightsAnswer().getUpdatesList()), counted);
+        joins.join(decode(frame.getRightsAnswer().getUpdatesList()), JoinReport.NONE, counted);
       case RIGHTS_INVITATION -> {
         List<Incoming> states =
             new ArrayList<>(decode(frame.getRightsInvitation().getUpdatesList()));
         // A full node takes no new CRDT, and so declines the invitation.
         states.removeIf(
             state -> scope.heap().isFull() && scope.objects().table().here(state.key()) == null);
-        scope.objects().join(states, counted);
+        joins.join(states, JoinReport.NONE, counted);
       }
       default -> count(link, frame, handled);
     }
@@ -388,6 +523,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
     traffic.batchReceived(frame.getSerializedSize());
     ReceivedBatch batch =
         ReceivedBatch.decode(frame, scope.settings().replication().maxFrameBytes());
+    for (List<Incoming> part : batch.parts()) {
+      checkGrant(part);
+    }
     batch.countIn(traffic);
     boolean isSmall = batch.parts().stream().mapToInt(List::size).sum() < MANY_STATES;
     BiConsumer<BatchRefusal, Collection<Incoming>> joined = (untaken, ofTombstones) -> {
@@ -401,8 +539,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         peer.joined(frame, untaken, ofTombstones, now());
       }
     };
-    new BatchJoin(
-            scope.objects(), intake, peer, task -> runner.tell(core -> task.run()), batch, joined)
+    new BatchJoin(joins, intake, peer, task -> runner.tell(core -> task.run()), batch, joined)
         .next();
   }
 
@@ -430,11 +567,18 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   private List<Incoming> decode(List<CrdtUpdate> updates) throws MalformedStateException {
     List<Incoming> states = ReceivedBatch.decode(updates);
+    checkGrant(states);
     for (CrdtUpdate update : updates) {
       traffic.stateReceived(
           update.getAddress().getFunction(), update.getFull(), update.getSerializedSize());
     }
     return states;
+  }
+
+  private void checkGrant(List<Incoming> states) throws MalformedStateException {
+    if (uplink != null) {
+      uplink.check(states);
+    }
   }
 
   /** Lets a frame take effect, after its accepted contents have been merged or joined. */
@@ -443,8 +587,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
     if (!peer.uses(link)) {
       return;
     }
+    if (uplink != null && frame.hasFunctionRow()) {
+      // First, so that no change falls between anti-entropy's first round and the queue.
+      uplink.refresh(peer);
+      updateTopology();
+    }
     try {
-      if (!frame.hasFunctionRow() || !isGone()) {
+      if (frame.hasRelayRequest()) {
+        relays.serve(frame.getRelayRequest());
+      } else if (!frame.hasFunctionRow() || !isGone()) {
         peer.take(frame, now());
       }
     } catch (MalformedStateException e) {
@@ -452,12 +603,26 @@ public final class PeerCore implements Core<PeerCore.Command> {
       return;
     }
     switch (frame.getFrameCase()) {
-      case FUNCTION_ROW -> listeners.rowReceived().accept(peer.identity());
+      case FUNCTION_ROW -> {
+        listeners.rowReceived().accept(peer.identity());
+        if (uplink == null) {
+          fanout.forward(peer.identity().id(), rows(frame));
+        }
+      }
       case BROADCAST, BROADCAST_HANDLED -> broadcasts.take(frame);
-      case HEARTBEAT -> scope.rows().alive(peer.identity().id());
+      case HEARTBEAT -> {
+        if (uplink == null) {
+          scope.rows().alive(peer.identity().id());
+          routes.heard(frame.getHeartbeat());
+        }
+      }
+      case ROUTES -> routes.heard(frame.getRoutes());
+      case RELAY_ANSWER -> relays.answered(frame.getRelayAnswer());
       case KNOWN_NODES -> listeners.introduced().accept(frame.getKnownNodes());
       case GOODBYE -> {
-        if (frame.getGoodbye().getForGood()) {
+        if (uplink != null) {
+          uplink.heard(frame.getGoodbye());
+        } else if (frame.getGoodbye().getForGood()) {
           listeners.departed().accept(peer.identity());
         }
         link.close();
@@ -472,6 +637,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
   public void stopped() {
     shortcut.exclude(peer::close);
     broadcasts.closeIfEnded();
+    relays.failIfEnded();
+    copies.close();
+    if (table.get(peer.identity().id()) == null) {
+      topology.remove(peer.identity().id());
+    }
   }
 
   /** Executes the effects that the state machine requests. */
@@ -514,7 +684,29 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public void hasTime(long millis) {
-      scope.clock().hasTime(peer.identity().id(), millis);
+      // Children are many and less trusted, so they have no say in their parent's time.
+      if (uplink == null || uplink.isToParent()) {
+        scope.clock().hasTime(peer.identity().id(), millis);
+      }
+    }
+
+    @Override
+    public long knownRoutesVersion() {
+      return routes.knownVersion();
+    }
+
+    @Override
+    public boolean mustRelay(ObjectKey object) {
+      Fetches fetches = table.fetches;
+      return fetches != null
+          && (uplink == null || (!uplink.isToParent() && uplink.mayRead(object)))
+          && fetches.mustRelay(object, uplink != null);
+    }
+
+    @Override
+    public void relayFetch(ObjectKey object, String name, Runnable fetched) {
+      Objects.requireNonNull(table.fetches)
+          .relay(object, name, uplink != null, () -> runner.tell(core -> fetched.run()));
     }
 
     @Override
@@ -540,7 +732,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public void checkIdle(String function, Consumer<Boolean> result) {
-      scope.objects().checkIdle(function, isIdle -> runner.tell(core -> result.accept(isIdle)));
+      // The peer relies on this node to ask the parent about new names.
+      Fetches fetches = table.fetches;
+      boolean isBehind = fetches != null && fetches.isBehindParent(function);
+      scope
+          .objects()
+          .checkIdle(function, isIdle -> runner.tell(core -> result.accept(isIdle && !isBehind)));
     }
 
     @Override

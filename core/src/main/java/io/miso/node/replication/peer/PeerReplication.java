@@ -2,19 +2,20 @@ package io.miso.node.replication.peer;
 
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.SiteRoute;
 import io.miso.node.engine.debounce.Delta;
-import io.miso.node.engine.debounce.Versions;
-import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
-import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.engine.tombstone.TombstoneRule;
+import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -23,15 +24,11 @@ import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
-import io.miso.node.replication.log.LogEntry;
-import io.miso.node.replication.log.LogRecord;
-import io.miso.node.replication.log.LogWriter;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.settings.NodeSettings;
-import java.util.ArrayList;
+import io.miso.node.site.SiteNames;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,7 +49,8 @@ public final class PeerReplication implements Replication {
   private final FunctionDirectory directory;
   private final PeerTable table;
   private final CrdtTable copies;
-  private final long maxEntryWeight;
+  private final Fanout fanout;
+  private final RelayedTombstones tombstones;
   private final CompletableFuture<Fetches> fetches = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
@@ -62,7 +60,8 @@ public final class PeerReplication implements Replication {
       PeerTable table,
       CrdtTable copies,
       NodeSettings.Replication settings) {
-    this.maxEntryWeight = LogEntry.maxWeight(settings.batchBytes());
+    this.fanout = new Fanout(directory, table, settings);
+    this.tombstones = new RelayedTombstones(directory);
     this.directory = directory;
     this.table = table;
     this.copies = copies;
@@ -79,65 +78,26 @@ public final class PeerReplication implements Replication {
       PeerCore.Scope ofPeers,
       Consumer<String> firstHeld,
       Consumer<String> lastReleased) {
-    fetches.complete(new Fetches(
+    table.fetches = new Fetches(
         new Fetches.Scope(
             ofPeers.settings().restore(),
             ofPeers.clock(),
             directory::view,
+            directory.topology(),
             ofPeers.firstRound(),
             table::fetchTarget,
             ofPeers.heap(),
             ofPeers.events()),
-        (delay, action) -> started.tell(peers -> peers.afterFetchDelay(delay, action))));
+        (delay, action) -> started.tell(peers -> peers.afterFetchDelay(delay, action)));
+    fetches.complete(table.fetches);
+    tombstones.started(started, ofPeers.clock());
     held.complete(firstHeld);
     released.complete(lastReleased);
   }
 
   @Override
   public void publish(List<LocalChange> changes) {
-    Map<String, List<LocalChange>> byFunction = new LinkedHashMap<>();
-    for (LocalChange change : changes) {
-      byFunction
-          .computeIfAbsent(change.replica().key().object().function(), same -> new ArrayList<>())
-          .add(change);
-    }
-    byFunction.forEach(this::publish);
-  }
-
-  private void publish(String function, List<LocalChange> changes) {
-    List<Mailbox<PeerCore.Command>> targets = targets(function);
-    if (targets.isEmpty()) {
-      return;
-    }
-    List<LogRecord> records = new ArrayList<>(changes.size());
-    changes.forEach(change -> records.add(toRecord(change)));
-    List<LogEntry> entries = new ArrayList<>();
-    Runnable flush = () -> {
-      if (!entries.isEmpty()) {
-        PeerCore.Append append = new PeerCore.Append(List.copyOf(entries));
-        targets.forEach(peer -> peer.tell(append));
-        entries.clear();
-      }
-    };
-    LogWriter.write(function, records, maxEntryWeight, entries::add, deltas -> {
-      flush.run();
-      targets.forEach(peer -> peer.tell(new PeerCore.Enqueue(deltas)));
-    });
-    flush.run();
-  }
-
-  /** A deletion travels as the whole tombstone, because its acknowledgement must prove that the peer has all of it. */
-  private static LogRecord toRecord(LocalChange change) {
-    CrdtHandle replica = change.replica();
-    replica.share();
-    Published saved = replica.durable();
-    if (!saved.isTombstone() || saved.state().isEmpty()) {
-      return new LogRecord(
-          replica.key(), LogRecord.Kind.DELTA, change.delta(), change.joinsPrevious());
-    }
-    Delta whole =
-        new Delta(saved.state(), change.delta().sinceMs(), Versions.upTo(saved.version()));
-    return new LogRecord(replica.key(), LogRecord.Kind.TOMBSTONE, whole, change.joinsPrevious());
+    fanout.publish(changes);
   }
 
   /** Sends a state that was imported into a function that does not run here, which anti-entropy would not compare. */
@@ -156,7 +116,7 @@ public final class PeerReplication implements Replication {
 
   @Override
   public boolean hasTargets(String function) {
-    return !directory.view().interestedPeers(function).isEmpty();
+    return fanout.hasTargets(function);
   }
 
   @Override
@@ -293,12 +253,42 @@ public final class PeerReplication implements Replication {
 
   @Override
   public boolean holdersInSync(String function) {
-    return table.inSync.containsAll(directory.view().holdingPeers(function));
+    UplinkState parent = parentFor(function);
+    return table.inSync.containsAll(directory.view().holdingPeers(function))
+        && (parent == null || parent.isInSync());
+  }
+
+  @Override
+  public boolean holdersInSync(ObjectKey object) {
+    Connections connections = directory.topology().connections();
+    return table.inSync.containsAll(directory.view().holdingPeers(object.function()))
+        && directory.view().holdingSites(object).stream()
+            .allMatch(site -> !site.isParent()
+                && connections.routesTo(site.key()).stream().anyMatch(SiteRoute::getInSync));
+  }
+
+  @Override
+  public boolean hasHolders(String function) {
+    FunctionView view = directory.view();
+    return !view.holdingPeers(function).isEmpty()
+        || view.hasParent()
+        || !view.sites().isEmpty();
+  }
+
+  @Override
+  public TombstoneRule.Relayed relayedTombstones() {
+    return tombstones;
+  }
+
+  private @Nullable UplinkState parentFor(String function) {
+    UplinkState parent = directory.topology().connections().uplinkTo(SiteNames.PARENT);
+    return parent != null && parent.functions().contains(function) ? parent : null;
   }
 
   @Override
   public boolean canAskHolder(String function) {
-    return directory.view().holdingPeers(function).stream().anyMatch(table.connected::contains);
+    return directory.view().holdingPeers(function).stream().anyMatch(table.connected::contains)
+        || parentFor(function) != null;
   }
 
   /** The peers this node knows, for status. */
@@ -320,6 +310,12 @@ public final class PeerReplication implements Replication {
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
     private final Broadcasts broadcasts;
+
+    /** Null until the node has started. */
+    volatile @Nullable Fetches fetches;
+
+    /** The actor that runs relayed waits; null until it has started. */
+    volatile @Nullable Mailbox<Consumer<PeersCore>> owner;
 
     /** Cached, because every write reads it. */
     private volatile boolean hasLegacyExpiry;
@@ -391,6 +387,7 @@ public final class PeerReplication implements Replication {
      */
     public KnownNodes some(KnownNodes before) {
       List<PeerIdentity> some = identities.values().stream()
+          .filter(identity -> identity.uplink() == null)
           .sorted(Comparator.comparing(PeerIdentity::id))
           .limit(MOST_REMEMBERED)
           .toList();
@@ -418,6 +415,10 @@ public final class PeerReplication implements Replication {
       }
     }
 
+    boolean isInSync(NodeId node) {
+      return inSync.contains(node);
+    }
+
     void setInSync(NodeId node, boolean isInSync) {
       if (isInSync) {
         inSync.add(node);
@@ -443,6 +444,18 @@ public final class PeerReplication implements Replication {
     /** Returns the peers sorted by id, for determinism. */
     Map<NodeId, Mailbox<PeerCore.Command>> all() {
       return new TreeMap<>(peers);
+    }
+
+    /** Like {@link #all}, for either the nodes of this site or those at the other ends of uplinks. */
+    Map<NodeId, Mailbox<PeerCore.Command>> all(boolean acrossUplinks) {
+      Map<NodeId, Mailbox<PeerCore.Command>> some = new TreeMap<>();
+      peers.forEach((node, peer) -> {
+        PeerIdentity identity = identities.get(node);
+        if (identity != null && (identity.uplink() != null) == acrossUplinks) {
+          some.put(node, peer);
+        }
+      });
+      return some;
     }
   }
 }

@@ -3,6 +3,7 @@ package io.miso.node.replication.peer;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.identity.NodeId;
@@ -12,6 +13,8 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
@@ -21,7 +24,11 @@ import io.miso.node.runtime.Runner;
 import io.miso.node.settings.Limit;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -48,6 +55,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final Listeners listeners;
   private final Runner<Consumer<PeersCore>> runner;
   private int syncs;
+  private int relayedSyncs;
 
   private PeersCore(
       PeerCore.Scope scope,
@@ -58,6 +66,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     this.table = table;
     this.listeners = listeners;
     this.runner = runner;
+    table.owner = runner;
   }
 
   public static Function<Runner<Consumer<PeersCore>>, Core<Consumer<PeersCore>>> of(
@@ -76,8 +85,18 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
    */
   public void attach(PeerIdentity identity, StreamLink link, Runnable attached) {
     PeerIdentity before = table.identity(identity.id());
-    if (before != null && before.readsCells() != identity.readsCells()) {
-      // The queues and all knowledge of the peer's replicas are about another set of types.
+    if (identity.uplink() != null && isOfThisSite(identity.id())) {
+      link.end(
+          Frames.goodbye(
+              Goodbye.Reason.OTHER_SITE,
+              "the node id is known in the site at the other end; a node that moves to another site needs an empty data directory"));
+      attached.run();
+      return;
+    }
+    if (before != null
+        && (before.readsCells() != identity.readsCells()
+            || !Objects.equals(before.uplink(), identity.uplink()))) {
+      // The queues and all knowledge of the peer's replicas are about other types or objects.
       remove(identity.id());
     }
     @Nullable Mailbox<PeerCore.Command> known = table.get(identity.id());
@@ -88,12 +107,18 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     attached.run();
   }
 
+  private boolean isOfThisSite(NodeId node) {
+    PeerIdentity known = table.identity(node);
+    return scope.directory().view().row(node) != null || (known != null && known.uplink() == null);
+  }
+
   private Mailbox<PeerCore.Command> start(PeerIdentity identity) {
     Mailbox<PeerCore.Command> peer =
         runner.start("peer", PeerCore.of(scope, table, identity, listeners));
     runner.whenOver(peer, peers -> {
       if (peer.equals(table.get(identity.id()))) {
         table.remove(identity.id());
+        scope.directory().topology().remove(identity.id());
       }
     });
     return peer;
@@ -102,6 +127,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   /** Removes a peer permanently. */
   public void remove(NodeId node) {
     @Nullable Mailbox<PeerCore.Command> peer = table.remove(node);
+    scope.directory().topology().remove(node);
     if (peer != null) {
       peer.tell(new PeerCore.Stop());
     }
@@ -112,14 +138,27 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     table.all().values().forEach(peer -> peer.tell(new PeerCore.OwnRow(row)));
   }
 
-  /** Sends a frame about nodes to all peers. */
+  /** Removes the other end of an uplink, unless its id is a peer's by now. */
+  public void removeUplink(NodeId node) {
+    PeerIdentity known = table.identity(node);
+    if (known != null && known.uplink() != null) {
+      remove(node);
+    }
+  }
+
+  /** Runs an action after a delay. A later call for the same timer replaces it. */
+  void later(Object timer, Duration delay, Runnable action) {
+    runner.tellAfter(timer, delay, peers -> action.run());
+  }
+
+  /** Sends a frame about nodes to all nodes of this site. */
   public void tellAll(PeerFrame frame) {
-    table.all().values().forEach(peer -> peer.tell(new PeerCore.Tell(frame)));
+    table.all(false).values().forEach(peer -> peer.tell(new PeerCore.Tell(frame)));
   }
 
   /** Runs the timer of the fetches' deadlines. */
   void afterFetchDelay(Duration delay, Runnable action) {
-    runner.tellAfter("fetches", delay, peers -> action.run());
+    later("fetches", delay, action);
   }
 
   /**
@@ -128,7 +167,13 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
    */
   public void askAll(ObjectKey object, CompletableFuture<Integer> unreached) {
     List<CompletableFuture<Boolean>> reached = new ArrayList<>();
-    for (NodeId holder : scope.directory().view().holdingPeers(object.function())) {
+    Set<NodeId> holders =
+        new LinkedHashSet<>(scope.directory().view().holdingPeers(object.function()));
+    Fetches fetches = table.fetches;
+    if (fetches != null) {
+      holders.addAll(fetches.upstreamNodes(object.function(), object));
+    }
+    for (NodeId holder : holders) {
       @Nullable Mailbox<PeerCore.Command> peer = table.get(holder);
       reached.add(peer == null ? CompletableFuture.completedFuture(false) : ask(peer, object));
     }
@@ -176,14 +221,37 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       return;
     }
     syncs++;
-    Mailbox<Runnable> sync = runner.start(
-        "sync", own -> new SyncCore(scope, table, covered, enough, timeout, reply, own));
-    runner.whenOver(sync, peers -> peers.syncs--);
+    List<String> neighbours = sites == SyncScope.SITE
+        ? List.of()
+        : SyncPlan.neighbours(
+            covered.get(0).object(), scope.directory().view(), scope.settings().site());
+    CompletableFuture<SyncReport> report =
+        start(SyncPlan.of(covered, sites, neighbours, enough, timeout), peers -> peers.syncs--);
+    var unused = report.thenAccept(done -> reply.complete(done.result()));
+    var alsoUnused = reply.whenComplete((result, failure) -> report.cancel(false));
+  }
+
+  /** Runs this node's part in a wait of another node, or for tombstones. These have a limit of their own, so that they cannot lock out local callers. */
+  CompletableFuture<SyncReport> relay(SyncPlan plan) {
+    if (relayedSyncs >= scope.settings().limits().syncs()) {
+      return CompletableFuture.completedFuture(SyncReport.refused(scope.settings()));
+    }
+    relayedSyncs++;
+    return start(plan, peers -> peers.relayedSyncs--);
+  }
+
+  private CompletableFuture<SyncReport> start(SyncPlan plan, Consumer<PeersCore> ended) {
+    CompletableFuture<SyncReport> report = new CompletableFuture<>();
+    runner.whenOver(
+        runner.<Runnable>start("sync", own -> new SyncCore(scope, table, plan, report, own)),
+        ended);
+    return report;
   }
 
   /** Runs the action once every reachable peer has acknowledged its covered pending changes. */
   public void drain(Predicate<CrdtKey> covers, Runnable drained) {
     askEach(
+        table.all(),
         (peer, one) -> peer.tell(new PeerCore.Drain(covers, () -> one.complete(null))),
         all -> drained.run());
   }
@@ -201,17 +269,29 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
             peers -> peers.drain(key -> key.object().function().equals(function), handedOver)));
   }
 
-  /** Replies with the status of each peer, sorted by node id. */
+  /** Replies with the status of each peer in this site, sorted by node id. */
   public void status(CompletableFuture<List<PeerStatus>> reply) {
-    this.<PeerStatus>askEach(
-        (peer, one) -> peer.tell(new PeerCore.GetStatus(one)), reply::complete);
+    status(false, reply);
   }
 
-  private <T> void askEach(
+  /** Like {@link #status}, for the other ends of uplinks. */
+  public void uplinkStatus(CompletableFuture<List<PeerStatus>> reply) {
+    status(true, reply);
+  }
+
+  private void status(boolean acrossUplinks, CompletableFuture<List<PeerStatus>> reply) {
+    PeersCore.<PeerStatus>askEach(
+        table.all(acrossUplinks),
+        (peer, one) -> peer.tell(new PeerCore.GetStatus(one)),
+        reply::complete);
+  }
+
+  private static <T> void askEach(
+      Map<NodeId, Mailbox<PeerCore.Command>> peers,
       BiConsumer<Mailbox<PeerCore.Command>, CompletableFuture<T>> question,
       Consumer<List<T>> answered) {
     List<CompletableFuture<T>> answers = new ArrayList<>();
-    for (Mailbox<PeerCore.Command> peer : table.all().values()) {
+    for (Mailbox<PeerCore.Command> peer : peers.values()) {
       CompletableFuture<T> one = new CompletableFuture<>();
       answers.add(one);
       question.accept(peer, one);

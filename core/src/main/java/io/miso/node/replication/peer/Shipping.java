@@ -289,46 +289,4 @@ final class Shipping {
     shipment.entries().forEach(each -> batch.addEncoded(each.entry().encoded()));
     return batch.build();
   }
-
-  /** The smallest gap between two batches to one peer. It grows with the number of peers that receive the same functions. Pure. */
-  static final class BatchRateLimiter {
-    private static final long SECOND_MS = 1000;
-
-    private final int batchesPerSecond;
-    private long gapMs;
-    private long nextMs;
-    private boolean waking;
-
-    BatchRateLimiter(int batchesPerSecond) {
-      this.batchesPerSecond = batchesPerSecond;
-    }
-
-    /** Returns true if the next batch has to wait, and schedules a wake-up in that case. */
-    boolean waits(long nowMs, Peer.Effects effects) {
-      // A clock that was set back must not delay sending.
-      if (nowMs >= nextMs || nextMs - nowMs > gapMs) {
-        return false;
-      }
-      if (!waking) {
-        waking = true;
-        effects.wakeAfter(nextMs - nowMs);
-      }
-      return true;
-    }
-
-    void sent(long nowMs, int receivers) {
-      gapMs = receivers * SECOND_MS / batchesPerSecond;
-      nextMs = nowMs + gapMs;
-    }
-
-    /** Resets the limiter for a new stream. */
-    void reset() {
-      gapMs = 0;
-      nextMs = 0;
-    }
-
-    void woken() {
-      waking = false;
-    }
-  }
 }

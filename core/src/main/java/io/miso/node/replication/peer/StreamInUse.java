@@ -6,6 +6,7 @@ import static io.miso.grpc.replication.v1.Goodbye.Reason.SHUTTING_DOWN;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.replication.exchange.FrameCompression;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.StreamLink;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +19,17 @@ import org.jspecify.annotations.Nullable;
 final class StreamInUse {
   private final Liveness liveness;
   private final PeerTraffic traffic;
+  private final Pacing pacing;
+  private final boolean compresses;
   private @Nullable StreamLink link;
   private boolean awaitsNext;
   private long nextUntilMs;
   private boolean wasOpen;
   private boolean isStopped;
 
-  StreamInUse(Liveness liveness, PeerTraffic traffic) {
+  StreamInUse(Liveness liveness, PeerTraffic traffic, Pacing pacing, boolean compresses) {
+    this.pacing = pacing;
+    this.compresses = compresses;
     this.liveness = liveness;
     this.traffic = traffic;
   }
@@ -81,9 +86,17 @@ final class StreamInUse {
   /** Sends a frame if there is a stream. */
   void send(PeerFrame frame) {
     if (link != null) {
-      traffic.frameSent(frame);
-      link.send(frame);
+      PeerFrame sent = compresses ? FrameCompression.compress(frame) : frame;
+      liveness.sent(frame);
+      traffic.frameSent(sent);
+      pacing.frameSent(sent.getSerializedSize());
+      link.send(sent);
     }
+  }
+
+  /** See {@link Liveness#tick}. */
+  boolean isHeartbeatDue(long nowMs) {
+    return liveness.tick(nowMs);
   }
 
   /** Records the arrival of a frame. */

@@ -3,6 +3,8 @@ package io.miso.node.replication.peer;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.function.FunctionDiscoveryStrategy;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.exchange.Frames;
@@ -44,6 +46,19 @@ public final class StreamedRows
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void heard(FunctionTable table, Runnable counted) {
     receiver.thenAccept(taker -> taker.heard(table, counted));
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  public void publish(SiteRecord site) {
+    PeerFrame frame = Frames.table(FunctionTable.newBuilder().addSites(site));
+    peers.thenAccept(all -> all.tell(core -> core.tellAll(frame)));
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  public void neighbour(SiteRecord site, Runnable counted) {
+    receiver.thenAccept(taker -> taker.neighbour(site, counted));
   }
 
   @Override

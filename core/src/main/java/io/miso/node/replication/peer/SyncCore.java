@@ -1,83 +1,90 @@
 package io.miso.node.replication.peer;
 
+import io.miso.grpc.replication.v1.RelayRequest;
+import io.miso.node.function.Connections;
+import io.miso.node.function.FunctionView;
+import io.miso.node.function.NeighbourSite;
+import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.peer.PeerCore.SyncAnswer;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
-import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.peer.SyncPlan.Role;
 import io.miso.node.runtime.Core;
-import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
-import java.time.Duration;
+import io.miso.node.site.SiteNames;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * One sync. It flushes the covered pending changes, then waits until each interested peer has
- * acknowledged or become unreachable, or until enough have acknowledged. It does not wait for a
- * peer to reconnect after its stream broke.
+ * One node's part in a sync. It flushes the covered pending changes, and then waits until each planned node and site has acknowledged or become
+ * unreachable, or until enough nodes have acknowledged. It does not wait for a broken stream to return. If this node has no connection to a
+ * node or site, a peer that has one continues the wait (docs/adr/0047-sites.md).
  */
 final class SyncCore implements Core<Runnable> {
   private final PeerCore.Scope scope;
-  private final PeerTable table;
-  private final List<Covered> covered;
-  private final int enough;
-  private final CompletableFuture<SyncResult> reply;
+  private final SyncPlan plan;
+  private final CompletableFuture<SyncReport> reply;
   private final Runner<Runnable> runner;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
-  private final Map<NodeId, NodeInfo> waiting = new LinkedHashMap<>();
+  private final SyncSteps steps;
+  private final Map<NodeId, NodeInfo> awaitedNodes = new LinkedHashMap<>();
+  private final Set<String> awaitedSites = new LinkedHashSet<>();
+  private final Set<NodeInfo> acknowledged = new LinkedHashSet<>();
+  private final Set<NodeInfo> unreachable = new LinkedHashSet<>();
 
-  /** The number of covered objects that each peer has acknowledged. */
-  private final Map<NodeId, Integer> progress = new HashMap<>();
+  /** The nodes that did not respond in time, whose heaps are full, or that cannot decode all of the data. */
+  private final Set<NodeInfo> missing = new LinkedHashSet<>();
 
-  private final List<NodeInfo> acknowledged = new ArrayList<>();
-  private final List<NodeInfo> unreachable = new ArrayList<>();
+  private final Set<String> completeSites = new HashSet<>();
+  private boolean hasPeerFailed;
 
-  /** The peers whose heaps are full, or that cannot decode all of the data. */
-  private final List<NodeInfo> full = new ArrayList<>();
+  /** The acknowledgements that count towards {@link SyncPlan#enough}. */
+  private int counted;
 
   private int unflushed;
 
   /**
    * Starts the sync.
    *
-   * @param covered at least one, all of the same function
-   * @param enough the number of acknowledging peers that ends the sync; 0 waits for all
    * @param reply cancelling it ends the wait
    */
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   SyncCore(
       PeerCore.Scope scope,
       PeerTable table,
-      List<Covered> covered,
-      int enough,
-      Duration timeout,
-      CompletableFuture<SyncResult> reply,
+      SyncPlan plan,
+      CompletableFuture<SyncReport> reply,
       Runner<Runnable> runner) {
     this.scope = scope;
-    this.table = table;
-    this.covered = covered;
-    this.enough = enough;
+    this.plan = plan;
     this.reply = reply;
     this.runner = runner;
-    runner.tellAfter("timeout", timeout, this::timedOut);
+    this.steps = new SyncSteps(table, plan, scope.clock(), runner, over);
+    runner.tellAfter("timeout", plan.timeout(), this::timedOut);
     reply.whenComplete((result, failure) -> {
       if (reply.isCancelled()) {
-        runner.tell(() -> finish(List.of()));
+        runner.tell(this::finish);
       }
     });
-    unflushed = covered.size();
-    for (Covered each : covered) {
-      scope.objects().flush(each.object(), each.crdt(), () -> runner.tell(this::flushed));
+    Runnable flushed = () -> runner.tell(this::flushed);
+    unflushed = Math.max(1, plan.covered().size());
+    if (plan.isOfTombstones()) {
+      scope.durability().whenSaved(flushed);
     }
+    plan.covered().forEach(each -> scope.objects().flush(each.object(), each.crdt(), flushed));
   }
 
   @Override
@@ -85,87 +92,196 @@ final class SyncCore implements Core<Runnable> {
     if (!over.isDone()) {
       message.run();
     }
+    boolean isEnough = plan.enough() > 0 && counted >= plan.enough();
+    if (!over.isDone()
+        && unflushed == 0
+        && (isEnough || (awaitedNodes.isEmpty() && awaitedSites.isEmpty()))) {
+      finish();
+    }
   }
 
   private void flushed() {
     if (--unflushed > 0) {
       return;
     }
-    for (NodeId node : targets()) {
-      @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
-      if (peer == null) {
-        unreachable.add(described(node));
-        continue;
+    await();
+    awaitedNodes.keySet().forEach(node -> steps.deliver(node, answer -> delivered(node, answer)));
+    Connections connections = scope.directory().topology().connections();
+    Map<NodeId, List<String>> viaPeers = new TreeMap<>();
+    for (String key : List.copyOf(awaitedSites)) {
+      UplinkState uplink = connections.uplinkTo(key);
+      List<NodeId> linked =
+          uplink != null || plan.role() == Role.RELAY ? List.of() : connections.peersLinkedTo(key);
+      if (uplink != null) {
+        enter(key, uplink.node());
+      } else if (linked.isEmpty()) {
+        failed(List.of(key), unreachable);
+      } else {
+        viaPeers.computeIfAbsent(linked.get(0), same -> new ArrayList<>()).add(key);
       }
-      waiting.put(node, described(node));
-      runner.whenOver(peer, () -> forgotten(node));
-      for (Covered each : covered) {
-        peer.tell(
-            new PeerCore.Sync(each, answer -> runner.tell(() -> answered(node, answer)), over));
+    }
+    viaPeers.forEach(this::relayToSites);
+  }
+
+  /** Notes the planned nodes and sites as awaited. */
+  private void await() {
+    plan.nodes().forEach(node -> awaitedNodes.put(node, steps.describe(node)));
+    awaitedSites.addAll(plan.sites());
+    if (awaitedSites.remove(SiteNames.OWN)) {
+      FunctionView view = scope.directory().view();
+      (plan.isOfTombstones()
+              ? view.holdingPeers(plan.function())
+              : view.interestedPeers(plan.function()))
+          .forEach(node -> awaitedNodes.put(node, steps.describe(node)));
+    }
+  }
+
+  private void delivered(NodeId node, SyncAnswer answer) {
+    Optional<NodeId> relay = answer.acknowledged() || answer.full() || answer.isEarly()
+        ? Optional.empty()
+        : relayTo(node);
+    if (relay.isEmpty()) {
+      ended(node, answer);
+      return;
+    }
+    relayThrough(
+        relay.get(),
+        RelayRequest.newBuilder().addNodes(node.toBytes()),
+        report -> ended(
+            node,
+            report
+                .map(SyncReport::result)
+                .map(result -> answerIn(result, answer))
+                .orElse(answer)));
+  }
+
+  private Optional<NodeId> relayTo(NodeId node) {
+    // A relay cannot tell this node's writes from others, and would visit every replica.
+    if (plan.role() == Role.RELAY || plan.covered().stream().anyMatch(Covered::onlyLocalWrites)) {
+      return Optional.empty();
+    }
+    List<NodeId> interested = scope.directory().view().interestedPeers(plan.function());
+    return scope.directory().topology().connections().relayTo(node, interested::contains);
+  }
+
+  private static SyncAnswer answerIn(SyncResult result, SyncAnswer otherwise) {
+    if (!result.acknowledged().isEmpty()) {
+      return new SyncAnswer(result.acknowledged().get(0), true, false);
+    }
+    return result.missing().isEmpty()
+        ? otherwise
+        : new SyncAnswer(result.missing().get(0), false, true);
+  }
+
+  private void ended(NodeId node, SyncAnswer answer) {
+    awaitedNodes.remove(node);
+    (answer.acknowledged() ? acknowledged : answer.full() ? missing : unreachable)
+        .add(answer.node());
+    hasPeerFailed |= !answer.acknowledged();
+    counted += answer.acknowledged() && plan.role() != Role.ORIGIN_FOR_OTHER_SITES ? 1 : 0;
+  }
+
+  /** Delivers the data to a node of a neighbouring site, which then covers that site. */
+  private void enter(String key, NodeId node) {
+    steps.deliverToGateway(node, answer -> {
+      if (!answer.acknowledged()) {
+        failed(List.of(key), answer.full() ? missing : unreachable);
+        return;
       }
-    }
-    finishIfOver();
+      acknowledgedElsewhere(answer.node());
+      if (plan.enough() == 0 || counted < plan.enough()) {
+        steps.relay(
+            node,
+            toSites(),
+            report -> reported(
+                List.of(key),
+                report.map(each -> new SyncReport(
+                    each.result(),
+                    each.completeSites().contains(SiteNames.OWN) ? Set.of(key) : Set.of()))));
+      }
+    });
   }
 
-  private void answered(NodeId node, SyncAnswer answer) {
-    boolean isDecided =
-        !answer.acknowledged() || progress.merge(node, 1, Integer::sum) == covered.size();
-    if (isDecided && waiting.remove(node) != null) {
-      (answer.acknowledged() ? acknowledged : answer.full() ? full : unreachable)
-          .add(answer.node());
-    }
-    finishIfOver();
+  private void relayToSites(NodeId peer, List<String> keys) {
+    relayThrough(peer, toSites().addAllSites(keys), report -> reported(keys, report));
   }
 
-  /** Handles the termination of a peer's actor, before or after it got the request. */
-  private void forgotten(NodeId node) {
-    @Nullable NodeInfo left = waiting.remove(node);
-    if (left != null) {
-      unreachable.add(left);
-    }
-    finishIfOver();
+  private RelayRequest.Builder toSites() {
+    return RelayRequest.newBuilder()
+        .setHops(plan.hops())
+        .setEnough(plan.enough() == 0 ? 0 : Math.max(1, plan.enough() - counted));
   }
 
-  /**
-   * Ends the sync. Peers that were never asked, because the local flush took too long, also count
-   * as missing.
-   */
+  private void relayThrough(
+      NodeId peer, RelayRequest.Builder request, Consumer<Optional<SyncReport>> then) {
+    steps.deliverToGateway(peer, answer -> {
+      if (answer.acknowledged()) {
+        steps.relay(peer, request, then);
+      } else {
+        then.accept(Optional.empty());
+      }
+    });
+  }
+
+  private void reported(List<String> keys, Optional<SyncReport> report) {
+    if (report.isEmpty()) {
+      failed(keys, unreachable);
+      return;
+    }
+    keys.forEach(awaitedSites::remove);
+    keys.stream().filter(report.get().completeSites()::contains).forEach(completeSites::add);
+    report.get().result().acknowledged().forEach(this::acknowledgedElsewhere);
+    missing.addAll(report.get().result().missing());
+    unreachable.addAll(report.get().result().unreachable());
+  }
+
+  private void acknowledgedElsewhere(NodeInfo node) {
+    if (!plan.isOfTombstones() && acknowledged.add(node)) {
+      counted++;
+    }
+  }
+
+  private void failed(List<String> keys, Set<NodeInfo> outcome) {
+    for (String key : keys) {
+      awaitedSites.remove(key);
+      outcome.add(describe(key));
+    }
+  }
+
+  /** Away from the origin, "parent site" would name the wrong one. */
+  private NodeInfo describe(String key) {
+    NeighbourSite site = scope.directory().view().sites().get(key);
+    String name = site == null ? "" : site.record().getOutline().getName();
+    return SyncReport.site(plan.role() == Role.ENTRY && !name.isEmpty() ? name : key);
+  }
+
+  /** Ends the sync. Nodes that were never asked, because the local flush took too long, also count as missing. */
   private void timedOut() {
     if (unflushed > 0) {
-      targets().forEach(node -> waiting.put(node, described(node)));
+      await();
     }
-    finish(List.copyOf(waiting.values()));
+    missing.addAll(awaitedNodes.values());
+    failed(List.copyOf(awaitedSites), missing);
+    finish();
   }
 
-  private List<NodeId> targets() {
-    return scope.directory().view().interestedPeers(covered.get(0).object().function());
-  }
-
-  /**
-   * Ends the sync if possible. Peers that have not responded when enough others have are in no list
-   * of the result.
-   */
-  private void finishIfOver() {
-    boolean isEnough = enough > 0 && acknowledged.size() >= enough;
-    if (isEnough || waiting.isEmpty()) {
-      finish(List.of());
+  /** Nodes that have not responded when enough others have are in no list of the result. */
+  private void finish() {
+    if (plan.sites().contains(SiteNames.OWN)
+        && unflushed == 0
+        && awaitedNodes.isEmpty()
+        && !hasPeerFailed) {
+      completeSites.add(SiteNames.OWN);
     }
-  }
-
-  private void finish(List<NodeInfo> unanswered) {
-    List<NodeInfo> missing = new ArrayList<>(unanswered);
-    missing.addAll(full);
     over.complete(null);
-    reply.complete(new SyncResult(sorted(acknowledged), sorted(missing), sorted(unreachable)));
+    reply.complete(new SyncReport(
+        new SyncResult(sorted(acknowledged), sorted(missing), sorted(unreachable)), completeSites));
     runner.stop();
   }
 
-  private NodeInfo described(NodeId node) {
-    @Nullable PeerIdentity identity = table.identity(node);
-    return identity == null ? new NodeInfo(node.hex(), node.hex(), "") : identity.info();
-  }
-
-  private static List<NodeInfo> sorted(List<NodeInfo> nodes) {
-    return nodes.stream().sorted(Comparator.comparing(NodeInfo::nodeId)).toList();
+  private static List<NodeInfo> sorted(Set<NodeInfo> nodes) {
+    return nodes.stream()
+        .sorted(Comparator.comparing(NodeInfo::nodeId).thenComparing(NodeInfo::name))
+        .toList();
   }
 }

@@ -16,6 +16,11 @@ final class TheirRow {
     this.view = view;
   }
 
+  /** Forgets the record, because versions start again. */
+  void reset() {
+    row = FunctionRow.getDefaultInstance();
+  }
+
   /**
    * Returns the record to apply, or empty if it arrived late and is older than the previous one.
    */

@@ -6,6 +6,8 @@ import io.miso.node.function.RowExchange;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.SiteLink;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity and capabilities of a peer, from its Hello.
@@ -25,6 +27,8 @@ import io.miso.node.settings.NodeSettings.Seed;
  * @param readsCells true if it can decode the {@linkplain CrdtType#isCellBased cell-based} types
  * @param readsBroadcasts true if it exchanges pub/sub messages
  * @param spreadsRights true if it takes part in spreading the rights of a bounded counter
+ * @param relays true if it forwards changes and waits
+ * @param uplink null if the peer is a node of this site
  */
 public record PeerIdentity(
     NodeId id,
@@ -42,7 +46,49 @@ public record PeerIdentity(
     boolean readsLog,
     boolean readsCells,
     boolean readsBroadcasts,
-    boolean spreadsRights) {
+    boolean spreadsRights,
+    boolean relays,
+    @Nullable SiteLink uplink) {
+
+  /** Creates the identity of a node of a release without sites. */
+  public PeerIdentity(
+      NodeId id,
+      long incarnation,
+      String name,
+      Seed address,
+      long maxFrameBytes,
+      boolean durable,
+      boolean givesRights,
+      boolean knowsExpiry,
+      boolean knowsFieldEnds,
+      boolean readsShortAddresses,
+      boolean knowsWriteTimes,
+      boolean batchesFetches,
+      boolean readsLog,
+      boolean readsCells,
+      boolean readsBroadcasts,
+      boolean spreadsRights) {
+    this(
+        id,
+        incarnation,
+        name,
+        address,
+        maxFrameBytes,
+        durable,
+        givesRights,
+        knowsExpiry,
+        knowsFieldEnds,
+        readsShortAddresses,
+        knowsWriteTimes,
+        batchesFetches,
+        readsLog,
+        readsCells,
+        readsBroadcasts,
+        spreadsRights,
+        false,
+        null);
+  }
+
   /** Creates the identity of a node of release 0.3 or earlier. */
   public PeerIdentity(
       NodeId id,
@@ -108,7 +154,32 @@ public record PeerIdentity(
         givesRights,
         givesRights,
         givesRights,
-        givesRights);
+        givesRights,
+        givesRights,
+        null);
+  }
+
+  /** Returns this identity for a node of a neighbouring site. */
+  public PeerIdentity across(SiteLink link) {
+    return new PeerIdentity(
+        id,
+        incarnation,
+        name,
+        address,
+        maxFrameBytes,
+        durable,
+        givesRights,
+        knowsExpiry,
+        knowsFieldEnds,
+        readsShortAddresses,
+        knowsWriteTimes,
+        batchesFetches,
+        readsLog,
+        readsCells,
+        readsBroadcasts,
+        spreadsRights,
+        relays,
+        link);
   }
 
   /** Returns true if the peer can decode states of the type. */

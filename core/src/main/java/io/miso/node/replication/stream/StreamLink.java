@@ -2,6 +2,7 @@ package io.miso.node.replication.stream;
 
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.site.SitePermit;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -132,6 +133,11 @@ public final class StreamLink implements StreamHandler {
   /** Returns true if the peer is authenticated and the stream is encrypted. */
   public boolean isEncrypted() {
     return stream().isEncrypted();
+  }
+
+  /** See {@link PeerStream#permit}. */
+  public Optional<SitePermit> permit() {
+    return stream().permit();
   }
 
   /** See {@link PeerStream#hasOwnThread}. */

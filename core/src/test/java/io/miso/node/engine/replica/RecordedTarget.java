@@ -45,7 +45,7 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
     }
 
     @Override
-    public boolean peersInSync(String function) {
+    public boolean peersInSync(ObjectKey object) {
       return true;
     }
   };

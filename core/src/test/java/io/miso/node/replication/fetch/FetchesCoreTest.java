@@ -15,6 +15,7 @@ import io.miso.node.TestNodes;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.KnownRows;
 import io.miso.node.identity.NodeId;
@@ -61,6 +62,7 @@ final class FetchesCoreTest {
           SETTINGS,
           () -> nowMs,
           () -> view,
+          new FunctionDirectory(TestNodes.id(1)).topology(),
           function -> firstRound,
           targets::get,
           heap,

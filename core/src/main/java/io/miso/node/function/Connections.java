@@ -1,0 +1,175 @@
+package io.miso.node.function;
+
+import io.miso.grpc.replication.v1.Routes;
+import io.miso.grpc.replication.v1.SiteRoute;
+import io.miso.node.identity.NodeId;
+import io.miso.node.site.PrefixIndex;
+import io.miso.node.site.SiteNames;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable snapshot of the connections of this node and of its reachable peers, and the routes that follow from them. Ties go to the lowest node id. */
+public final class Connections {
+  private final NodeId self;
+  private final Map<NodeId, PeerRoutes> peers;
+  private final Set<NodeId> strangers;
+  private final List<UplinkState> uplinks;
+  private final Set<String> uplinkFunctions = new HashSet<>();
+  private final Map<String, List<UplinkState>> reachableUplinks = new TreeMap<>();
+  private final List<NodeId> gateways;
+  private final PrefixIndex<UplinkState> byOutgoing;
+  private final Map<NodeId, List<NodeId>> missed = new ConcurrentHashMap<>();
+
+  /** @param peers the reachable nodes of this site, sorted */
+  Connections(
+      NodeId self,
+      Map<NodeId, PeerRoutes> peers,
+      Set<NodeId> strangers,
+      List<UplinkState> uplinks) {
+    this.self = self;
+    this.peers = peers;
+    this.strangers = strangers;
+    this.uplinks = uplinks;
+    for (UplinkState uplink : uplinks) {
+      uplinkFunctions.addAll(uplink.functions());
+      if (uplink.isReachable()) {
+        reachableUplinks
+            .computeIfAbsent(uplink.key(), same -> new ArrayList<>())
+            .add(uplink);
+      }
+    }
+    this.gateways = peersLinkedTo(SiteNames.PARENT);
+    this.byOutgoing = new PrefixIndex<>(uplinks, uplink -> uplink.link().outgoing());
+  }
+
+  Routes.Builder encode() {
+    Routes.Builder routes = Routes.newBuilder();
+    peers.keySet().forEach(node -> routes.addNodes(node.toBytes()));
+    strangers.forEach(node -> routes.addStrangers(node.toBytes()));
+    reachableUplinks.forEach((key, links) -> routes.addSites(route(key, links)));
+    return routes;
+  }
+
+  private static SiteRoute route(String key, List<UplinkState> links) {
+    return SiteRoute.newBuilder()
+        .setKey(key)
+        .setInSync(links.stream().anyMatch(UplinkState::isInSync))
+        .setBehind(links.stream().allMatch(UplinkState::isBehind))
+        .build();
+  }
+
+  /** Returns this node's uplinks, including those that have failed recently and still have a queue. */
+  public List<UplinkState> uplinks() {
+    return uplinks;
+  }
+
+  /** Returns true if one of this node's uplinks replicates the function. */
+  public boolean hasUplinkFor(String function) {
+    return uplinkFunctions.contains(function);
+  }
+
+  /** Returns the uplinks that may carry objects with this id. See {@link PrefixIndex#matching}. */
+  public List<UplinkState> uplinksFor(String objectId) {
+    return byOutgoing.matching(objectId);
+  }
+
+  /** Returns a working uplink of this node with a neighbouring site, or null. */
+  public @Nullable UplinkState uplinkTo(String key) {
+    List<UplinkState> links = reachableUplinks.get(key);
+    return links == null ? null : links.get(0);
+  }
+
+  /** Returns the reachable peers that have a working uplink with a neighbouring site. */
+  public List<NodeId> peersLinkedTo(String key) {
+    return peers.keySet().stream().filter(node -> isLinked(node, key)).toList();
+  }
+
+  /** Returns the reachable peers that have a working uplink to the parent. */
+  public List<NodeId> gateways() {
+    return gateways;
+  }
+
+  /** Returns true if a reachable peer has a working uplink with a neighbouring site. */
+  public boolean isLinked(NodeId peer, String key) {
+    return routesOf(peer).sites().containsKey(key);
+  }
+
+  /** Returns the working uplinks of this node and its peers with a site, one per node. The site is offline if there are none. */
+  public List<SiteRoute> routesTo(String key) {
+    List<SiteRoute> found = new ArrayList<>();
+    if (reachableUplinks.containsKey(key)) {
+      found.add(route(key, reachableUplinks.get(key)));
+    }
+    peers.values().stream()
+        .map(routes -> routes.sites().get(key))
+        .filter(Objects::nonNull)
+        .forEach(found::add);
+    return found;
+  }
+
+  Set<String> onlineSites() {
+    Set<String> online = new HashSet<>(reachableUplinks.keySet());
+    peers.values().forEach(routes -> online.addAll(routes.sites().keySet()));
+    return online;
+  }
+
+  /** Returns the nodes of this site that this node has long known of, and has never been connected to. */
+  public Set<NodeId> strangers() {
+    return strangers;
+  }
+
+  /** Returns the reachable peers that have no connection to another one, by the report of either. */
+  public List<NodeId> missedBy(NodeId peer) {
+    return missed.computeIfAbsent(
+        peer,
+        same -> peers.keySet().stream()
+            .filter(other -> !other.equals(peer)
+                && (routesOf(peer).misses(other) || routesOf(other).misses(peer)))
+            .toList());
+  }
+
+  /** Returns true if a reachable peer has itself reported that it does not reach a node. */
+  public boolean reportsMissing(NodeId peer, NodeId node) {
+    return routesOf(peer).misses(node);
+  }
+
+  /** Returns true if this node is the one that forwards between two peers, because no candidate with a lower id reaches both. */
+  public boolean isRelay(NodeId one, NodeId other, Predicate<NodeId> isCandidate) {
+    return peers.keySet().stream()
+        .takeWhile(node -> node.compareTo(self) < 0)
+        .noneMatch(node -> reachesBoth(node, one, other) && isCandidate.test(node));
+  }
+
+  /** Returns true if a reachable peer reports a connection to both nodes. */
+  boolean reachesBoth(NodeId peer, NodeId one, NodeId other) {
+    return routesOf(peer).nodes().contains(one) && routesOf(peer).nodes().contains(other);
+  }
+
+  /** Returns a candidate that this node reaches, and that reaches a node. */
+  public Optional<NodeId> relayTo(NodeId node, Predicate<NodeId> isCandidate) {
+    return peers.keySet().stream()
+        .filter(peer -> routesOf(peer).nodes().contains(node) && isCandidate.test(peer))
+        .findFirst();
+  }
+
+  /** Visits the pairs of reachable peers that have never been connected to each other. */
+  void forEachStrangers(BiConsumer<NodeId, NodeId> visitor) {
+    peers.forEach((one, routes) -> routes.strangers().stream()
+        .filter(other -> one.compareTo(other) < 0 && routesOf(other).strangers().contains(one))
+        .forEach(other -> visitor.accept(one, other)));
+  }
+
+  private PeerRoutes routesOf(NodeId peer) {
+    return peers.getOrDefault(peer, PeerRoutes.UNKNOWN);
+  }
+}

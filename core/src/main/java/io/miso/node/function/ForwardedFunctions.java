@@ -1,0 +1,40 @@
+package io.miso.node.function;
+
+import io.miso.node.identity.NodeId;
+import io.miso.node.settings.NodeSettings;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Chooses the functions that this node keeps in order to pass their changes on (docs/adr/0047-sites.md). */
+final class ForwardedFunctions {
+  private ForwardedFunctions() {}
+
+  static Set<String> of(NodeSettings.Site settings, FunctionView view, Connections connections) {
+    Set<String> kept = new TreeSet<>();
+    view.sites().children().forEach(child -> kept.addAll(child.functions()));
+    if (!settings.uplinks().isEmpty()) {
+      kept.addAll(settings.functions());
+      view.rows().values().stream()
+          .flatMap(row -> row.getFunctionsList().stream())
+          .filter(entry -> entry.getRuns() || entry.getHolds())
+          .forEach(entry -> kept.add(entry.getFunction()));
+    }
+    connections.forEachStrangers((one, other) -> {
+      for (String function : view.runBy(one)) {
+        if (view.runs(other, function) && needsRelay(function, one, other, view, connections)) {
+          kept.add(function);
+        }
+      }
+    });
+    return kept;
+  }
+
+  /** Only runners count as relays. If keepers did, two nodes could both stop keeping at the same time. */
+  private static boolean needsRelay(
+      String function, NodeId one, NodeId other, FunctionView view, Connections connections) {
+    return view.interestedPeers(function).stream()
+            .noneMatch(
+                node -> view.runs(node, function) && connections.reachesBoth(node, one, other))
+        && connections.isRelay(one, other, any -> true);
+  }
+}

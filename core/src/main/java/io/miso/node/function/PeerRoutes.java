@@ -1,0 +1,45 @@
+package io.miso.node.function;
+
+import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.Routes;
+import io.miso.grpc.replication.v1.SiteRoute;
+import io.miso.node.identity.NodeId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The connections that a node of this site has reported; see {@code Routes} in site.proto. */
+public record PeerRoutes(
+    long version, Set<NodeId> nodes, Set<NodeId> strangers, Map<String, SiteRoute> sites) {
+  /** The routes of a peer that has reported none. It is assumed to reach every node, and no site. */
+  public static final PeerRoutes UNKNOWN = new PeerRoutes(0, Set.of(), Set.of(), Map.of());
+
+  /** Decodes a frame. It ignores invalid ids, and entries beyond the size of a membership table. */
+  public static PeerRoutes of(Routes frame) {
+    Map<String, SiteRoute> sites = new HashMap<>();
+    frame.getSitesList().stream()
+        .limit(RowTable.MOST)
+        .forEach(site -> sites.put(site.getKey(), site));
+    return new PeerRoutes(
+        frame.getVersion(), ids(frame.getNodesList()), ids(frame.getStrangersList()), sites);
+  }
+
+  private static Set<NodeId> ids(List<ByteString> encoded) {
+    return encoded.stream()
+        .limit(RowTable.MOST)
+        .map(GoneMarks::id)
+        .filter(Objects::nonNull)
+        .collect(Collectors.toSet());
+  }
+
+  boolean isKnown() {
+    return version > 0;
+  }
+
+  boolean misses(NodeId node) {
+    return isKnown() && !nodes.contains(node);
+  }
+}

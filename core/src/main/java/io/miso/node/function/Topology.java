@@ -1,0 +1,166 @@
+package io.miso.node.function;
+
+import io.miso.grpc.replication.v1.Routes;
+import io.miso.node.identity.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the current connections of this node and of its peers, and publishes them as {@link Connections}. Thread-safe. */
+public final class Topology {
+  private final NodeId self;
+
+  /** The peers that this node has met, and whether each is reachable. */
+  private final Map<NodeId, Boolean> peers = new TreeMap<>();
+
+  private final Map<NodeId, PeerRoutes> routes = new TreeMap<>();
+  private final Map<NodeId, UplinkState> uplinks = new TreeMap<>();
+  private final Set<NodeId> repairsDue = ConcurrentHashMap.newKeySet();
+  private final Map<String, Long> lastOnlineMs = new ConcurrentHashMap<>();
+
+  /** The nodes that had not been met at the last {@link #check}. */
+  private Set<NodeId> unmet = Set.of();
+
+  private Set<NodeId> strangers = Set.of();
+  private Routes own = Routes.getDefaultInstance();
+
+  /** Null after a change. */
+  private volatile @Nullable Connections connections;
+
+  private volatile String uplinkFault = "";
+
+  Topology(NodeId self) {
+    this.self = self;
+  }
+
+  public Connections connections() {
+    Connections known = connections;
+    return known == null ? publish() : known;
+  }
+
+  private synchronized Connections publish() {
+    Connections known = connections;
+    if (known == null) {
+      Map<NodeId, PeerRoutes> reachable = new TreeMap<>();
+      peers.forEach((node, isReachable) -> {
+        if (isReachable) {
+          reachable.put(node, routes.getOrDefault(node, PeerRoutes.UNKNOWN));
+        }
+      });
+      known = new Connections(self, reachable, strangers, List.copyOf(uplinks.values()));
+      connections = known;
+      Routes latest = known.encode().setVersion(own.getVersion()).build();
+      own = latest.equals(own) && own.getVersion() > 0
+          ? own
+          : latest.toBuilder().setVersion(own.getVersion() + 1).build();
+    }
+    return known;
+  }
+
+  /** Returns what this node tells its peers. */
+  public synchronized Routes ownRoutes() {
+    var unused = publish();
+    return own;
+  }
+
+  /** Records whether a node of this site is reachable. */
+  public synchronized void setPeer(NodeId node, boolean isReachable) {
+    Boolean before = peers.put(node, isReachable);
+    if (before == null || before != isReachable) {
+      strangers = without(strangers, node);
+      connections = null;
+      if (!isReachable) {
+        repairLost(routes.getOrDefault(node, PeerRoutes.UNKNOWN).sites().keySet(), Set.of());
+      }
+    }
+  }
+
+  /** Records the routes that a peer has sent, or {@link PeerRoutes#UNKNOWN} for a new stream. */
+  public synchronized void setRoutes(NodeId node, PeerRoutes latest) {
+    PeerRoutes before = routes.getOrDefault(node, PeerRoutes.UNKNOWN);
+    routes.put(node, latest);
+    connections = null;
+    repairLost(before.sites().keySet(), latest.sites().keySet());
+    if (latest.isKnown()) {
+      before.nodes().stream()
+          .filter(other -> !latest.nodes().contains(other) && peers.containsKey(other))
+          .forEach(repairsDue::add);
+    }
+  }
+
+  /** This node has left some changes to a peer's uplinks. If those are gone, its own must make up for them. */
+  private void repairLost(Set<String> sitesBefore, Set<String> sitesNow) {
+    uplinks.forEach((node, uplink) -> {
+      if (sitesBefore.contains(uplink.key()) && !sitesNow.contains(uplink.key())) {
+        repairsDue.add(node);
+      }
+    });
+  }
+
+  /** Returns true, once, if a peer may lack changes that another node failed to pass on. */
+  public boolean takeRepair(NodeId node) {
+    return repairsDue.remove(node);
+  }
+
+  public synchronized void setUplink(UplinkState uplink) {
+    if (!uplink.equals(uplinks.put(uplink.node(), uplink))) {
+      connections = null;
+    }
+  }
+
+  /** Forgets a peer or an uplink. */
+  public synchronized void remove(NodeId node) {
+    peers.remove(node);
+    uplinks.remove(node);
+    PeerRoutes last = routes.remove(node);
+    if (last != null) {
+      repairLost(last.sites().keySet(), Set.of());
+    }
+    repairsDue.remove(node);
+    connections = null;
+  }
+
+  /**
+   * Runs at each check interval. A node that had not been met at the previous check either is a stranger.
+   *
+   * @param others the other nodes of this site
+   */
+  synchronized void check(Set<NodeId> others, long nowMs) {
+    connections().onlineSites().forEach(key -> lastOnlineMs.put(key, nowMs));
+    Set<NodeId> stillUnmet = new TreeSet<>(others);
+    stillUnmet.removeAll(peers.keySet());
+    Set<NodeId> lasting = new TreeSet<>(stillUnmet);
+    lasting.retainAll(unmet);
+    unmet = stillUnmet;
+    if (!lasting.equals(strangers)) {
+      strangers = lasting;
+      connections = null;
+    }
+  }
+
+  /** Returns the time of day of the last check at which a site was online, if there was one since the start. */
+  public OptionalLong lastOnlineMs(String key) {
+    Long atMs = lastOnlineMs.get(key);
+    return atMs == null ? OptionalLong.empty() : OptionalLong.of(atMs);
+  }
+
+  /** Returns why this node has no uplink to its parent; empty if it has one. */
+  public String uplinkFault() {
+    return uplinkFault;
+  }
+
+  public void setUplinkFault(String fault) {
+    uplinkFault = fault;
+  }
+
+  private static Set<NodeId> without(Set<NodeId> nodes, NodeId node) {
+    Set<NodeId> rest = new TreeSet<>(nodes);
+    rest.remove(node);
+    return rest;
+  }
+}

@@ -1,0 +1,234 @@
+package io.miso.node.function;
+
+import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.FunctionEntry;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.GoneNode;
+import io.miso.grpc.replication.v1.SiteMember;
+import io.miso.grpc.replication.v1.SiteOutline;
+import io.miso.grpc.replication.v1.SiteRecord;
+import io.miso.grpc.replication.v1.SiteSummary;
+import io.miso.node.identity.NodeId;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteLink;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The membership records on one uplink: this node's, cut down to what the other end may know, and the other end's. They form a table of their own, so
+ * nothing else of either site crosses the uplink. Performs no I/O.
+ */
+public final class UplinkRows {
+  /** The maximum number of nodes in one site. */
+  static final int MAX_MEMBERS = 1_000;
+
+  /** The maximum number of levels of sites below a node. */
+  public static final int MAX_DEPTH = 8;
+
+  private static final int MAX_REMOVED = 100;
+
+  /** Enough for the outline of 20,000 nodes. */
+  private static final int MAX_ROW_BYTES = 1 << 20;
+
+  /** Whether an uplink may carry states. */
+  public enum Standing {
+    /** The other end's record has not arrived. */
+    UNKNOWN,
+    ADMITTED,
+    /** The other end was removed by its own site. */
+    NODE_REMOVED,
+    /** The parent has removed the child's site. */
+    SITE_REMOVED
+  }
+
+  private final NodeId self;
+  private final NodeId other;
+  private final SiteLink link;
+  private final NodeSettings settings;
+  private FunctionView view;
+
+  /** What {@link #refresh} last used. */
+  private List<Object> inputs = List.of();
+
+  public UplinkRows(NodeId self, NodeId other, SiteLink link, NodeSettings settings) {
+    this.self = self;
+    this.other = other;
+    this.link = link;
+    this.settings = settings;
+    this.view = FunctionView.empty(self);
+  }
+
+  /** Returns the table of the two records. */
+  public FunctionView view() {
+    return view;
+  }
+
+  /** Forgets the other end's record, because its versions start again on a new stream. */
+  public void streamOpened() {
+    view = FunctionView.empty(self).own(view.ownRow());
+    inputs = List.of();
+  }
+
+  /**
+   * Updates this node's record, and returns true if it has changed.
+   *
+   * @param site the view of this node's site
+   * @param isInSync see {@code SiteSummary} in site.proto
+   */
+  public boolean refresh(FunctionView site, Connections connections, boolean isInSync) {
+    List<Object> latest = link.isToParent() ? List.of(site, connections, isInSync) : List.of(site);
+    if (latest.equals(inputs)) {
+      return false;
+    }
+    inputs = latest;
+    // Until the child's record arrives, its last known functions stand. It would otherwise discard
+    // its queue.
+    Collection<String> offered =
+        view.row(other) == null ? known(site).getFunctionsList() : functions();
+    FunctionRow.Builder row = FunctionRow.newBuilder()
+        .setNodeId(self.toBytes())
+        .setIncarnation(site.ownRow().getIncarnation())
+        .setVersion(view.ownRow().getVersion())
+        .setSummary(summary(site, connections, isInSync));
+    for (String function : link.isToParent() ? site.wantedBy(self) : new TreeSet<>(offered)) {
+      if (site.wantsHere(function) && link.grant().covers(function)) {
+        row.addFunctions(FunctionEntry.newBuilder()
+            .setFunction(function)
+            .setKeeps(true)
+            .setHolds(site.here(function).getHolds()));
+      }
+    }
+    if (row.build().equals(view.ownRow())) {
+      return false;
+    }
+    view = view.own(row.setVersion(row.getVersion() + 1).build());
+    return true;
+  }
+
+  private SiteSummary summary(FunctionView site, Connections connections, boolean isInSync) {
+    SiteSummary.Builder summary = SiteSummary.newBuilder();
+    site.marks().stream()
+        .filter(mark ->
+            !mark.getForgottenByLowest().isEmpty() && site.isGone(NodeId.of(mark.getNodeId())))
+        .sorted(Comparator.comparingLong(GoneNode::getGoneAtMs).reversed())
+        .limit(MAX_REMOVED)
+        .map(GoneNode::getNodeId)
+        .sorted(ByteString.unsignedLexicographicalComparator())
+        .forEach(summary::addRemoved);
+    if (link.isToParent()) {
+      return summary.setOutline(outline(site, connections)).setInSync(isInSync).build();
+    }
+    return summary.addAllExpelled(known(site).getExpelledList()).build();
+  }
+
+  private SiteOutline outline(FunctionView site, Connections connections) {
+    SiteOutline.Builder outline =
+        SiteOutline.newBuilder().setName(settings.site().name());
+    site.rows()
+        .forEach((node, row) -> outline.addMembers(
+            SiteMember.newBuilder().setNodeId(node.toBytes()).setName(row.getName())));
+    Set<String> online = connections.onlineSites();
+    for (NeighbourSite child : site.sites().children()) {
+      outline.addChildren(trimmed(child.record().getOutline(), MAX_DEPTH - 1)
+          .setOffline(!online.contains(child.key())));
+    }
+    return outline.build();
+  }
+
+  /** The limit also ends the growth of outlines if uplinks were configured in a cycle. */
+  private static SiteOutline.Builder trimmed(SiteOutline outline, int levels) {
+    SiteOutline.Builder trimmed = outline.toBuilder().clearChildren();
+    if (levels > 1) {
+      outline.getChildrenList().forEach(child -> trimmed.addChildren(trimmed(child, levels - 1)));
+    }
+    return trimmed;
+  }
+
+  /** Returns why the other end's record is invalid, to complete "sent a record that". */
+  public Optional<String> fault(FunctionRow row) {
+    SiteOutline outline = row.getSummary().getOutline();
+    if (row.getSerializedSize() > MAX_ROW_BYTES) {
+      return Optional.of("has more than " + MAX_ROW_BYTES + " bytes");
+    }
+    if (row.getFunctionsCount() > settings.limits().functions()) {
+      return Optional.of("has more functions than miso.limits.functions allows");
+    }
+    if (!link.isToParent()
+        && (outline.getMembersCount() > MAX_MEMBERS || !hasMember(outline, other.toBytes()))) {
+      return Optional.of("omits the sender or lists more than " + MAX_MEMBERS + " nodes");
+    }
+    return Optional.empty();
+  }
+
+  /** Merges a valid record of the other end. */
+  public void merge(FunctionRow row) {
+    view = view.merge(FunctionTable.newBuilder()
+        .addRows(row.toBuilder().setNodeId(other.toBytes()))
+        .build());
+    inputs = List.of();
+  }
+
+  /** Returns the granted functions that the other end replicates. */
+  public Set<String> functions() {
+    Set<String> functions = new HashSet<>(view.wantedBy(other));
+    functions.removeIf(function -> !link.grant().covers(function));
+    return functions;
+  }
+
+  /** Returns what the other end has said about its site. */
+  public SiteSummary theirSummary() {
+    FunctionRow row = view.row(other);
+    return row == null ? SiteSummary.getDefaultInstance() : row.getSummary();
+  }
+
+  public Standing standing(FunctionView site) {
+    if (view.row(other) == null) {
+      return Standing.UNKNOWN;
+    }
+    SiteRecord known = known(site);
+    if (known.getRemovedList().contains(other.toBytes())) {
+      return Standing.NODE_REMOVED;
+    }
+    List<ByteString> expelled =
+        link.isToParent() ? theirSummary().getExpelledList() : known.getExpelledList();
+    SiteOutline child =
+        (link.isToParent() ? view.ownRow().getSummary() : theirSummary()).getOutline();
+    return expelled.stream().anyMatch(node -> hasMember(child, node))
+        ? Standing.SITE_REMOVED
+        : Standing.ADMITTED;
+  }
+
+  /** Returns the record of the other end's site, without its version and its expelled nodes. */
+  public SiteRecord siteRecord() {
+    SiteSummary summary = theirSummary();
+    SiteRecord.Builder record = SiteRecord.newBuilder()
+        .setKey(link.key())
+        .setGrant(link.grant().encode())
+        .addAllRemoved(summary.getRemovedList().stream().limit(MAX_REMOVED).toList());
+    if (link.isToParent()) {
+      return record.setOutline(SiteOutline.newBuilder().setName(link.site())).build();
+    }
+    return record
+        .setOutline(
+            trimmed(summary.getOutline(), MAX_DEPTH).setName(link.site()).clearOffline())
+        .addAllFunctions(new TreeSet<>(functions()))
+        .setGateway(other.toBytes())
+        .build();
+  }
+
+  private SiteRecord known(FunctionView site) {
+    NeighbourSite known = site.sites().get(link.key());
+    return known == null ? SiteRecord.getDefaultInstance() : known.record();
+  }
+
+  static boolean hasMember(SiteOutline outline, ByteString node) {
+    return outline.getMembersList().stream()
+        .anyMatch(member -> member.getNodeId().equals(node));
+  }
+}

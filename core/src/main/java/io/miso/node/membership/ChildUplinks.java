@@ -1,0 +1,157 @@
+package io.miso.node.membership;
+
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.function.SiteTable;
+import io.miso.node.identity.NodeId;
+import io.miso.node.membership.Handshake.Verdict;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.stream.PeerFaultException;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.settings.Limit;
+import io.miso.node.site.SiteLink;
+import io.miso.node.site.SiteNames;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Accepts the uplinks of child sites, one per node. Their nodes are never dialled, and are not introduced to any other node. */
+final class ChildUplinks {
+  private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.discovery.NodeDiscovery");
+
+  private record Child(PeerIdentity identity, String site, long process, StreamLink link) {}
+
+  private final UplinkScope scope;
+  private final int maxChildren;
+  private final Map<NodeId, Child> byNode = new LinkedHashMap<>();
+  private final Map<StreamLink, Child> byStream = new LinkedHashMap<>();
+
+  /** The nodes that violated the protocol or their grant recently. */
+  private final Set<NodeId> barred = new HashSet<>();
+
+  /** The nodes that may still have an actor and a queue, longest disconnected first. */
+  private final Set<NodeId> disconnected = new LinkedHashSet<>();
+
+  ChildUplinks(UplinkScope scope) {
+    this.scope = scope;
+    this.maxChildren = scope.node().settings().site().maxChildren();
+  }
+
+  boolean isEmpty() {
+    return byNode.isEmpty();
+  }
+
+  /** Handles the Hello of an uplink. No more frames are read from a rejected one. */
+  void opened(StreamLink link, PeerFrame hello, Runnable handled) {
+    SiteTable sites = scope.node().directory().view().sites();
+    Optional<String> parent = Optional.ofNullable(sites.get(SiteNames.PARENT))
+        .map(site -> site.record().getOutline().getName());
+    Verdict verdict = scope
+        .handshake()
+        .judgeChild(hello, link.permit(), scope.node().transport().ownPermit(), parent);
+    if (verdict instanceof Verdict.Accepted accepted) {
+      SiteLink uplink = Objects.requireNonNull(accepted.identity().uplink());
+      Child child = new Child(accepted.identity(), uplink.site(), accepted.process(), link);
+      refusal(child, sites)
+          .ifPresentOrElse(
+              rejected -> refuse(link, rejected), () -> accept(child, uplink, handled));
+    } else if (verdict instanceof Verdict.Rejected rejected) {
+      refuse(link, rejected);
+    } else {
+      link.end(Frames.goodbye(Goodbye.Reason.SAME_NODE_ID, "MISO_UPLINKS names this node itself"));
+    }
+  }
+
+  private Optional<Verdict.Rejected> refusal(Child child, SiteTable sites) {
+    PeerIdentity node = child.identity();
+    Child before = byNode.get(node.id());
+    if (barred.contains(node.id())) {
+      return Optional.of(new Verdict.Rejected(
+          Goodbye.Reason.MALFORMED,
+          node.toString(),
+          "it violated the protocol recently and is temporarily blocked"));
+    }
+    if (before != null
+        && (!before.site().equals(child.site())
+            || (before.process() != child.process()
+                && node.incarnation() <= before.identity().incarnation()))) {
+      return Optional.of(Handshake.copied(node.toString(), "another node", node.id()));
+    }
+    if ((before == null && byNode.size() >= maxChildren)
+        || (sites.get(child.site()) == null && sites.children().size() >= maxChildren)) {
+      return Optional.of(Handshake.tooMany(
+          node.toString(),
+          "limit reached: the parent has " + maxChildren + " child sites or uplinks "
+              + scope.node().limits().refusedBy(Limit.CHILD_SITES)));
+    }
+    return Optional.empty();
+  }
+
+  private void refuse(StreamLink link, Verdict.Rejected rejected) {
+    scope.notices().refused(link.remote(), rejected);
+    link.end(Frames.goodbye(rejected.reason(), rejected.detail()));
+  }
+
+  private void accept(Child child, SiteLink uplink, Runnable handled) {
+    Child before = byNode.put(child.identity().id(), child);
+    if (before == null) {
+      LOG.info("uplink from {} of site '{}' is open", child.identity().name(), child.site());
+    } else {
+      byStream.remove(before.link());
+      before.link().close();
+    }
+    byStream.put(child.link(), child);
+    disconnected.remove(child.identity().id());
+    child.link().send(scope.handshake().acceptance(uplink));
+    scope.effects().attach(child.identity(), child.link(), handled);
+  }
+
+  /** Handles the end of any incoming stream. */
+  void ended(StreamLink link, @Nullable Throwable cause) {
+    Child child = byStream.remove(link);
+    if (child == null) {
+      return;
+    }
+    NodeId id = child.identity().id();
+    byNode.remove(id);
+    if (cause instanceof PeerFaultException) {
+      barred.add(id);
+      scope
+          .effects()
+          .later(
+              List.of("barred child", id),
+              scope.node().settings().peers().faultPause(),
+              () -> barred.remove(id));
+    }
+    LOG.atLevel(cause instanceof PeerFaultException ? Level.WARN : Level.INFO)
+        .log(
+            "uplink from {} of site '{}' is closed ({})",
+            child.identity().name(),
+            child.site(),
+            UplinkScope.cause(link, cause));
+    scope.removeLater(id, () -> byNode.containsKey(id));
+    disconnected.add(id);
+    if (disconnected.size() > scope.node().settings().peers().maxGone()) {
+      NodeId oldest = disconnected.iterator().next();
+      disconnected.remove(oldest);
+      scope.remove(oldest);
+    }
+  }
+
+  /** Sends every child a Goodbye, so that it dials another node at once. */
+  void leave() {
+    byStream.keySet().forEach(link -> link.end(scope.farewell()));
+    byStream.clear();
+    byNode.clear();
+  }
+}

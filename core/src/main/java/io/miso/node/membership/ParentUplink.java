@@ -1,0 +1,197 @@
+package io.miso.node.membership;
+
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.identity.NodeId;
+import io.miso.node.membership.Handshake.Verdict;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.peer.Liveness;
+import io.miso.node.replication.stream.PeerFaultException;
+import io.miso.node.replication.stream.PeerIdentity;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.SiteNames;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Keeps one stream to a node of the parent site. It tries the configured addresses in turn, from one that depends on the node id, so that the parent's nodes share the children. */
+final class ParentUplink implements StreamLink.Receiver {
+  private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.discovery.NodeDiscovery");
+
+  /** After this many failures in a row, the node dials only once per fault pause, because each attempt may cost a TLS handshake on a metered link. */
+  private static final int PERSISTENT_FAILURES = 100;
+
+  private static final String DIAL = "uplink dial";
+
+  private final UplinkScope scope;
+  private final NodeSettings.Peers settings;
+  private final List<Seed> addresses;
+  private int index;
+  private int failures;
+  private @Nullable StreamLink current;
+
+  /** The parent's node on the current stream; null during the handshake. */
+  private @Nullable PeerIdentity parent;
+
+  /** The last node that accepted the uplink. Its actor may still have a queue. */
+  private @Nullable NodeId last;
+
+  private long openedMs;
+  private boolean delaysFirstRound = true;
+  private boolean isLeaving;
+
+  /** Starts to dial. The first discovery round must expect one more look. */
+  ParentUplink(UplinkScope scope) {
+    this.scope = scope;
+    this.settings = scope.node().settings().peers();
+    this.addresses = scope.node().settings().site().uplinks();
+    this.index = Math.floorMod(scope.node().self().low(), addresses.size());
+    setFault("connecting");
+    dial();
+  }
+
+  private void dial() {
+    StreamLink link = new StreamLink(true, this);
+    current = link;
+    scope.effects().later(DIAL, settings.handshakeTimeout(), () -> {
+      if (link.equals(current) && parent == null) {
+        link.abandon(new TimeoutException("no response"));
+      }
+    });
+    link.bind(scope.node().transport().dialUplink(address(), scope.handshake()::request, link));
+  }
+
+  private Seed address() {
+    return addresses.get(index);
+  }
+
+  @Override
+  public void frame(StreamLink link, PeerFrame frame, Runnable handled) {
+    scope.actor().execute(() -> {
+      if (link.equals(current)) {
+        answered(link, frame, handled);
+      }
+    });
+  }
+
+  @Override
+  public void closed(StreamLink link, @Nullable Throwable cause) {
+    scope.actor().execute(() -> {
+      if (link.equals(current)) {
+        failed(UplinkScope.cause(link, cause), cause instanceof PeerFaultException);
+      }
+    });
+  }
+
+  private void answered(StreamLink link, PeerFrame frame, Runnable handled) {
+    Verdict verdict = scope
+        .handshake()
+        .judgeParent(frame, address(), link.permit(), scope.node().transport().ownPermit());
+    if (verdict instanceof Verdict.Accepted accepted) {
+      opened(link, accepted.identity(), handled);
+    } else if (verdict instanceof Verdict.Rejected rejected) {
+      link.end(Frames.goodbye(rejected.reason(), rejected.detail()));
+      failed(rejected.detail(), true);
+    } else {
+      Goodbye.Reason reason = frame.getGoodbye().getReason();
+      if (reason == Goodbye.Reason.COPIED_NODE_ID) {
+        scope.effects().nodeIdIsCopied();
+      }
+      link.close();
+      failed(
+          reason == Goodbye.Reason.PROTOCOL_VERSION
+              ? "it runs a release without sites"
+              : UplinkScope.cause(link, null),
+          reason != Goodbye.Reason.SHUTTING_DOWN);
+    }
+  }
+
+  private void opened(StreamLink link, PeerIdentity node, Runnable handled) {
+    if (last != null && !last.equals(node.id())) {
+      scope.remove(last);
+    }
+    parent = node;
+    last = node.id();
+    openedMs = scope.node().clock().steadyMillis();
+    LOG.info(
+        "uplink to {} of {} is open",
+        node,
+        SiteNames.describe(Objects.requireNonNull(node.uplink()).site()));
+    setFault("");
+    scope.effects().attach(node, link, handled);
+  }
+
+  /** Notes that the parent's record has arrived, so that fetches go to it. */
+  void rowReceived() {
+    endFirstRound();
+  }
+
+  private void endFirstRound() {
+    if (delaysFirstRound) {
+      delaysFirstRound = false;
+      scope.node().firstRound().looked();
+    }
+  }
+
+  /** @param isRefusal true if the next attempt at this address would probably end in the same way */
+  private void failed(String cause, boolean isRefusal) {
+    PeerIdentity lost = parent;
+    current = null;
+    parent = null;
+    if (isLeaving) {
+      return;
+    }
+    if (lost != null) {
+      scope.removeLater(lost.id(), () -> parent != null && parent.id().equals(lost.id()));
+      boolean hasLasted = scope.node().clock().steadyMillis() - openedMs
+          > Liveness.untilLost(settings.acceptablePause()).toMillis();
+      failures = hasLasted ? 0 : failures;
+    }
+    failures++;
+    if (lost != null || failures <= addresses.size()) {
+      LOG.atLevel(lost == null || isRefusal ? Level.WARN : Level.INFO)
+          .log(
+              "uplink to {} is down ({}); this site keeps working, and the node keeps dialling MISO_UPLINKS",
+              address(),
+              cause);
+    }
+    setFault(address() + ": " + cause);
+    if (failures >= addresses.size()) {
+      endFirstRound();
+    }
+    index = (index + 1) % addresses.size();
+    scope.effects().later(DIAL, delay(isRefusal), this::dial);
+  }
+
+  /** Each address gets a quick attempt. The delay then doubles with each pass through the list. */
+  private Duration delay(boolean isRefusal) {
+    int passes = failures / addresses.size();
+    long delayMs = failures >= PERSISTENT_FAILURES
+            || (isRefusal && passes > 2 && failures % addresses.size() == 0)
+        ? settings.faultPause().toMillis()
+        : Math.min(
+            settings.redialMax().toMillis(),
+            settings.redialMin().toMillis() << Math.min(passes, 20));
+    double jitter = 1 - settings.redialJitter() * scope.node().random().nextDouble();
+    return Duration.ofMillis(Math.round(delayMs * jitter));
+  }
+
+  private void setFault(String fault) {
+    scope.node().directory().topology().setUplinkFault(fault);
+  }
+
+  void leave() {
+    isLeaving = true;
+    scope.effects().later(DIAL, Duration.ZERO, () -> {});
+    if (current != null) {
+      current.end(scope.farewell());
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.miso.node.membership;
+
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.identity.NodeId;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What both ends of uplinks need from node discovery. Only its actor may call the callbacks.
+ *
+ * @param actor runs a task in that actor; thread-safe
+ * @param farewell the last frame when this node stops
+ */
+record UplinkScope(
+    OverlayScope node,
+    UplinkHandshake handshake,
+    Notices notices,
+    Membership.Effects effects,
+    Executor actor,
+    PeerFrame farewell) {
+
+  /** The queue and a bulk transfer of an uplink wait this long for its return. After that, anti-entropy finds what it has missed. */
+  private static final Duration QUEUE_KEPT = Duration.ofMinutes(10);
+
+  /** Frees the other end's actor after a while, unless it has returned. */
+  void removeLater(NodeId other, BooleanSupplier hasReturned) {
+    effects.later(List.of("uplink", other), QUEUE_KEPT, () -> {
+      if (!hasReturned.getAsBoolean()) {
+        remove(other);
+      }
+    });
+  }
+
+  void remove(NodeId other) {
+    node.peers().tell(peers -> peers.removeUplink(other));
+  }
+
+  /** Describes why a stream ended. */
+  static String cause(StreamLink link, @Nullable Throwable cause) {
+    String text = link.farewell()
+        .map(goodbye -> "it reported: " + goodbye.getDetail())
+        .orElseGet(() -> Causes.describe(cause))
+        .replaceAll("\\p{Cntrl}", "?");
+    return text.substring(0, Math.min(text.length(), 2 * NodeSettings.LONGEST_NODE_NAME));
+  }
+}

@@ -1,0 +1,25 @@
+package io.miso.node.replication.peer;
+
+/** Decides when the next batch may be sent to one peer. Pure. */
+interface Pacing {
+  /**
+   * Returns true if the next batch has to wait, and schedules a wake-up in that case.
+   *
+   * @param isAwaited true if a caller waits for the peer
+   */
+  boolean waits(long nowMs, boolean isAwaited, Peer.Effects effects);
+
+  /** @param receivers the number of peers that receive the functions in the batch */
+  void batchSent(long nowMs, int receivers);
+
+  /** Notes the size of any frame as it was sent. */
+  default void frameSent(int bytes) {}
+
+  /** Notes that everything that was queued has been sent. */
+  default void drained(long nowMs) {}
+
+  /** Starts anew for a new stream. */
+  void reset();
+
+  void woken();
+}

@@ -1,0 +1,208 @@
+package io.miso.node.replication.peer;
+
+import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.grpc.replication.v1.FunctionTable;
+import io.miso.grpc.replication.v1.GoneNode;
+import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.SiteRoute;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.table.Intake.Incoming;
+import io.miso.node.function.Connections;
+import io.miso.node.function.FunctionView;
+import io.miso.node.function.UplinkRows;
+import io.miso.node.function.UplinkRows.Standing;
+import io.miso.node.function.UplinkState;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.RightsExchange;
+import io.miso.node.replication.peer.PeerReplication.PeerTable;
+import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteLink;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What an uplink adds to the conversation with a peer: it exchanges the sites' summaries, admits the other end, and enforces the grant. Runs on the peer's actor. */
+final class PeerUplink {
+  private final PeerCore.Scope scope;
+  private final PeerTable table;
+  private final NodeId other;
+  private final SiteLink link;
+  private final UplinkRows rows;
+  private Standing standing = Standing.UNKNOWN;
+
+  /** Kept while the stream is down, so that changes are still queued. */
+  private Set<String> functions = Set.of();
+
+  PeerUplink(PeerCore.Scope scope, PeerTable table, NodeId other, SiteLink link) {
+    this.scope = scope;
+    this.table = table;
+    this.other = other;
+    this.link = link;
+    this.rows = new UplinkRows(self(), other, link, scope.settings());
+    var unused = refreshRow();
+  }
+
+  private NodeId self() {
+    return NodeId.of(scope.directory().view().ownRow().getNodeId());
+  }
+
+  /** Returns the table that the {@link Peer} sees. */
+  FunctionView view() {
+    return rows.view();
+  }
+
+  boolean isToParent() {
+    return link.isToParent();
+  }
+
+  /** Prepares for a new stream, before the peer adopts it. */
+  void streamOpened(Peer peer) {
+    standing = Standing.UNKNOWN;
+    rows.streamOpened();
+    refresh(peer);
+  }
+
+  /** Returns true if the other end may send and receive states. */
+  boolean isAdmitted() {
+    return standing == Standing.ADMITTED;
+  }
+
+  /** Sends this node's record if it has changed. */
+  void refresh(Peer peer) {
+    if (refreshRow()) {
+      peer.ownRow(rows.view().ownRow(), scope.clock().steadyMillis());
+    }
+  }
+
+  private boolean refreshRow() {
+    FunctionView site = scope.directory().view();
+    Connections connections = scope.directory().topology().connections();
+    return rows.refresh(site, connections, link.isToParent() && isSubtreeInSync(site, connections));
+  }
+
+  private boolean isSubtreeInSync(FunctionView site, Connections connections) {
+    NodeId self = self();
+    return site.rows().keySet().stream().allMatch(node -> node.equals(self) || table.isInSync(node))
+        && site.sites().children().stream()
+            .allMatch(
+                child -> connections.routesTo(child.key()).stream().anyMatch(SiteRoute::getInSync));
+  }
+
+  /**
+   * Takes the other end's record.
+   *
+   * @param counted runs once this site's table has the consequences; must only send a message
+   */
+  void heard(FunctionRow row, StreamLink stream, Peer peer, Runnable counted)
+      throws MalformedStateException {
+    Optional<String> fault = rows.fault(row);
+    if (fault.isPresent()) {
+      throw new MalformedStateException("a record of its site that " + fault.get());
+    }
+    rows.merge(row);
+    refresh(peer);
+    if (!admit(stream)) {
+      counted.run();
+      return;
+    }
+    functions = rows.functions();
+    if (link.isToParent()) {
+      remove(rows.theirSummary().getExpelledList());
+    }
+    scope.rows().neighbour(rows.siteRecord(), counted);
+  }
+
+  /** Checks the other end against the removals that this site knows, and ends the stream if it fails. */
+  boolean admit(StreamLink stream) {
+    Standing before = standing;
+    standing = rows.standing(scope.directory().view());
+    if (standing == before) {
+      return isAdmitted();
+    }
+    if (standing == Standing.NODE_REMOVED) {
+      stream.end(Frames.goodbye(Goodbye.Reason.NODE_REMOVED, "its own site has removed this node"));
+    } else if (standing == Standing.SITE_REMOVED) {
+      stream.end(Frames.goodbye(
+          Goodbye.Reason.SITE_REMOVED,
+          "the site was offline for longer than miso.peers.forget-after"));
+      if (link.isToParent()) {
+        remove(scope.directory().view().rows().keySet().stream()
+            .map(NodeId::toBytes)
+            .toList());
+      }
+    }
+    return isAdmitted();
+  }
+
+  void heard(Goodbye goodbye) {
+    if (link.isToParent() && goodbye.getReason() == Goodbye.Reason.NODE_REMOVED) {
+      remove(List.of(self().toBytes()));
+    }
+  }
+
+  /** Marks nodes of this site as removed, which makes them start over under new ids. */
+  private void remove(List<ByteString> nodes) {
+    FunctionTable.Builder marks = FunctionTable.newBuilder();
+    Set<ByteString> known =
+        scope.directory().view().gone().stream().map(NodeId::toBytes).collect(Collectors.toSet());
+    nodes.stream()
+        .filter(node -> !known.contains(node))
+        .forEach(node -> marks.addGone(
+            GoneNode.newBuilder().setNodeId(node).setGoneAtMs(scope.clock().millis())));
+    if (marks.getGoneCount() > 0) {
+      scope.rows().heard(marks.build(), () -> {});
+    }
+  }
+
+  /** Returns the uplink's state for the {@link Topology}. */
+  UplinkState state(Peer peer, boolean hasLasted, long nowMs) {
+    return new UplinkState(
+        other,
+        link,
+        functions,
+        isAdmitted() && peer.reachable(nowMs),
+        hasLasted && (link.isToParent() || rows.theirSummary().getInSync()),
+        peer.isBehind(nowMs));
+  }
+
+  /** Refuses states that the other end may not change. */
+  void check(Collection<Incoming> states) throws MalformedStateException {
+    for (Incoming state : states) {
+      if (!link.mayReceive(state.key().object())) {
+        throw outsideGrant(state.key().object());
+      }
+    }
+  }
+
+  /** Refuses a frame that would move rights of a counter that the child may not change. */
+  void check(PeerFrame frame) throws MalformedStateException {
+    CrdtKey counter = switch (frame.getFrameCase()) {
+      case RIGHTS_REQUEST -> RightsExchange.counter(frame.getRightsRequest());
+      case RIGHTS_INVITATION -> RightsExchange.counter(frame.getRightsInvitation());
+      case RIGHTS_OFFER -> RightsExchange.counter(frame.getRightsOffer());
+      default -> null;
+    };
+    if (counter != null && !link.grant().mayWrite(counter.object())) {
+      throw outsideGrant(counter.object());
+    }
+  }
+
+  /** Returns true if the other end may ask for the object. */
+  boolean mayRead(ObjectKey object) {
+    return link.maySend(object);
+  }
+
+  private static MalformedStateException outsideGrant(ObjectKey object) {
+    String text = object.toString().replaceAll("\\p{Cntrl}", "?");
+    return new MalformedStateException("its site may not change "
+        + text.substring(0, Math.min(text.length(), NodeSettings.LONGEST_NODE_NAME)));
+  }
+}

@@ -1,0 +1,90 @@
+package io.miso.node.replication.peer;
+
+import io.miso.node.function.FunctionView;
+import io.miso.node.function.UplinkRows;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.SyncScope;
+import io.miso.node.replication.exchange.Covered;
+import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteNames;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What one node does in a sync: which data it delivers, and to whom.
+ *
+ * @param covered empty for all tombstones of the function
+ * @param nodes nodes of this site
+ * @param sites the {@linkplain SiteNames keys} of sites; {@link SiteNames#OWN} stands for all nodes of this one
+ * @param hops how many more times a site that is reached continues with its other neighbours
+ * @param enough the number of acknowledgements that ends the sync; 0 waits for all
+ */
+record SyncPlan(
+    Role role,
+    String function,
+    List<Covered> covered,
+    List<NodeId> nodes,
+    List<String> sites,
+    int hops,
+    int enough,
+    Duration timeout) {
+
+  /** Up the tree and down again. */
+  static final int MAX_HOPS = 2 * UplinkRows.MAX_DEPTH;
+
+  /** The node's place in a sync. */
+  enum Role {
+    /** The sync started here, and this site's acknowledgements count. */
+    ORIGIN,
+    /** The sync started here, and only other sites' acknowledgements count. */
+    ORIGIN_FOR_OTHER_SITES,
+    /** The first node that the sync reached in this site. */
+    ENTRY,
+    /** A peer has asked this node to use its connections. It asks no further peer. */
+    RELAY
+  }
+
+  static SyncPlan of(
+      List<Covered> covered,
+      SyncScope scope,
+      List<String> neighbours,
+      int enough,
+      Duration timeout) {
+    List<String> sites = new ArrayList<>(List.of(SiteNames.OWN));
+    neighbours.stream()
+        .filter(key ->
+            scope == SyncScope.ALL || (scope == SyncScope.PARENT && key.equals(SiteNames.PARENT)))
+        .forEach(sites::add);
+    return new SyncPlan(
+        sites.size() == 1 ? Role.ORIGIN : Role.ORIGIN_FOR_OTHER_SITES,
+        covered.get(0).object().function(),
+        covered,
+        List.of(),
+        sites,
+        scope == SyncScope.ALL ? MAX_HOPS : 0,
+        enough,
+        timeout);
+  }
+
+  static SyncPlan ofTombstones(String function, List<String> sites, Duration timeout) {
+    return new SyncPlan(Role.ORIGIN, function, List.of(), List.of(), sites, 0, 0, timeout);
+  }
+
+  /** Returns the keys of the neighbouring sites that replicate an object. A parent that was never reached is assumed to. */
+  static List<String> neighbours(ObjectKey object, FunctionView view, NodeSettings.Site settings) {
+    List<String> keys = new ArrayList<>();
+    view.holdingSites(object).forEach(site -> keys.add(site.key()));
+    if (view.hasParent()
+        && view.sites().get(SiteNames.PARENT) == null
+        && settings.prefixes().matches(object.objectId())) {
+      keys.add(SiteNames.PARENT);
+    }
+    return keys;
+  }
+
+  boolean isOfTombstones() {
+    return covered.isEmpty();
+  }
+}
