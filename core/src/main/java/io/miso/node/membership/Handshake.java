@@ -7,6 +7,7 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.Grant;
 import io.miso.node.site.SiteNames;
 import io.miso.node.site.SitePermit;
 import java.util.Optional;
@@ -128,11 +129,14 @@ public final class Handshake {
 
   /** Judges a node that wants to be a peer. */
   Verdict judge(PeerFrame first) {
-    return judge(first, Optional.empty());
+    return judge(first, Optional.empty(), Optional.empty());
   }
 
-  /** @param permit the limits in the node's certificate */
-  Verdict judge(PeerFrame first, Optional<SitePermit> permit) {
+  /**
+   * @param permit the limits in the node's certificate
+   * @param ownPermit the limits in this node's certificate
+   */
+  Verdict judge(PeerFrame first, Optional<SitePermit> permit, Optional<SitePermit> ownPermit) {
     Verdict verdict = judge(first, PROTOCOL_VERSION);
     if (!(verdict instanceof Verdict.Accepted)) {
       return verdict;
@@ -145,11 +149,21 @@ public final class Handshake {
           "it belongs to " + SiteNames.describe(shortened(site)) + ", not " + own
               + "; give peers the same MISO_SITE, and connect sites with MISO_UPLINKS");
     }
-    return permit.isEmpty() || permit.get().site().equals(site)
+    if (permit.isEmpty()) {
+      return verdict;
+    }
+    if (!permit.get().site().equals(site)) {
+      return otherSite(
+          first.getHello(),
+          "its certificate is for " + SiteNames.describe(permit.get().site()) + ", not " + own);
+    }
+    // No grant applies between peers, and a node without limits may have any object.
+    return ownPermit.isPresent() || permit.get().grant().equals(Grant.ALL)
         ? verdict
         : otherSite(
             first.getHello(),
-            "its certificate is for " + SiteNames.describe(permit.get().site()) + ", not " + own);
+            "its certificate has limits, and that of its peer has none; give all nodes of " + own
+                + " a certificate from 'miso ca site'");
   }
 
   static Verdict.Rejected otherSite(Hello hello, String detail) {

@@ -14,8 +14,10 @@ import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.settings.NodeSettings.Storage.Mode;
+import io.miso.node.site.SitePermit;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,11 @@ public final class Membership {
   public interface Effects {
     /** Returns the address at which the peer can dial this node. */
     Seed ownAddressTowards(Seed peer);
+
+    /** Returns the limits in this node's certificate if it is a site's. */
+    default Optional<SitePermit> ownPermit() {
+      return Optional.empty();
+    }
 
     /**
      * Hands the stream to the peer's actor. The action runs once that actor receives its frames.
@@ -105,7 +112,7 @@ public final class Membership {
       link.end(farewell);
       return;
     }
-    Verdict verdict = handshake.judge(frame, link.permit());
+    Verdict verdict = handshake.judge(frame, link.permit(), effects.ownPermit());
     if (verdict instanceof Verdict.Accepted accepted) {
       accept(link, accepted, handled);
       return;

@@ -12,8 +12,10 @@ import io.miso.node.runtime.Runner;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import io.miso.node.site.SiteLink;
+import io.miso.node.site.SitePermit;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -255,6 +257,11 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     @Override
     public Seed ownAddressTowards(Seed peer) {
       return scope.transport().ownAddressTowards(peer);
+    }
+
+    @Override
+    public Optional<SitePermit> ownPermit() {
+      return scope.transport().ownPermit();
     }
 
     @Override

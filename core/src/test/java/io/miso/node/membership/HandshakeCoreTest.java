@@ -13,6 +13,11 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.membership.Handshake.Verdict;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.Grant;
+import io.miso.node.site.Prefixes;
+import io.miso.node.site.SitePermit;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +42,20 @@ final class HandshakeCoreTest {
       assertThat(accepted.identity().maxFrameBytes())
           .isEqualTo(SETTINGS.replication().maxFrameBytes());
     });
+  }
+
+  @Test
+  void peerWithLimits_isAcceptedOnlyByANodeWithASiteCertificate() {
+    Handshake hub = new Handshake(ONE, 1, 1, TestNodes.settings("site.name = eu"));
+    PeerFrame hello = new Handshake(OTHER, 1, 2, TestNodes.settings("site.name = eu"))
+        .hello(new Seed("10.0.0.1", 5001), 1);
+    Optional<SitePermit> limited =
+        Optional.of(new SitePermit("eu", "", Grant.of(new Prefixes(List.of("eu/")))));
+
+    assertThat(hub.judge(hello, limited, Optional.empty())).isInstanceOf(Verdict.Rejected.class);
+    assertThat(hub.judge(hello, limited, limited)).isInstanceOf(Verdict.Accepted.class);
+    assertThat(hub.judge(hello, Optional.of(new SitePermit("eu", "", Grant.ALL)), Optional.empty()))
+        .isInstanceOf(Verdict.Accepted.class);
   }
 
   @Test
