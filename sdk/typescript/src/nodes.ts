@@ -2,7 +2,7 @@ import type { NodeLabel } from "./generated/miso/node/v1/node";
 
 /** Identifies a node. */
 export interface NodeInfo {
-  /** The unique id of the node: 32 hex digits. Empty if this entry stands for a whole site that is unreachable. */
+  /** The unique id of the node: 32 hex digits. Empty if this entry stands for a whole site. */
   readonly nodeId: string;
   readonly name: string;
   /** `host:port` */

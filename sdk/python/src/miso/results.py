@@ -37,7 +37,7 @@ class _Record(ReadOnlyDict[str, Any]):
 class Node(_Record):
     """A node of the cluster."""
 
-    #: 32 hex digits; empty if this entry stands for a whole site that is unreachable.
+    #: 32 hex digits; empty if this entry stands for a whole site.
     node_id: str
     name: str
     address: str

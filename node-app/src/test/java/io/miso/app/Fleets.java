@@ -25,7 +25,7 @@ public final class Fleets {
     return SiteStatus.newBuilder()
         .setName("shop-299")
         .addUplinks("hub-1:5001")
-        .setUplinkFault("connection refused")
+        .setUplinkFault("hub-1:5001: connection refused")
         .setParent(offline("cloud").clearNodes())
         .build();
   }

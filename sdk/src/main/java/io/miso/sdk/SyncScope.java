@@ -4,9 +4,9 @@ package io.miso.sdk;
  * The sites whose nodes {@link StatefulObject#sync} or a {@link Delivery} waits for. A cluster
  * without uplinks is one site, so all scopes mean the same there.
  *
- * <p>If a scope includes other sites, a requested number of nodes counts only theirs. A site that
- * cannot be reached appears among the unreachable nodes, with an empty node id and the name
- * {@code site NAME} or {@code parent site}.
+ * <p>If a scope includes other sites, a requested number of nodes counts only theirs, and the
+ * report lists only their acknowledgements. A whole site can be missing or unreachable. It then has
+ * one entry, with an empty node id and the name {@code site NAME} or {@code parent site}.
  *
  * <p>With a node of a release without sites, any scope but {@link #SITE} fails with
  * {@link MisoException.InvalidRequest}, and nothing is sent.

@@ -23,7 +23,7 @@ public record SiteOverview(String name, List<Entry> sites) {
       .thenComparing(Entry::state)
       .thenComparing(entry -> entry.path().replace('/', '\0'));
 
-  /** Where a site is, as seen from the node's own site. */
+  /** The position of a site relative to the node's own site. */
   public enum Relation {
     PARENT,
     CHILD,

@@ -58,10 +58,17 @@ final class SiteCheck {
             CHECK.warning(noUplink + ", but another node of its site has", advice(uplinkFault)));
   }
 
+  /** The fault is the node's own description of its last attempt. */
   private static String advice(String uplinkFault) {
-    return uplinkFault.contains("certificate")
-        ? "check that the node's certificate is for its MISO_SITE, and that both sites trust the same CA"
-        : "the node keeps dialling. If the addresses in the 'uplinks' lines respond, the parent refuses this node, and its log says why";
+    if (uplinkFault.contains("certificate")) {
+      return "check that each node's certificate is for its MISO_SITE, and that both sites trust the same CA";
+    }
+    if (uplinkFault.contains("without sites")) {
+      return "upgrade the nodes of the parent site";
+    }
+    return uplinkFault.contains("it reported")
+        ? "the parent closed the uplink; correct the cause that it reported. The node keeps dialling"
+        : "check that the parent is running and that no firewall blocks that port. The node keeps dialling";
   }
 
   private static List<Finding> ofSitesBelow(SiteOverview overview) {

@@ -33,10 +33,9 @@ public final class SiteLines {
     if (status.getUplinksCount() == 0) {
       return overview.name();
     }
-    String addresses = String.join(" or ", status.getUplinksList());
     return status.getUplinkFault().isEmpty()
-        ? overview.name() + ", uplink to " + addresses
-        : overview.name() + ", NO UPLINK to " + addresses + ": " + status.getUplinkFault();
+        ? overview.name() + ", uplink to " + String.join(" or ", status.getUplinksList())
+        : overview.name() + ", NO UPLINK (" + status.getUplinkFault() + ")";
   }
 
   /** Returns the section of {@code miso status}. */

@@ -148,8 +148,9 @@ public record StatusPage(StatusResponse status) {
 
   Table functions() {
     Map<String, FunctionStates> traffic = FunctionStates.of(status);
-    Table table = new Table(
-        "FUNCTION", ">INSTANCES", ">CRDTS", ">SENT", ">RECEIVED", "RUNS HERE", "REPLICATED TO");
+    String peers = status.hasSite() ? "PEERS IN THIS SITE" : "REPLICATED TO";
+    Table table =
+        new Table("FUNCTION", ">INSTANCES", ">CRDTS", ">SENT", ">RECEIVED", "RUNS HERE", peers);
     for (FunctionStatus function : status.getFunctionsList()) {
       FunctionStates states = traffic.getOrDefault(function.getFunction(), FunctionStates.NONE);
       table.row(

@@ -18,11 +18,12 @@ const objectName = (id, isDefault) => isDefault ? element('span', 'text', 'defau
 function functionCells(row) {
   const here = row.runs ? 'runs here' : row.keeps ? 'replica only' : 'does not run here';
   const others = row.nodesInAll - row.nodes.length;
+  const none = find('sites').hidden ? 'no other node' : 'no other node of this site';
   return [
     cell([row.name], () => link({ function: row.name }, text(row.name))),
     cell([here, row.instances], () => here + (row.instances ? `, ${several(row.instances, 'instance')}` : ''), row.runs ? '' : 'quiet'),
-    cell([row.nodes, others], () => row.nodesInAll === 0
-      ? element('span', 'quiet', 'no other node')
+    cell([row.nodes, others, none], () => row.nodesInAll === 0
+      ? element('span', 'quiet', none)
       : [...row.nodes.flatMap((node, i) => i ? [', ', text(node)] : [text(node)]), others > 0 ? ` and ${count(others)} more` : '']),
     cell([row.crdts], () => count(row.crdts), 'number'),
   ];

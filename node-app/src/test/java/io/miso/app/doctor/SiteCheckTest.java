@@ -56,7 +56,7 @@ final class SiteCheckTest {
         .singleElement()
         .asString()
         .startsWith("FAULT sites the parent site 'cloud' is offline")
-        .contains("no uplink (connection refused)");
+        .contains("no uplink (hub-1:5001: connection refused)", "firewall");
     assertThat(SiteCheck.of(
             Fleets.offlineShop().toBuilder().setParent(Fleets.online("cloud")).build()))
         .extracting(Finding::level)

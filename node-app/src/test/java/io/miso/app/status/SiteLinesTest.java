@@ -78,7 +78,7 @@ final class SiteLinesTest {
   void nodeWithoutAnUplink_saysWhy() {
     assertThat(squeezed(new StatusPage(status(Fleets.offlineShop())).lines()))
         .contains(
-            "site shop-299, NO UPLINK to hub-1:5001: connection refused",
+            "site shop-299, NO UPLINK (hub-1:5001: connection refused)",
             "cloud (parent) offline for 1 min 30 s - - - - - (all)");
   }
 
