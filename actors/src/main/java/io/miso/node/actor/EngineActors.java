@@ -2,7 +2,6 @@ package io.miso.node.actor;
 
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
-import io.miso.node.engine.Engine;
 import io.miso.node.runtime.Core;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.runtime.Mailbox;
@@ -12,8 +11,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the engine's actors as children of a node's guardian. */
-public final class EngineActors implements Engine.Host {
+/** Starts the engine's actors, and the other actors of a {@link Life}, as children of a node's guardian. */
+public final class EngineActors implements Life.Host {
   private final ActorContext<?> context;
   private final int loops;
   private final @Nullable EventLoops threads;
@@ -65,8 +64,13 @@ public final class EngineActors implements Engine.Host {
     return actor;
   }
 
-  /** Returns the actors, for the guardian to stop them. */
-  List<Mailbox<Runnable>> started() {
+  @Override
+  public <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core) {
+    return CoreActor.startVital(context, name + suffix, core);
+  }
+
+  @Override
+  public List<Mailbox<Runnable>> started() {
     return List.copyOf(started);
   }
 }

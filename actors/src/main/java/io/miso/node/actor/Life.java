@@ -5,6 +5,7 @@ import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.discovery.AkkaDetector;
 import io.miso.node.engine.Engine;
+import io.miso.node.engine.EngineScope;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.function.FunctionScope;
@@ -14,7 +15,9 @@ import io.miso.node.membership.OverlayScope;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.peer.PeerCore;
 import io.miso.node.replication.peer.PeersCore;
+import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node under one id: its components, and its actors for objects, peers, function discovery and
@@ -37,35 +39,36 @@ public record Life(
     Mailbox<Consumer<FunctionsCore>> functions,
     Mailbox<Consumer<NodesCore>> nodes) {
 
+  /** Runs the cores: as actors, or on the virtual clock of a simulation. */
+  interface Host extends Engine.Host {
+    /** Starts a core whose failure must stop the node. */
+    <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core);
+
+    /** Returns the engine's actors. */
+    List<Mailbox<Runnable>> started();
+  }
+
   /**
-   * Starts the actors and watches them.
+   * Starts the actors.
    *
-   * @param suffix appended to their names, because the previous identity's actors may still be
-   *     running
    * @param forgotten see {@link FunctionsCore.Listeners}
    */
   static Life begin(
-      ActorContext<?> context,
       NodeAssembly node,
-      String suffix,
-      @Nullable EventLoops loops,
+      EngineScope scope,
+      Host host,
       Function<FunctionRow, CompletionStage<Mailbox<Consumer<FunctionsCore>>>> forgotten) {
-    EngineActors host =
-        new EngineActors(context, node.settings().engine().eventLoops(), loops, suffix);
-    Engine objects = new Engine(node.engineScope(), node.uses(), host);
+    Engine objects = new Engine(scope, node.uses(), host);
     objects.load(node.kept().copies().take());
     CompletableFuture<Mailbox<Consumer<NodesCore>>> discovery = new CompletableFuture<>();
     PeerCore.Scope ofPeers = peerScope(node, objects);
-    Mailbox<Consumer<PeersCore>> peers = CoreActor.startVital(
-        context,
-        "peers" + suffix,
-        PeersCore.of(ofPeers, node.replication().table(), listeners(discovery)));
-    Mailbox<Consumer<FunctionsCore>> functions = CoreActor.startVital(
-        context,
-        "functions" + suffix,
+    Mailbox<Consumer<PeersCore>> peers = host.startVital(
+        "peers", PeersCore.of(ofPeers, node.replication().table(), listeners(discovery)));
+    Mailbox<Consumer<FunctionsCore>> functions = host.startVital(
+        "functions",
         FunctionsCore.of(functionScope(node), listeners(node, objects, peers, forgotten)));
-    Mailbox<Consumer<NodesCore>> nodes = CoreActor.startVital(
-        context, "nodes" + suffix, NodesCore.of(overlayScope(node, peers, functions)));
+    Mailbox<Consumer<NodesCore>> nodes =
+        host.startVital("nodes", NodesCore.of(overlayScope(node, peers, functions)));
     discovery.complete(nodes);
     node.rows().started(peers);
     node.replication()

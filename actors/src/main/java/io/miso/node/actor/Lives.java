@@ -1,6 +1,5 @@
 package io.miso.node.actor;
 
-import akka.actor.typed.ActorRef;
 import io.miso.crdt.Crdt;
 import io.miso.node.engine.Engine;
 import io.miso.node.engine.debounce.Delta;
@@ -33,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  * and may keep using a part for a short time after they have looked it up. Thread-safe.
  */
 public final class Lives implements Present {
-  private final ActorRef<NodeGuardian.Command> guardian;
+  private final Mailbox<NodeGuardian.Command> guardian;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private volatile Life current;
 
-  Lives(ActorRef<NodeGuardian.Command> guardian, Life first) {
+  Lives(Mailbox<NodeGuardian.Command> guardian, Life first) {
     this.guardian = guardian;
     this.current = first;
   }

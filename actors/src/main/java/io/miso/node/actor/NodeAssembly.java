@@ -9,6 +9,7 @@ import io.miso.node.engine.debounce.ReplicationIntervals;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.Replication;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionUses;
 import io.miso.node.identity.Births;
@@ -146,7 +147,7 @@ public record NodeAssembly(
         events);
   }
 
-  EngineScope engineScope() {
+  EngineScope engineScope(Replication replication, EngineScope.Observer observer) {
     return EngineScope.of(
         settings,
         births(),
@@ -158,7 +159,7 @@ public record NodeAssembly(
         limits,
         heap,
         new ReadOnlyObjects(transport::ownPermit),
-        EngineScope.Observer.NOBODY);
+        observer);
   }
 
   public NodeId id() {

@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.miso.crdt.Crdt;
 import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.node.engine.EngineScope;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.rejoin.ReturnCore;
@@ -102,7 +103,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             disk, node.settings().storage().interval(), node.clock().machine())),
         "storage",
         DispatcherSelector.blocking())));
-    this.lives = new Lives(context.getSelf(), begin(node));
+    this.lives = new Lives(context.getSelf()::tell, begin(node));
     storage.stream()
         .flatMap(disk -> disk.takeLeft().stream())
         .forEach(left -> giveBack(left.node(), left.states(), node));
@@ -177,7 +178,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Life begin(NodeAssembly node) {
     String suffix = begun++ == 0 ? "" : "-" + begun;
     ActorRef<Command> self = getContext().getSelf();
-    return Life.begin(getContext(), node, suffix, loops, ran -> forgotten(self, ran));
+    return Life.begin(
+        node,
+        node.engineScope(node.replication(), EngineScope.Observer.NOBODY),
+        new EngineActors(getContext(), node.settings().engine().eventLoops(), loops, suffix),
+        ran -> forgotten(self, ran));
   }
 
   /** Called from the thread of function discovery. */
