@@ -7,7 +7,9 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Done;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Update;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Whole nodes with real sockets between them. */
@@ -29,6 +31,29 @@ final class RightsOfLeavingNodesTest {
       assertThat(result(stays.operations().update(STOCK, new Update.CounterSubtract(10))))
           .isInstanceOf(Done.class);
     }
+  }
+
+  @Test
+  void lastNodeOfASite_withoutStorage_handsItsRightsToTheParent() throws Exception {
+    try (MisoNode cloud = inSite("name = cloud")) {
+      try (MisoNode shop =
+          inSite("name = shop, uplinks = [\"" + cloud.host() + ":" + cloud.port() + "\"]")) {
+        assertThat(result(shop.operations().update(STOCK, new Update.CounterAdd(10))))
+            .isInstanceOf(Done.class);
+        assertThat(result(shop.operations()
+                    .sync(STOCK.object(), SyncScope.PARENT, Duration.ofSeconds(10)))
+                .acknowledged())
+            .hasSize(1);
+      }
+
+      assertThat(result(cloud.operations().update(STOCK, new Update.CounterSubtract(10))))
+          .isInstanceOf(Done.class);
+    }
+  }
+
+  private static MisoNode inSite(String site) {
+    return MisoNode.start(
+        TestNodes.settings("grpc.port = 0\ndiscovery.methods = [config]\nsite {" + site + "}"));
   }
 
   private static MisoNode node(String seed) {

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * Decides when the continuously spreading counters of a shard check their rights: after a change of
- * the counter, and after a change of the nodes that take part. An unused counter sends nothing.
+ * the counter, and after a change of the nodes that take part or of the routes to other sites. An unused counter sends nothing.
  *
  * <p>It also renews the lease of their function. An idle node would otherwise give up its share, and have nothing to sell once it is offline.
  */
@@ -45,6 +45,7 @@ final class Balancer {
     private final Map<Replica, Entry> counters = new LinkedHashMap<>();
     private final FunctionUse use;
     private Participants participants = Participants.NONE;
+    private long routesVersion;
 
     private Group(FunctionUse use) {
       this.use = use;
@@ -121,12 +122,14 @@ final class Balancer {
     if (leaving) {
       return;
     }
+    long routesVersion = shard.scope.replication().otherSites().routesVersion();
     groups.forEach((function, group) -> {
       Participants now = shard.scope.replication().participants(function, true);
       if (now.runsHere()) {
         renew(group.use);
       }
-      if (!now.equals(group.participants)) {
+      if (!now.equals(group.participants) || routesVersion != group.routesVersion) {
+        group.routesVersion = routesVersion;
         group.participants = now;
         group.counters.values().forEach(this::checkSoon);
       }

@@ -8,6 +8,7 @@ import io.miso.node.engine.LifeCycle.Event;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Operation;
 import io.miso.node.engine.rights.GiveRights;
+import io.miso.node.engine.rights.OtherSites;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.Rights;
 import io.miso.node.engine.rights.RightsFetch;
@@ -16,11 +17,13 @@ import io.miso.node.engine.rights.SpreadEffects;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.engine.types.Recipients;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
 import io.miso.node.operation.Update;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -256,9 +259,20 @@ final class CrdtCore implements RightsFetch.Effects, SpreadEffects {
     return shard.scope.settings().nodeName();
   }
 
+  /** The last node of a site keeps its rights if it has storage, so that it can sell after a restart without its uplink. */
   @Override
-  public Holders holders() {
-    return shard.scope.replication().holders(replica.key().object().function());
+  public Collection<NodeId> successors() {
+    ObjectKey object = replica.key().object();
+    Collection<NodeId> peers =
+        shard.scope.replication().holders(object.function()).wanting();
+    return !peers.isEmpty() || shard.scope.durability().keeps()
+        ? peers
+        : otherSites().parent(object).stream().toList();
+  }
+
+  @Override
+  public OtherSites otherSites() {
+    return shard.scope.replication().otherSites();
   }
 
   @Override

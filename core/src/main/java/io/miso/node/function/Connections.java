@@ -89,6 +89,16 @@ public final class Connections {
     return links == null ? null : links.get(0);
   }
 
+  /** Returns all working uplinks of this node with a neighbouring site. */
+  public List<UplinkState> uplinksTo(String key) {
+    return reachableUplinks.getOrDefault(key, List.of());
+  }
+
+  /** Returns true if a node of this site is a reachable peer. */
+  public boolean reaches(NodeId node) {
+    return peers.containsKey(node);
+  }
+
   /** Returns the reachable peers that have a working uplink with a neighbouring site. */
   public List<NodeId> peersLinkedTo(String key) {
     return peers.keySet().stream().filter(node -> isLinked(node, key)).toList();
@@ -117,7 +127,8 @@ public final class Connections {
     return found;
   }
 
-  Set<String> onlineSites() {
+  /** Returns the keys of the neighbouring sites with which this node or a reachable peer has a working uplink. */
+  public Set<String> onlineSites() {
     Set<String> online = new HashSet<>(reachableUplinks.keySet());
     peers.values().forEach(routes -> online.addAll(routes.sites().keySet()));
     return online;

@@ -57,6 +57,11 @@ public final class FunctionView {
     return functions(row, FunctionView::wants);
   }
 
+  /** Returns the id of this node. */
+  public NodeId self() {
+    return self;
+  }
+
   /** Returns a view with this node's new record. */
   FunctionView own(FunctionRow row) {
     return with(table.own(row));

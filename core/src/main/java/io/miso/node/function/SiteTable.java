@@ -29,6 +29,8 @@ public final class SiteTable {
   /** The sites that have not been removed. Built lazily, because many tables are never queried. */
   private volatile @Nullable PrefixIndex<NeighbourSite> index;
 
+  private volatile @Nullable SiteMembers members;
+
   private SiteTable(SortedMap<String, Entry> entries) {
     this.entries = entries;
   }
@@ -71,6 +73,16 @@ public final class SiteTable {
     return all().stream()
         .filter(site -> !site.isParent() && !site.record().getIsRemoved())
         .toList();
+  }
+
+  /** Returns the nodes below this site. */
+  public SiteMembers members() {
+    SiteMembers built = members;
+    if (built == null) {
+      built = new SiteMembers(children());
+      members = built;
+    }
+    return built;
   }
 
   /** Returns the sites that may have replicas of an object. */

@@ -12,6 +12,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.rights.OtherSites;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtHandle;
@@ -479,6 +480,11 @@ final class BrokenCores {
     @Override
     public Participants participants(String function, boolean onlyConnected) {
       return sound.participants(function, onlyConnected);
+    }
+
+    @Override
+    public OtherSites otherSites() {
+      return sound.otherSites();
     }
 
     @Override

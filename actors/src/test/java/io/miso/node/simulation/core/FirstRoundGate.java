@@ -1,6 +1,7 @@
 package io.miso.node.simulation.core;
 
 import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.rights.OtherSites;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.LocalChange;
@@ -126,6 +127,11 @@ final class FirstRoundGate implements Replication {
   @Override
   public Participants participants(String function, boolean onlyConnected) {
     return peers.participants(function, onlyConnected);
+  }
+
+  @Override
+  public OtherSites otherSites() {
+    return peers.otherSites();
   }
 
   @Override

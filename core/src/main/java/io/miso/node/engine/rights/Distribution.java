@@ -105,7 +105,13 @@ final class Distribution {
 
   private void gather(Need need, Map<NodeId, ReplicaId> accepted) {
     Map<NodeId, ReplicaId> runners = new TreeMap<>(accepted);
-    runners.keySet().retainAll(effects.participants().runners());
+    runners.keySet().retainAll(participants().runners());
+    for (OtherSites.Child child : effects.otherSites().children(replica.key().object())) {
+      ReplicaId gateway = accepted.get(child.gateway());
+      if (gateway != null && child.members().stream().noneMatch(runners::containsKey)) {
+        runners.put(child.gateway(), gateway);
+      }
+    }
     Runnable prepare = () -> {
       prepared = new Prepared(
           need, accepted, List.copyOf(runners.values()), clock.steadyMillis() + PREPARED_MS);
@@ -175,13 +181,22 @@ final class Distribution {
       }
     }
     if (spreads) {
-      Participants participants = effects.participants();
+      Participants participants = participants();
       peers.addAll(participants.runners());
-      BoundedCounter counter = (BoundedCounter) replica.state();
-      participants.others().stream()
-          .filter(node -> counter.latestOn(node.high(), node.low()).isPresent())
+      Participants.nodesIn((BoundedCounter) replica.state()).stream()
+          .filter(participants.others()::contains)
           .forEach(peers::add);
+      effects
+          .otherSites()
+          .children(replica.key().object())
+          .forEach(child -> peers.add(child.gateway()));
     }
     return new Need(peers, spreads);
+  }
+
+  private Participants participants() {
+    return effects
+        .participants()
+        .with(effects.otherSites(), replica.key().object(), (BoundedCounter) replica.state());
   }
 }

@@ -1,7 +1,10 @@
 package io.miso.node.engine.rights;
 
+import io.miso.crdt.BoundedCounter;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.ObjectKey;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The nodes that take part in spreading the rights of a function's bounded counters. Peers of
@@ -13,4 +16,27 @@ import java.util.Set;
  */
 public record Participants(boolean runsHere, Set<NodeId> runners, Set<NodeId> others) {
   public static final Participants NONE = new Participants(false, Set.of(), Set.of());
+
+  /** The node id in the reserved row that turns on continuous spreading. */
+  private static final NodeId OF_THE_SETTING = new NodeId(0, 0);
+
+  /** Returns the nodes that have added or received rights. */
+  public static Set<NodeId> nodesIn(BoundedCounter counter) {
+    Set<NodeId> nodes = new TreeSet<>();
+    counter.replicas().forEach(id -> nodes.add(new NodeId(id.nodeHigh(), id.nodeLow())));
+    nodes.remove(OF_THE_SETTING);
+    return nodes;
+  }
+
+  /** Adds the nodes of other sites that are in the counter, and are not known to be unreachable. */
+  Participants with(OtherSites sites, ObjectKey object, BoundedCounter counter) {
+    Set<NodeId> allRunners = new TreeSet<>(runners);
+    Set<NodeId> allOthers = new TreeSet<>(others);
+    for (NodeId node : nodesIn(counter)) {
+      if (sites.distance(node, object) == OtherSites.Distance.OTHER_SITE) {
+        (sites.isKeeper(node, object.function()) ? allOthers : allRunners).add(node);
+      }
+    }
+    return new Participants(runsHere, allRunners, allOthers);
+  }
 }

@@ -23,11 +23,16 @@ final class Refill {
   /** A replica may lack the share divided by this number. Without that margin, most subtractions would cause a request. */
   private static final BigInteger MARGIN = BigInteger.valueOf(4);
 
+  /** The most nodes that are asked at once. Their responses may show that many others are unreachable, or have less by now. */
+  private static final int MAX_SOURCES = 8;
+
   private final ReplicaUpdater replica;
+  private final SpreadEffects effects;
   private final Exchange exchange;
 
   Refill(ReplicaUpdater replica, long timeoutMs, SpreadEffects effects) {
     this.replica = replica;
+    this.effects = effects;
     this.exchange = new Exchange(effects, timeoutMs);
   }
 
@@ -63,11 +68,12 @@ final class Refill {
   }
 
   /** Returns what to request, from the largest surplus first. */
-  private List<Surplus> wanted(Participants participants, Set<NodeId> skipped) {
+  private List<Surplus> wanted(Participants inSite, Set<NodeId> skipped) {
     BoundedCounter counter = counter();
-    if (!counter.isSpreading() || !participants.runsHere()) {
+    if (!counter.isSpreading() || !inSite.runsHere()) {
       return List.of();
     }
+    Participants participants = inSite.with(effects.otherSites(), replica.key().object(), counter);
     List<Surplus> runners = rightsOf(participants.runners(), skipped);
     List<Surplus> sources = rightsOf(participants.others(), skipped);
     ReplicaId self = replica.replica();
@@ -89,7 +95,7 @@ final class Refill {
     List<Surplus> wanted = new ArrayList<>();
     for (Surplus source : sources) {
       Surplus part = source.atMost(missing);
-      if (part.amount().signum() > 0) {
+      if (part.amount().signum() > 0 && wanted.size() < MAX_SOURCES) {
         wanted.add(part);
         missing = missing.subtract(part.amount());
       }

@@ -10,6 +10,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.Update;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -205,7 +206,7 @@ public final class Rights {
     }
     if (message instanceof Leave leave) {
       handedOver = leave.handedOver();
-      if (!offer(effects.holders())) {
+      if (!offer(effects.successors())) {
         handedOver.complete(null);
       }
       return false;
@@ -237,18 +238,15 @@ public final class Rights {
     if (fetch.isOpen() || refill.isOpen()) {
       return true;
     }
-    return !holders.wantedHere() && offer(holders);
+    return !holders.wantedHere() && offer(holders.wanting());
   }
 
-  /**
-   * Offers this replica's rights to the peers that run the function. Returns true if there are both
-   * rights and such peers.
-   */
-  private boolean offer(Holders holders) {
+  /** Offers this replica's rights to some nodes. Returns true if there are both rights and nodes. */
+  private boolean offer(Collection<NodeId> nodes) {
     if (!fetch.hasAny()) {
       return false;
     }
-    holders.wanting().forEach(effects::offer);
-    return !holders.wanting().isEmpty();
+    nodes.forEach(effects::offer);
+    return !nodes.isEmpty();
   }
 }

@@ -4,12 +4,14 @@ import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.EscrowRow;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.replica.ReplicaUpdater;
-import io.miso.node.engine.tombstone.Holders;
+import io.miso.node.engine.rights.OtherSites.Distance;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A pure state machine that fetches rights for a bounded counter's replica. One request is in
- * flight at a time, to the peer with the most known rights. Waiting operations resume when the
+ * flight at a time, to the node with the most known rights, first in this site and then in others. Waiting operations resume when the
  * rights arrive, and are refused if no peer gives them. Requests then pause with a growing backoff,
  * unless the counter's value has increased. A peer that times out is asked last from then on.
  */
@@ -41,8 +43,10 @@ public final class RightsFetch {
     /** Schedules a call to {@link #overdue} after the delay. */
     void startDeadline(long ms, long wait);
 
-    /** Returns the other nodes that hold the function. */
-    Holders holders();
+    /** Returns the nodes that can take over the rights when this node stops. */
+    Collection<NodeId> successors();
+
+    OtherSites otherSites();
 
     /** Notifies a peer that it may request this replica's rights. */
     void offer(NodeId peer);
@@ -56,7 +60,7 @@ public final class RightsFetch {
    *
    * @param given the total that the peer has already given to this replica from that place
    */
-  private record Source(Place place, long rights, long given) {}
+  private record Source(Place place, long rights, long given, boolean isInSite) {}
 
   private static final long FIRST_PAUSE_MS = 50;
   private static final long LONGEST_PAUSE_MS = 5_000;
@@ -254,11 +258,12 @@ public final class RightsFetch {
     return next.isPresent();
   }
 
-  /** Returns the source with the most rights that has not been asked yet; a slow one comes last. */
+  /** Returns the source with the most rights that has not been asked yet. Other sites come later, and a slow source last. */
   private Optional<Source> next() {
     return sources().stream()
         .filter(source -> !asked.contains(source.place()))
         .max(Comparator.comparing((Source source) -> !source.place().equals(slow))
+            .thenComparing(Source::isInSite)
             .thenComparingLong(Source::rights));
   }
 
@@ -286,6 +291,12 @@ public final class RightsFetch {
     if (self != null) {
       latest.remove(new NodeId(self.nodeHigh(), self.nodeLow()));
     }
+    Map<NodeId, Distance> distances = new HashMap<>();
+    OtherSites sites = effects.otherSites();
+    latest
+        .keySet()
+        .forEach(node -> distances.put(node, sites.distance(node, copy.key().object())));
+    latest.keySet().removeIf(node -> distances.get(node) == Distance.NO_ROUTE);
     List<Source> sources = new ArrayList<>();
     for (BoundedCounter one : counter().beginnings()) {
       latest.forEach((node, replica) -> {
@@ -293,7 +304,11 @@ public final class RightsFetch {
         if (rights > 0) {
           EscrowRow row = one.rows().get(replica);
           long given = row == null || self == null ? 0 : row.given().getOrDefault(self, 0L);
-          sources.add(new Source(new Place(node, one.era()), rights, given));
+          sources.add(new Source(
+              new Place(node, one.era()),
+              rights,
+              given,
+              distances.get(node) == Distance.SAME_SITE));
         }
       });
     }

@@ -18,8 +18,10 @@ public interface SpreadEffects {
   /** Runs an action after a delay. It replaces the earlier action of the same owner. */
   void schedule(Object owner, long delayMs, Runnable action);
 
-  /** Returns the participants, reachable or not. */
+  /** Returns the participants in this site, reachable or not. */
   Participants participants();
+
+  OtherSites otherSites();
 
   /** Returns the peers that a name can refer to. */
   List<NodeId> peersNamed(String name);

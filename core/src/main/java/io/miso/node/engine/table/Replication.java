@@ -1,6 +1,7 @@
 package io.miso.node.engine.table;
 
 import io.miso.crdt.ReplicaId;
+import io.miso.node.engine.rights.OtherSites;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.tombstone.Holders;
@@ -101,7 +102,7 @@ public interface Replication {
   }
 
   /**
-   * Returns the nodes that take part in spreading rights.
+   * Returns the nodes of this site that take part in spreading rights.
    *
    * @param onlyConnected true to leave out the peers that were not connected at the last heartbeat
    */
@@ -109,7 +110,11 @@ public interface Replication {
     return Participants.NONE;
   }
 
-  /** Returns the connected peers with this name, or the disconnected ones if none is connected. */
+  default OtherSites otherSites() {
+    return OtherSites.NONE;
+  }
+
+  /** Returns the connected peers with this name, or else the disconnected ones, or else the nodes of other sites. */
   default List<NodeId> peersNamed(String name) {
     return List.of();
   }

@@ -12,9 +12,11 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.RightsCodec;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.RightsQuestion;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Update;
 import io.miso.node.replication.outbox.Outbox;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -23,48 +25,67 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests rights in bounded counters from one peer, invites it to receive some, and answers its requests. Each request
+ * Encodes the frames about rights in bounded counters, and tracks the open requests and invitations to one peer. Each request
  * completes exactly once, with nothing if the stream breaks. Any rights granted in that case are in
  * the giver's row of the counter, and arrive with the next delta. Pure.
  */
 public final class RightsExchange {
-  private record Question(PeerFrame frame, Consumer<@Nullable ReplicaId> answered) {}
+  /** A node that stays connected and never responds must not use up the requests that can be passed on. */
+  private static final long EXPIRES_AFTER_MS = 30_000;
+
+  /**
+   * What a response says apart from the state.
+   *
+   * @param isKeeper whether the node does not run the function; null if it did not say
+   */
+  public record Response(
+      @Nullable ReplicaId recipient, @Nullable Boolean isKeeper) {
+    private static final Response NONE = new Response(null, null);
+
+    /** Returns the id under which a node accepts rights. Another node's id does not count. */
+    public @Nullable ReplicaId recipientOn(NodeId node) {
+      return recipient != null && node.equals(new NodeId(recipient.nodeHigh(), recipient.nodeLow()))
+          ? recipient
+          : null;
+    }
+  }
+
+  private record Question(PeerFrame frame, long sentAtMs, Consumer<Response> answered) {}
 
   private final Map<Long, Question> open = new TreeMap<>();
   private long lastRequest;
 
-  /**
-   * Returns the frame for a request.
-   *
-   * @param answered runs once the peer's state of the counter is joined
-   */
-  public PeerFrame ask(RightsQuestion question, Runnable answered) {
+  public static RightsRequest request(RightsQuestion question) {
     RightsRequest.Builder request = RightsRequest.newBuilder()
-        .setRequest(++lastRequest)
         .setAddress(Frames.address(question.key().object(), question.key().name()))
         .setEra(question.era())
         .setAsker(RightsCodec.encode(question.asker()))
         .setTotal(question.total());
     question.keep().ifPresent(request::setKeep);
-    PeerFrame frame = PeerFrame.newBuilder().setRightsRequest(request).build();
-    open.put(lastRequest, new Question(frame, recipient -> answered.run()));
-    return frame;
+    return request.build();
+  }
+
+  /** Returns an invitation, which carries the counter's saved state. */
+  public static RightsInvitation.Builder invitation(CrdtKey key, Copies copies) {
+    return RightsInvitation.newBuilder()
+        .setAddress(Frames.address(key.object(), key.name()))
+        .addAllUpdates(savedState(key, copies));
   }
 
   /**
-   * Returns the frame for an invitation, which carries the counter's saved state.
+   * Numbers a request or an invitation, and returns its frame.
    *
-   * @param answered receives the id under which the peer accepts rights, or null if it accepts none
+   * @param answered receives the response once its state is joined, or an empty one if none arrives
    */
-  public PeerFrame invite(CrdtKey key, Copies copies, Consumer<@Nullable ReplicaId> answered) {
-    PeerFrame frame = PeerFrame.newBuilder()
-        .setRightsInvitation(RightsInvitation.newBuilder()
-            .setRequest(++lastRequest)
-            .setAddress(Frames.address(key.object(), key.name()))
-            .addAllUpdates(savedState(key, copies)))
-        .build();
-    open.put(lastRequest, new Question(frame, answered));
-    return frame;
+  public PeerFrame open(PeerFrame.Builder frame, long nowMs, Consumer<Response> answered) {
+    if (frame.hasRightsRequest()) {
+      frame.getRightsRequestBuilder().setRequest(++lastRequest);
+    } else {
+      frame.getRightsInvitationBuilder().setRequest(++lastRequest);
+    }
+    PeerFrame numbered = frame.build();
+    open.put(lastRequest, new Question(numbered, nowMs, answered));
+    return numbered;
   }
 
   /**
@@ -79,13 +100,30 @@ public final class RightsExchange {
     ReplicaId recipient = answer.hasRecipient() ? RightsCodec.decode(answer.getRecipient()) : null;
     Question question = open.remove(answer.getRequest());
     if (question != null) {
-      question.answered().accept(recipient);
+      question
+          .answered()
+          .accept(new Response(recipient, answer.hasIsKeeper() ? answer.getIsKeeper() : null));
     }
   }
 
   public void streamLost() {
-    open.values().forEach(question -> question.answered().accept(null));
-    open.clear();
+    failSentBefore(Long.MAX_VALUE);
+  }
+
+  /** Ends the requests that have had no response for a long time. */
+  public void expire(long nowMs) {
+    failSentBefore(nowMs - EXPIRES_AFTER_MS);
+  }
+
+  private void failSentBefore(long limitMs) {
+    for (Iterator<Question> oldest = open.values().iterator(); oldest.hasNext(); ) {
+      Question question = oldest.next();
+      if (question.sentAtMs() >= limitMs) {
+        return;
+      }
+      oldest.remove();
+      question.answered().accept(Response.NONE);
+    }
   }
 
   public static PeerFrame offer(CrdtKey key) {
@@ -119,28 +157,8 @@ public final class RightsExchange {
   }
 
   /** Returns a response with the counter's saved state. */
-  public static PeerFrame answer(RightsRequest request, Copies copies) {
-    return PeerFrame.newBuilder()
-        .setRightsAnswer(RightsAnswer.newBuilder()
-            .setRequest(request.getRequest())
-            .addAllUpdates(savedState(counter(request), copies)))
-        .build();
-  }
-
-  /**
-   * Returns a response with the counter's saved state.
-   *
-   * @param recipient the saved id of the local replica; null if this node accepts no rights
-   */
-  public static PeerFrame answer(
-      RightsInvitation invitation, @Nullable ReplicaId recipient, Copies copies) {
-    RightsAnswer.Builder answer = RightsAnswer.newBuilder()
-        .setRequest(invitation.getRequest())
-        .addAllUpdates(savedState(counter(invitation), copies));
-    if (recipient != null) {
-      answer.setRecipient(RightsCodec.encode(recipient));
-    }
-    return PeerFrame.newBuilder().setRightsAnswer(answer).build();
+  public static RightsAnswer.Builder answer(long request, CrdtKey key, Copies copies) {
+    return RightsAnswer.newBuilder().setRequest(request).addAllUpdates(savedState(key, copies));
   }
 
   private static List<CrdtUpdate> savedState(CrdtKey key, Copies copies) {

@@ -1,6 +1,5 @@
 package io.miso.node.replication.peer;
 
-import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.Batch;
@@ -9,13 +8,9 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
-import io.miso.grpc.replication.v1.RightsInvitation;
-import io.miso.grpc.replication.v1.RightsRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
-import io.miso.node.engine.rights.GiveRights;
-import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionView;
@@ -104,19 +99,6 @@ public final class Peer {
     /** Reports the peer's current time. */
     default void hasTime(long millis) {}
 
-    /**
-     * Makes a local replica grant rights. The action runs afterwards, or at once if there is no
-     * replica.
-     */
-    default void give(CrdtKey key, GiveRights gift, Runnable given) {
-      given.run();
-    }
-
-    /** Gives the local replica of a bounded counter an id, and reports it; null if the replica accepts no rights. */
-    default void claimId(CrdtKey key, Consumer<@Nullable ReplicaId> claimed) {
-      claimed.accept(null);
-    }
-
     /** Checks, through the actor, that all local writes to the function have reached its outbox, and that no request waits. */
     default void checkIdle(String function, Consumer<Boolean> result) {
       result.accept(false);
@@ -136,9 +118,6 @@ public final class Peer {
     default long knownRoutesVersion() {
       return 0;
     }
-
-    /** The peer offers its rights in a counter. */
-    default void offered(CrdtKey key) {}
   }
 
   /** Changes wait so long on an uplink with a longer interval that joining them pays. */
@@ -588,42 +567,9 @@ public final class Peer {
     fetches.ask(question, nowMs);
   }
 
-  /**
-   * Asks the peer for rights in a bounded counter.
-   *
-   * @param answered runs once the response is joined, or at once if the peer is not reachable or
-   *     does not support the request
-   */
-  public void askForRights(RightsQuestion question, Runnable answered, long nowMs) {
-    if (identity.givesRights() && mayMoveRights(question.key()) && reachable(nowMs)) {
-      send(rights.ask(question, answered));
-    } else {
-      answered.run();
-    }
-  }
-
-  /**
-   * Sends the peer the saved state of a bounded counter, and asks for the id under which it receives rights.
-   *
-   * @param answered receives null if the peer is not reachable, does not support this, or declines
-   */
-  public void inviteToRights(CrdtKey key, Consumer<@Nullable ReplicaId> answered, long nowMs) {
-    if (identity.spreadsRights() && mayMoveRights(key) && reachable(nowMs)) {
-      send(rights.invite(key, copies, answered));
-    } else {
-      answered.accept(null);
-    }
-  }
-
-  /** Invites the peer to request the rights of a local replica that is about to be dropped. */
-  public void offerRights(CrdtKey key) {
-    if (identity.givesRights() && mayMoveRights(key)) {
-      send(RightsExchange.offer(key));
-    }
-  }
-
-  private boolean mayMoveRights(CrdtKey key) {
-    return uplink == null || uplink.grant().mayWrite(key.object());
+  /** Returns the open requests for rights. They are sent again on a stream that replaces the current one. */
+  RightsExchange rights() {
+    return rights;
   }
 
   /**
@@ -677,10 +623,6 @@ public final class Peer {
       }
       case RESTORE_ANSWER, FETCH_REQUEST, FETCH_ANSWER, CAUGHT_UP, PASSIVE_REQUEST, PASSIVE ->
         fetches.take(frame, nowMs);
-      case RIGHTS_REQUEST -> give(frame.getRightsRequest());
-      case RIGHTS_ANSWER -> rights.answered(frame.getRightsAnswer());
-      case RIGHTS_INVITATION -> accept(frame.getRightsInvitation());
-      case RIGHTS_OFFER -> effects.offered(RightsExchange.counter(frame.getRightsOffer()));
       case DIGESTS -> antiEntropy.take(frame.getDigests(), nowMs);
       case SUMMARY_REQUEST ->
         send(Frames.summaryAnswer(SummaryExchange.answer(frame.getSummaryRequest(), copies)));
@@ -705,12 +647,16 @@ public final class Peer {
           REDIRECT,
           BROADCAST,
           BROADCAST_HANDLED,
+          RIGHTS_REQUEST,
+          RIGHTS_ANSWER,
+          RIGHTS_INVITATION,
+          RIGHTS_OFFER,
           ROUTES,
           RELAY_REQUEST,
           RELAY_ANSWER,
           COMPRESSED,
           FRAME_NOT_SET -> {
-        // These are for membership or pub/sub, or from a later version.
+        // These are for membership, rights or pub/sub, or from a later version.
         return;
       }
     }
@@ -754,25 +700,6 @@ public final class Peer {
     whenSafe(isSaved -> {
       shipping.answer(request, antiEntropy::unsettled, this::send);
       ship(nowMs);
-    });
-  }
-
-  /** Grants rights. The response is sent once the grant is on disk, and carries only the state. */
-  private void give(RightsRequest request) throws MalformedStateException {
-    effects.give(
-        RightsExchange.counter(request),
-        RightsExchange.gift(request),
-        () -> whenSafe(isSaved -> send(RightsExchange.answer(request, copies))));
-  }
-
-  /** The id is on disk before the peer learns it, because a crash would otherwise lose the rights given to it. */
-  private void accept(RightsInvitation invitation) {
-    StreamLink from = stream.link();
-    effects.claimId(RightsExchange.counter(invitation), id -> {
-      // After a restart, the peer uses the same request numbers for other counters.
-      if (from == stream.link()) {
-        whenSafe(isSaved -> send(RightsExchange.answer(invitation, isSaved ? id : null, copies)));
-      }
     });
   }
 

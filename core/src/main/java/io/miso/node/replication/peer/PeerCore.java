@@ -1,6 +1,5 @@
 package io.miso.node.replication.peer;
 
-import io.miso.crdt.ReplicaId;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
@@ -15,8 +14,6 @@ import io.miso.node.engine.Engine;
 import io.miso.node.engine.JoinReport;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
-import io.miso.node.engine.rights.GiveRights;
-import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake;
@@ -101,27 +98,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
   }
 
-  /** Asks for rights in a bounded counter; the action, which must only send a message, runs once the answer is joined. */
-  record AskForRights(RightsQuestion question, Runnable answered) implements Command {
+  /** Sends a request, an invitation or an offer of rights. */
+  record OnRights(Consumer<PeerRights> action) implements Command {
     @Override
     public void on(PeerCore core) {
-      core.peer.askForRights(question, answered, core.now());
-    }
-  }
-
-  /** See {@link Peer#inviteToRights}. The action must only send a message. */
-  record InviteToRights(CrdtKey key, Consumer<@Nullable ReplicaId> answered) implements Command {
-    @Override
-    public void on(PeerCore core) {
-      core.peer.inviteToRights(key, answered, core.now());
-    }
-  }
-
-  /** Invites the peer to request the rights of a local replica that is about to be dropped. */
-  record OfferRights(CrdtKey key) implements Command {
-    @Override
-    public void on(PeerCore core) {
-      core.peer.offerRights(key);
+      action.accept(core.rights);
     }
   }
 
@@ -268,6 +249,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private final Fanout fanout;
   private final ForwardingJoin joins;
   private final PeerRelays relays;
+  private final PeerRights rights;
   private final RouteExchange routes;
 
   /** Null if the peer is a node of this site. */
@@ -303,6 +285,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
         link == null ? scope.liveness().get() : new UplinkLiveness(link),
         new Effects(identity));
     this.relays = new PeerRelays(scope, table, peer, task -> runner.tell(core -> task.run()));
+    this.rights =
+        new PeerRights(scope, table, peer, copies, task -> runner.tell(core -> task.run()));
     this.routes = new RouteExchange(topology, peer);
     this.shortcut = new FetchShortcut(peer, scope.clock(), () -> !isGone());
     this.broadcasts = new PeerBroadcasts(scope, table.broadcasts(), peer, runner);
@@ -330,6 +314,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
       peer.attached(identity, link, now());
     }
     relays.attached(link);
+    rights.reset();
     updateTopology();
   }
 
@@ -341,6 +326,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
     peer.tick(now());
     relays.tick();
+    rights.tick();
     table.setConnected(id, peer.connectedForMs(now()) > 0);
     table.setInSync(id, peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
     updateTopology();
@@ -595,6 +581,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     try {
       if (frame.hasRelayRequest()) {
         relays.serve(frame.getRelayRequest());
+      } else if (PeerRights.handles(frame)) {
+        rights.take(link, frame);
       } else if (!frame.hasFunctionRow() || !isGone()) {
         peer.take(frame, now());
       }
@@ -641,6 +629,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     copies.close();
     if (table.get(peer.identity().id()) == null) {
       topology.remove(peer.identity().id());
+      rights.reset();
     }
   }
 
@@ -719,18 +708,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
-    public void give(CrdtKey key, GiveRights gift, Runnable given) {
-      gift.reply().thenRun(() -> runner.tell(core -> given.run()));
-      scope.objects().give(key, gift);
-    }
-
-    @Override
-    public void claimId(CrdtKey key, Consumer<@Nullable ReplicaId> claimed) {
-      scope.objects().claimId(key, id -> runner.tell(core -> claimed.accept(id)));
-    }
-
-    @Override
     public void checkIdle(String function, Consumer<Boolean> result) {
       // The peer relies on this node to ask the parent about new names.
       Fetches fetches = table.fetches;
@@ -738,11 +715,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
       scope
           .objects()
           .checkIdle(function, isIdle -> runner.tell(core -> result.accept(isIdle && !isBehind)));
-    }
-
-    @Override
-    public void offered(CrdtKey key) {
-      scope.objects().offered(key, identity.id());
     }
   }
 

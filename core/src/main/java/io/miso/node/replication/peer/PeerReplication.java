@@ -2,8 +2,10 @@ package io.miso.node.replication.peer;
 
 import io.miso.crdt.ReplicaId;
 import io.miso.grpc.replication.v1.KnownNodes;
+import io.miso.grpc.replication.v1.RightsRequest;
 import io.miso.grpc.replication.v1.SiteRoute;
 import io.miso.node.engine.debounce.Delta;
+import io.miso.node.engine.rights.OtherSites;
 import io.miso.node.engine.rights.Participants;
 import io.miso.node.engine.rights.RightsQuestion;
 import io.miso.node.engine.table.CrdtTable;
@@ -22,6 +24,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.exchange.RightsExchange;
 import io.miso.node.replication.fetch.FetchTarget;
 import io.miso.node.replication.fetch.Fetches;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -51,6 +54,7 @@ public final class PeerReplication implements Replication {
   private final CrdtTable copies;
   private final Fanout fanout;
   private final RelayedTombstones tombstones;
+  private final RightsRoutes rights;
   private final CompletableFuture<Fetches> fetches = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
@@ -62,6 +66,7 @@ public final class PeerReplication implements Replication {
       NodeSettings.Replication settings) {
     this.fanout = new Fanout(directory, table, settings);
     this.tombstones = new RelayedTombstones(directory);
+    this.rights = new RightsRoutes(directory, table);
     this.directory = directory;
     this.table = table;
     this.copies = copies;
@@ -129,21 +134,18 @@ public final class PeerReplication implements Replication {
 
   @Override
   public void askForRights(RightsQuestion question, Runnable answered) {
-    @Nullable Mailbox<PeerCore.Command> peer = table.get(question.giver());
-    if (peer == null) {
+    NodeId giver = question.giver();
+    RightsRequest request = RightsExchange.request(question);
+    if (!rights.send(
+        giver, question.key(), next -> next.ask(giver, PeerRights.MAX_HOPS, request, answered))) {
       answered.run();
-    } else {
-      peer.tell(new PeerCore.AskForRights(question, answered));
     }
   }
 
   @Override
   public void inviteToRights(NodeId node, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
-    @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
-    if (peer == null) {
+    if (!rights.send(node, key, next -> next.invite(node, PeerRights.MAX_HOPS, key, answered))) {
       answered.accept(null);
-    } else {
-      peer.tell(new PeerCore.InviteToRights(key, answered));
     }
   }
 
@@ -154,33 +156,49 @@ public final class PeerReplication implements Replication {
     Set<NodeId> others = new TreeSet<>();
     for (NodeId node : view.holdingPeers(function)) {
       PeerIdentity identity = table.identity(node);
-      if (identity != null
-          && identity.spreadsRights()
-          && (!onlyConnected || table.connected.contains(node))) {
+      boolean isDirect = identity != null && (!onlyConnected || table.connected.contains(node));
+      if ((identity == null || identity.spreadsRights()) && (isDirect || rights.isRelayed(node))) {
         (view.runs(node, function) ? runners : others).add(node);
       }
     }
     return new Participants(view.runsHere(function), runners, others);
   }
 
+  @Override
+  public OtherSites otherSites() {
+    return rights;
+  }
+
   /** A node without storage returns under a new id, while its former id is still known as disconnected. */
   @Override
   public List<NodeId> peersNamed(String name) {
     FunctionView view = directory.view();
-    List<NodeId> named = table.identities.values().stream()
-        .filter(identity -> identity.name().equals(name) && !view.isGone(identity.id()))
-        .map(PeerIdentity::id)
-        .sorted()
+    Set<NodeId> inSite = new TreeSet<>();
+    Set<NodeId> elsewhere = new TreeSet<>(view.sites().members().named(name));
+    for (PeerIdentity identity : table.identities.values()) {
+      if (identity.name().equals(name) && !view.isGone(identity.id())) {
+        (identity.uplink() == null ? inSite : elsewhere).add(identity.id());
+      }
+    }
+    view.rows().forEach((node, row) -> {
+      if (row.getName().equals(name) && rights.isRelayed(node)) {
+        inSite.add(node);
+      }
+    });
+    Set<NodeId> named = inSite.isEmpty() ? elsewhere : inSite;
+    List<NodeId> connected = named.stream()
+        .filter(node -> table.identity(node) == null
+            || table.connected.contains(node)
+            || rights.isRelayed(node))
         .toList();
-    List<NodeId> connected = named.stream().filter(table.connected::contains).toList();
-    return connected.isEmpty() ? named : connected;
+    return connected.isEmpty() ? List.copyOf(named) : connected;
   }
 
   @Override
   public void offerRights(NodeId node, CrdtKey key) {
     @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
     if (peer != null) {
-      peer.tell(new PeerCore.OfferRights(key));
+      peer.tell(new PeerCore.OnRights(next -> next.offer(key)));
     }
   }
 
@@ -310,6 +328,8 @@ public final class PeerReplication implements Replication {
     private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> inSync = ConcurrentHashMap.newKeySet();
     private final Broadcasts broadcasts;
+
+    final RemoteNodes remoteNodes = new RemoteNodes();
 
     /** Null until the node has started. */
     volatile @Nullable Fetches fetches;

@@ -10,7 +10,6 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.RecordedTarget;
 import io.miso.node.engine.replica.ReplicaUpdater;
 import io.miso.node.engine.table.WrittenDisk;
-import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -171,8 +170,13 @@ final class RightsFetchCoreTest {
     public void startDeadline(long ms, long wait) {}
 
     @Override
-    public Holders holders() {
-      return new Holders(true, List.of(), List.of());
+    public List<NodeId> successors() {
+      return List.of();
+    }
+
+    @Override
+    public OtherSites otherSites() {
+      return OtherSites.NONE;
     }
 
     @Override

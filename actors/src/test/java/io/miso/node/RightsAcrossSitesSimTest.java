@@ -1,0 +1,271 @@
+package io.miso.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.crdt.BoundedCounter;
+import io.miso.crdt.CrdtType;
+import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.SessionId;
+import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Steps;
+import io.miso.node.operation.Update;
+import io.miso.node.operation.Update.Spread.Mode;
+import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.simulation.SimulatedNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The rights of a bounded counter between whole nodes that are not each other's peers. */
+final class RightsAcrossSitesSimTest {
+  private static final CrdtKey STOCK =
+      new CrdtKey(new ObjectKey(Sites.FUNCTION, "all/stock"), "stock", CrdtType.BOUNDED_COUNTER);
+
+  private static final int HUB = 0;
+  private static final int OTHER_HUB = 1;
+  private static final int A = 2;
+
+  /** A node of site a without uplinks. */
+  private static final int BEHIND_A = 3;
+
+  private static final int B = 4;
+
+  /** Its prefixes leave out the counter. */
+  private static final int C = 5;
+
+  private final Sites sites = new Sites(Map.of());
+  private final SimulatedCluster cluster = sites.cluster;
+  private long sessions;
+
+  @AfterEach
+  void close() {
+    sites.close();
+  }
+
+  private void startFleet() {
+    sites.start("cloud", "");
+    sites.start("cloud", "");
+    sites.start("a", "cloud", "all/");
+    sites.start("a", "");
+    sites.start("b", "cloud", "all/");
+    sites.start("c", "cloud", "c/");
+    sites.advance(3);
+    sites.run(BEHIND_A, B, C);
+    sites.advance(3);
+  }
+
+  @Test
+  void subtract_fetchesFromAnotherShopOverSlowLinks_andThenThroughTheOtherHub() {
+    startFleet();
+    for (int hub : List.of(HUB, OTHER_HUB)) {
+      for (int shop : List.of(A, B)) {
+        cluster.network().delay(cluster.node(hub), cluster.node(shop), Duration.ofMillis(50));
+        cluster.network().delay(cluster.node(shop), cluster.node(hub), Duration.ofMillis(50));
+      }
+    }
+    sites.add(B, STOCK, 20);
+    sites.advance(2);
+
+    assertThat(sells(BEHIND_A, 12)).isTrue();
+    cluster.crash(sites.parentOf(A));
+    sites.advance(5);
+
+    assertThat(sells(BEHIND_A, 8)).isTrue();
+    assertThat(sells(B, 1)).isFalse();
+  }
+
+  @Test
+  void spread_givesOneShareToEachSiteThatMayWrite_andNoneToAHubThatOnlyKeepsTheFunction() {
+    startFleet();
+    sites.add(HUB, STOCK, 90);
+
+    perform(HUB, new Update.Spread(Mode.ONCE));
+
+    assertThat(knownRights(HUB, OTHER_HUB, A, BEHIND_A, B, C))
+        .containsExactly(30L, 0L, 30L, 0L, 30L, 0L);
+    assertThat(sites.objects(C)).isEmpty();
+    assertThat(sells(BEHIND_A, 30)).as("from its own site first").isTrue();
+    assertThat(perform(BEHIND_A, Update.OfRights.transfer("node-2", 1)))
+        .isInstanceOf(StepResult.Count.class);
+    sites.run(HUB);
+    cluster.await(sites.at(HUB).unregister(Sites.FUNCTION, "pod"));
+    sites.advance(3);
+
+    perform(B, new Update.Spread(Mode.ONCE));
+
+    sites.advance(1);
+    assertThat(knownRights(HUB, A, BEHIND_A, B)).containsExactly(0L, 0L, 30L, 30L);
+  }
+
+  @Test
+  void transferByName_goesDownTwoLevels_andUpToTheParent_butNotOutsideAGrant() {
+    int cloud = sites.start("cloud", "");
+    int region = sites.start("north", "cloud");
+    int shop = sites.start("a", "north", "all/");
+    int outside = sites.start("c", "north", "c/");
+    sites.advance(5);
+    sites.add(cloud, STOCK, 10);
+
+    perform(cloud, Update.OfRights.transfer("node-" + shop, 4));
+    perform(shop, Update.OfRights.transfer("node-" + region, 1));
+
+    assertThat(perform(cloud, Update.OfRights.transfer("node-" + outside, 1)))
+        .isInstanceOf(StepResult.Refused.class);
+    sites.advance(2);
+    assertThat(knownRights(cloud, region, shop)).containsExactly(6L, 1L, 3L);
+    assertThat(sites.replicas(outside)).isZero();
+  }
+
+  @Test
+  void continuousSpreading_evensOutTheShops_comesToRest_andResumesWhenAShopReturns() {
+    startFleet();
+    sites.add(B, STOCK, 100);
+    sites.advance(1);
+    cluster.crash(B);
+    perform(BEHIND_A, new Update.Spread(Mode.CONTINUOUSLY));
+    sites.advance(180);
+    assertThat(knownRights(BEHIND_A)).containsExactly(0L);
+
+    cluster.restart(B);
+    sites.run(B);
+    sites.advance(5);
+
+    assertThat(knownRights(HUB, OTHER_HUB, A, BEHIND_A, B)).containsExactly(0L, 0L, 0L, 50L, 50L);
+    sites.advance(120);
+    long before = uplinkOf(A).getFramesSent();
+    sites.advance(200);
+    assertThat(uplinkOf(A).getFramesSent() - before).as("heartbeats").isLessThanOrEqualTo(4);
+  }
+
+  @Test
+  void offlineShops_costOneRequestInAll_andDoNotHideTheOneThatIsOnline() {
+    int cloud = sites.start("cloud", "");
+    int[] shops =
+        IntStream.range(0, 10).map(shop -> sites.start("s" + shop, "cloud")).toArray();
+    sites.run(shops);
+    sites.advance(3);
+    cluster.network().delay(cluster.node(cloud), cluster.node(shops[0]), Duration.ofMillis(150));
+    IntStream.range(1, 10).forEach(shop -> sites.add(shops[shop], STOCK, shop));
+    sites.advance(2);
+    IntStream.range(2, 10).forEach(shop -> cluster.crash(shops[shop]));
+    sites.advance(2);
+
+    assertThat(sells(shops[0], 1)).isTrue();
+
+    sites.advance(6);
+    long before = uplinkOf(shops[0]).getFramesSent();
+    assertThat(sells(shops[0], 1)).isFalse();
+    assertThat(uplinkOf(shops[0]).getFramesSent()).isEqualTo(before);
+    cluster.restart(shops[2]);
+    sites.advance(4);
+    assertThat(sells(shops[0], 2)).isTrue();
+  }
+
+  @Test
+  void peersThatReachOnlyTheirSeed_moveRightsThroughIt() {
+    int seed = sites.start("s", "");
+    int one = sites.start("s", "");
+    int other = one + 1;
+    cluster.network().partition(SimulatedCluster.addressOf(one), SimulatedCluster.addressOf(other));
+    cluster.startNode(Map.of(
+        "miso.site.name",
+        "s",
+        "miso.discovery.seeds",
+        List.of(SimulatedCluster.addressOf(seed).toString())));
+    sites.advance(15);
+    sites.run(one, other);
+    sites.advance(2);
+    sites.add(one, STOCK, 20);
+
+    perform(one, new Update.Spread(Mode.ONCE));
+    perform(one, Update.OfRights.transfer("node-" + other, 2));
+
+    sites.advance(1);
+    assertThat(knownRights(seed, one, other)).containsExactly(0L, 8L, 12L);
+    assertThat(sells(one, 20)).isTrue();
+  }
+
+  @Test
+  void shopsThatSellDuringPartitionsAndAFailover_sellExactlyTheStock() {
+    startFleet();
+    sites.add(HUB, STOCK, 150);
+    perform(HUB, new Update.Spread(Mode.CONTINUOUSLY));
+    SplittableRandom random = new SplittableRandom(1);
+    List<CompletionStage<Outcome>> sales = new ArrayList<>();
+
+    for (int round = 0; round < 120; round++) {
+      for (int node : List.of(A, BEHIND_A, B)) {
+        sales.add(sites.at(node).update(STOCK, new Update.CounterSubtract(1)));
+      }
+      cluster.advance(Duration.ofMillis(random.nextInt(300)));
+      SimulatedNode hub = cluster.node(random.nextInt(2));
+      SimulatedNode shop = cluster.node(random.nextBoolean() ? A : B);
+      switch (random.nextInt(12)) {
+        case 0 -> cluster.network().partition(hub, shop);
+        case 1 -> cluster.network().breakStreams(hub, shop);
+        case 2, 3 -> cluster.network().heal();
+        default -> cluster.advance(Duration.ofMillis(1));
+      }
+      if (round == 40) {
+        cluster.crash(OTHER_HUB);
+        sites.advance(1);
+        cluster.restart(OTHER_HUB);
+      }
+    }
+    cluster.network().heal();
+    sites.advance(60);
+
+    long sold = sales.stream()
+        .map(cluster::await)
+        .filter(Outcome.Done.class::isInstance)
+        .count();
+    assertThat(sold).isBetween(100L, 150L);
+    assertThat(stock(B).value()).isEqualTo(150 - sold);
+    assertThat(sold == 150 || sells(B, 150 - sold)).isTrue();
+    assertThat(sites.replicas(C)).isZero();
+  }
+
+  private boolean sells(int node, long amount) {
+    return cluster.await(sites.at(node).update(STOCK, new Update.CounterSubtract(amount)))
+        instanceof Outcome.Done;
+  }
+
+  private StepResult perform(int node, Update update) {
+    Steps steps = new Steps(new SessionId(1, ++sessions), 1, 0, List.of(new Step.Change(update)));
+    return cluster.await(sites.at(node).perform(STOCK, steps)).get(0);
+  }
+
+  private BoundedCounter stock(int node) {
+    return (BoundedCounter) ClusterCalls.read(cluster, cluster.node(node), STOCK);
+  }
+
+  /** Reads on the last node that has the counter, because a read would make a hub run the function. */
+  private List<Long> knownRights(int... nodes) {
+    int reader =
+        IntStream.of(nodes).filter(node -> sites.replicas(node) > 0).max().orElseThrow();
+    BoundedCounter counter = stock(reader);
+    return IntStream.of(nodes)
+        .mapToObj(node -> counter.replicas().stream()
+            .filter(id -> new NodeId(id.nodeHigh(), id.nodeLow())
+                .hex()
+                .equals(cluster.node(node).nodeId()))
+            .mapToLong(counter::rights)
+            .sum())
+        .toList();
+  }
+
+  private PeerStatus uplinkOf(int node) {
+    return sites.status(node).getParent().getLinks(0);
+  }
+}
