@@ -18,6 +18,7 @@ USUAL_PATIENCE_S = 60
 
 def expressions_of(dashboard: Path, *, tables: bool) -> list[str]:
     panels = json.loads(dashboard.read_text(encoding="utf-8"))["panels"]
+    panels += [inner for row in panels for inner in row.get("panels", [])]  # of collapsed rows
     return [
         target["expr"].replace("$__rate_interval", "20s")
         for panel in panels

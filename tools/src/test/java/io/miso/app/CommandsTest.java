@@ -110,6 +110,12 @@ final class CommandsTest {
   }
 
   @Test
+  void sitesDemo_takesNoOtherOption() {
+    assertThat(execute("demo", "--sites", "--redis")).isEqualTo(2);
+    assertThat(err.toString()).contains("--sites takes no other option");
+  }
+
+  @Test
   void missingInput_isOneLineThatNamesTheFile() {
     assertThat(execute("demo", "--input", "/does/not/exist")).isEqualTo(1);
     assertThat(err.toString())

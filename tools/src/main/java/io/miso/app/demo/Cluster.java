@@ -88,6 +88,21 @@ final class Cluster implements AutoCloseable {
   /** The gRPC port of a daemon, and the port for its clients: the Redis port, if it has one. */
   record Ports(int grpc, int clients) {}
 
+  /**
+   * Starts daemons in parallel, without seeds or functions.
+   *
+   * @param variables the further variables of each daemon, by its name
+   * @return their gRPC addresses, in the order of their names
+   */
+  List<Address> startDaemons(Map<String, Map<String, String>> variables) {
+    List<ChildProcess> daemons = new ArrayList<>();
+    new TreeMap<>(variables)
+        .forEach((name, further) -> daemons.add(launchDaemon(name, "", further)));
+    return daemons.stream()
+        .map(daemon -> Address.parse(ready(daemon, AllReduce.GRPC)))
+        .toList();
+  }
+
   private List<Member> startDaemons(int nodes) {
     List<ChildProcess> daemons = new ArrayList<>();
     daemons.add(launchDaemon(1, "", Map.of()));
@@ -134,8 +149,11 @@ final class Cluster implements AutoCloseable {
   }
 
   private ChildProcess launchDaemon(int number, String seed, Map<String, String> further) {
-    String name = "node-" + number;
-    Map<String, String> variables = NodeVariables.of(directory, "node-" + number, seed);
+    return launchDaemon("node-" + number, seed, further);
+  }
+
+  private ChildProcess launchDaemon(String name, String seed, Map<String, String> further) {
+    Map<String, String> variables = NodeVariables.of(directory, name, seed);
     variables.put("MISO_DATA_DIR", directory.dataOf(name).toString());
     if (proofs != null) {
       variables.putAll(proofs.ofNode(name));

@@ -72,6 +72,12 @@ public final class DemoCommand implements Tool, Callable<Integer> {
           "Like --partition, with Redis clients that count on both nodes. Takes no other option.")
   private boolean redis;
 
+  @Option(
+      names = "--sites",
+      description =
+          "Show a cloud and two shops instead: one shop goes offline, sells its share of the stock, and catches up. Takes no other option.")
+  private boolean sites;
+
   /** The released name of {@code --partition}. */
   @Option(names = "--cut", hidden = true)
   void cut(boolean isChosen) {
@@ -86,10 +92,14 @@ public final class DemoCommand implements Tool, Callable<Integer> {
     require(!secure || !embedded, "--secure and --embedded cannot be combined");
     require(numbers == null || input == null, "--numbers and --input cannot be combined");
     Progress progress = new Progress(System.out, Boolean.getBoolean("miso.terminal"));
+    if (sites) {
+      requireAlone("--sites");
+      new Demo(new Cluster.Options(3, false, false, false), progress)
+          .run(new SitesDemo(progress)::play);
+      return 0;
+    }
     if (cut || redis) {
-      require(
-          spec.commandLine().getParseResult().matchedOptions().size() == 1,
-          (cut ? "--partition" : "--redis") + " takes no other option");
+      requireAlone(cut ? "--partition" : "--redis");
       new Demo(new Cluster.Options(2, false, false, false), progress)
           .run(new CutDemo(progress, redis)::play);
       return 0;
@@ -104,6 +114,12 @@ public final class DemoCommand implements Tool, Callable<Integer> {
       return Numbers.read(input);
     }
     return Numbers.generate(numbers == null ? 1_000_000 : numbers);
+  }
+
+  private void requireAlone(String option) {
+    require(
+        spec.commandLine().getParseResult().matchedOptions().size() == 1,
+        option + " takes no other option");
   }
 
   private void require(boolean condition, String message) {

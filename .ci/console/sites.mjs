@@ -1,0 +1,50 @@
+// What the consoles of a parent site and of a child site show, while the child is online and after it has stopped.
+//   sites.mjs BROWSER PARENT CHILD PROCESS SCREENSHOTS
+//     PARENT, CHILD  the two consoles
+//     PROCESS        of the child's node, which is stopped
+//     SCREENSHOTS    a folder, or nothing
+import assert from 'node:assert/strict';
+import { chromium } from 'playwright-core';
+
+const [browserPath, parent, child, childProcess, pictures] = process.argv.slice(2);
+
+const browser = await chromium.launch({ executablePath: browserPath, args: ['--disable-quic', '--disable-sync', '--no-first-run'] });
+const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
+page.setDefaultTimeout(40_000);
+const faults = [];
+page.on('pageerror', (error) => faults.push(String(error)));
+
+const sees = (selector, text) => page.locator(selector).filter({ hasText: text }).first().waitFor();
+
+async function picture(name) {
+  if (!pictures) return;
+  for (const width of [390, 1280]) {
+    await page.setViewportSize({ width, height: 900 });
+    await page.screenshot({ path: `${pictures}/${name}-${width}.png`, fullPage: true });
+  }
+}
+
+try {
+  await page.goto(child);
+  await sees('#verdict', 'The parent site (unnamed) is online');
+  await sees('h1', 'site shop');
+  assert.doesNotMatch(await page.locator('#verdict').innerText(), /No peers/);
+  await picture('child-site');
+
+  await page.goto(parent);
+  await sees('#verdict', 'Site shop is online');
+  await sees('#sites', '<img src=x>');
+  assert.equal(await page.locator('main img').count(), 0);
+
+  process.kill(childProcess, 'SIGTERM');
+  await sees('#verdict', 'Site shop is offline');
+  await sees('#sites', '1 site below this one: 1 offline');
+  await picture('offline-site');
+  assert.deepEqual(faults, []);
+  console.log('a child site is shown online, and then offline');
+} catch (error) {
+  console.error(await page.locator('body').innerText(), faults);
+  throw error;
+} finally {
+  await browser.close();
+}
