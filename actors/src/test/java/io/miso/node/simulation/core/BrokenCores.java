@@ -422,6 +422,11 @@ final class BrokenCores {
 
   /** What deletions left goes by age, whoever has not heard of them. */
   static final class GoneByAge implements CoreVariant {
+    /** Only a node that is cut off from all others misses a deletion, because its peers forward the tombstone otherwise. */
+    @Override
+    public Set<FaultKind> faults() {
+      return EnumSet.of(FaultKind.ISOLATION, FaultKind.CRASH_WITH_DISK);
+    }
     @Override
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {

@@ -51,18 +51,18 @@ final class CoreSimTest {
   /** Where the search for a run that shows a mistake starts. A seed that no longer shows it only costs time. */
   private static final Map<String, Integer> KNOWN_SEEDS = Map.ofEntries(
       Map.entry("RawClocks", 40),
-      Map.entry("GoneByAge", 275),
+      Map.entry("GoneByAge", 34),
       Map.entry("EndlessCopies", 15),
-      Map.entry("ForgetfulDisk", 140),
-      Map.entry("TrustedBackup", 24),
+      Map.entry("ForgetfulDisk", 153),
+      Map.entry("TrustedBackup", 35),
       Map.entry("LostResend", 58),
-      Map.entry("HastyReturn", 252),
+      Map.entry("HastyReturn", 292),
       Map.entry("into a batch", 10),
       Map.entry("is run or kept by", 20),
       Map.entry("ReusedReplicaId", 9),
-      Map.entry("HastyCore", 32),
-      Map.entry("SkippedEntries", 18),
-      Map.entry("SkippedRanges", 24));
+      Map.entry("HastyCore", 50),
+      Map.entry("SkippedEntries", 37),
+      Map.entry("SkippedRanges", 33));
 
   /** A search that takes more runs prints the seed that it found. */
   private static final int SLOW_SEARCH = 4;

@@ -1,0 +1,201 @@
+"""The scenarios of .ci/sites/run. Each prints what it measured, and fails above its limit."""
+
+import statistics
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from network import DELAY_SECONDS, Link, Network
+from nodes import Node
+
+WORK = Path(sys.argv[1])
+SHARED = "shared/visits"
+REPLICATION_INTERVAL = 0.2
+MAX_LAG = 3 * REPLICATION_INTERVAL + 2 * 2 * DELAY_SECONDS
+MAX_INTERRUPTION = 10
+MAX_IDLE_BYTES_PER_DAY = 1_000_000
+
+
+def check(what: str, measured: float, limit: float, unit: str = "s") -> None:
+    print(f"{what}: {measured:.2f} {unit} (limit {limit:.2f})")
+    assert measured <= limit, what
+
+
+def check_lag(what: str, pairs: list[tuple[Node, Node]], limit: float) -> None:
+    """Measures each pair, after one change each that lets the JVMs load their classes."""
+    for writer, reader in pairs:
+        reader.seconds_until_count(SHARED, writer.add(SHARED))
+    lags = []
+    for writer, reader in pairs * 5:
+        time.sleep(0.5)
+        lags.append(reader.seconds_until_count(SHARED, writer.add(SHARED)))
+    print(f"{what}, median of {len(lags)}: {statistics.median(lags):.2f} s")
+    check(f"{what}, maximum", max(lags), limit)
+
+
+class Fleet:
+    """Hubs and sites with certificates. Only the hubs accept connections from other networks."""
+
+    def __init__(self, network: Network, name: str, hubs: int) -> None:
+        self._network = network
+        self._name = name
+        self._authority = WORK / f"{name}-ca"
+        self._issue("new")
+        names = [f"{name}-hub{number}" for number in range(hubs)]
+        self._addresses = ",".join(f"{network.add_cloud_machine(hub)}:5002" for hub in names)
+        self.hubs = []
+        for hub in names:
+            self._issue("node", hub)
+            variables = {"MISO_SITE": "cloud", "MISO_SEEDS": self._addresses}
+            self.hubs.append(Node(hub, WORK, self._secured(hub) | variables))
+        self.links: dict[str, Link] = {}
+
+    def _issue(self, command: str, *arguments: str) -> None:
+        miso = [str(WORK / "node/bin/miso"), "ca", command, str(self._authority), *arguments]
+        subprocess.run(miso, check=True, stdout=subprocess.DEVNULL)
+
+    def _secured(self, holder: str) -> dict[str, str]:
+        return {"MISO_SECURITY_DIR": str(self._authority / holder), "MISO_OPEN_TO": "functions"}
+
+    def add_site(self, site: str, size: int = 1) -> list[Node]:
+        """Starts a site that asks for every object, so that only its certificate limits it."""
+        self._issue("site", site, "--read", "catalog/", "--write", f"{site}/", "--write", "shared/")
+        nodes = []
+        variables = {"MISO_SITE": site, "MISO_UPLINKS": self._addresses}
+        for number in range(size):
+            name = f"{self._name}-{site}-{number}"
+            address, self.links[name] = self._network.add_remote_machine(name, site)
+            nodes.append(Node(name, WORK, self._secured(site) | variables))
+            variables = variables | {"MISO_SEEDS": f"{address}:5002"}
+        return nodes
+
+    def hub_of(self, node: Node) -> Node:
+        name = node.parent()["links"][0]["node"]
+        return next(hub for hub in self.hubs if hub.name == name)
+
+
+def start_using(nodes: list[Node]) -> None:
+    for node in nodes:
+        node.await_ready()
+    for node in nodes:
+        node.add(SHARED)
+    for node in nodes:
+        node.seconds_until_count(SHARED, len(nodes))
+
+
+def fleet(network: Network) -> None:
+    sites = Fleet(network, "fleet", hubs=2)
+    carrier, second = sites.add_site("shop1", size=2)
+    shops = [second, *(sites.add_site(f"shop{number}")[0] for number in range(2, 7))]
+    everyone = [*sites.hubs, carrier, *shops]
+    start_using(everyone)
+    time.sleep(20)  # until the JVMs have compiled their start-up code
+    check_lag("site to site", list(zip(shops, shops[1:] + shops[:1], strict=True)), MAX_LAG)
+
+    report = shops[1].do(SHARED, "PNCounter/count/add", delivery={"scope": "all"})["delivery"]
+    assert (report["complete"], len(report["acknowledged"])) == (True, len(everyone) - 1), report
+
+    isolation(sites, shops[1], shops[2])
+    offline_site(sites, shops[1], shops[2])
+
+    hub = sites.hub_of(shops[1])
+    interruption("killed hub", hub, shops, shops[1])
+    hub.start()
+    hub.await_ready()
+    interruption("killed uplink carrier", carrier, shops, carrier)
+    hub = sites.hub_of(shops[1])
+    interruption("frozen hub", hub, shops, shops[1], is_silent=True)
+    hub.kill()
+    for node in everyone:
+        node.kill()
+
+
+def isolation(sites: Fleet, owner: Node, other: Node) -> None:
+    secret = "only-for-shop2"
+    owner.do("shop2/orders", "LWWRegister/last/assign", value=secret, delivery={"scope": "all"})
+    assert other.do("shop2/orders", "LWWRegister/last/get")["value"] is None
+    other.do("shop2/orders", "LWWRegister/last/assign", value="forged", delivery={"scope": "all"})
+    assert other.call("catalog/prices", "PNCounter/count/add")[0] == 403
+    time.sleep(2)
+    for node in (owner, *sites.hubs):
+        assert node.do("shop2/orders", "LWWRegister/last/get")["value"] == secret
+    assert (owner.has_on_disk(secret), other.has_on_disk(secret)) == (True, False)
+    print("a site neither receives nor changes another site's object")
+
+
+def offline_site(sites: Fleet, offline: Node, other: Node) -> None:
+    offline.seconds_until_count("shared/deleted", other.add("shared/deleted"))
+    sites.links[offline.name].is_cut = True
+    other.do("shared/deleted", "PNCounter/count/delete")
+    sold = offline.add("shop2/sales")
+    time.sleep(70)  # longer than tombstones are kept if every site is online
+    sites.links[offline.name].is_cut = False
+    seconds = sites.hubs[0].seconds_until_count("shop2/sales", sold)
+    offline.seconds_until_count("shared/deleted", 0)
+    assert other.count("shared/deleted") == 0
+    print(f"a site that was offline for 70 s caught up in {seconds:.2f} s")
+
+
+def interruption(
+    what: str, victim: Node, shops: list[Node], writer: Node, *, is_silent: bool = False
+) -> None:
+    """Stops a node while a change passes through it. Each shop then writes, and must have all."""
+    total = writer.do(SHARED, "PNCounter/count/add", delivery={"nodes": 1})["value"]
+    if is_silent:
+        victim.freeze()
+    else:
+        victim.kill()
+    start = time.monotonic()
+    for shop in shops:
+        shop.add(SHARED)
+    for shop in shops:
+        shop.seconds_until_count(SHARED, total + len(shops))
+    check(what, time.monotonic() - start, MAX_INTERRUPTION)
+
+
+def seed(network: Network) -> None:
+    """Two peers with default settings that reach only their seed."""
+    address = network.add_cloud_machine("hub")
+    nodes = [Node("hub", WORK, {"MISO_GRPC_HOST": "0.0.0.0"})]
+    for name in ("edge1", "edge2"):
+        network.add_remote_machine(name, f"lan-{name}")
+        nodes.append(Node(name, WORK, {"MISO_SEEDS": f"{address}:5001"}))
+    one, other = nodes[1:]
+    start_using([one, other])
+    check_lag("peer to peer through their seed", [(one, other), (other, one)], 1)
+    report = one.do(SHARED, "PNCounter/count/add", delivery={})["delivery"]
+    assert sorted(node["name"] for node in report["acknowledged"]) == ["edge2", "hub"], report
+    for node in nodes:
+        node.kill()
+
+
+def idle(network: Network) -> None:
+    """Counts the IP packets of ten heartbeat intervals, in both directions."""
+    sites = Fleet(network, "idle", hubs=1)
+    (shop,) = sites.add_site("kiosk")
+    start_using([*sites.hubs, shop])
+    time.sleep(90)  # until anti-entropy has found both ends equal
+    link = sites.links[shop.name]
+    before, seconds = link.bytes, 500
+    time.sleep(seconds)
+    per_day = (link.bytes - before) * 86_400 / seconds
+    check("idle uplink", per_day / 1e6, MAX_IDLE_BYTES_PER_DAY / 1e6, "MB a day")
+    shop.seconds_until_count(SHARED, sites.hubs[0].add(SHARED))
+    for node in (*sites.hubs, shop):
+        node.kill()
+
+
+def main() -> None:
+    network = Network()
+    scenarios = {"fleet": fleet, "seed": seed, "idle": idle}
+    try:
+        for name in sys.argv[2:] or scenarios:
+            scenarios[name](network)
+    except AssertionError:
+        for log in sorted(WORK.glob("machines/*/log")):
+            print(f"--- {log.parent.name}", *log.read_text().splitlines()[-25:], sep="\n")
+        raise
+
+
+main()

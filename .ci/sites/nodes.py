@@ -1,0 +1,105 @@
+"""Node processes in network namespaces, and calls to their HTTP API."""
+
+import http.client
+import json
+import os
+import signal
+import subprocess
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote
+
+from network import inside
+
+PATIENCE_SECONDS = 120
+
+
+def seconds_until(holds: Callable[[], bool], what: str) -> float:
+    start = time.monotonic()
+    while not holds():
+        assert time.monotonic() - start < PATIENCE_SECONDS, f"timed out waiting until {what}"
+        time.sleep(0.01)
+    return time.monotonic() - start
+
+
+class Node:
+    """A node whose namespace has the node's name. Functions on it need no token."""
+
+    def __init__(self, name: str, work: Path, variables: dict[str, str]) -> None:
+        self.name = name
+        self.home = work / "machines" / name
+        self.home.mkdir(parents=True)
+        self.log = self.home / "log"
+        self._command = ["ip", "netns", "exec", name, str(work / "node/bin/miso")]
+        self._environment = {
+            **{key: os.environ[key] for key in ("PATH", "JAVA_HOME") if key in os.environ},
+            "HOME": str(self.home),
+            "MISO_NODE_NAME": name,
+            **variables,
+        }
+        self.start()
+
+    def start(self) -> None:
+        self._api: http.client.HTTPConnection | None = None
+        with self.log.open("w") as log:
+            self._process = subprocess.Popen(
+                [*self._command, "node"], env=self._environment, stdout=log, stderr=log
+            )
+
+    def await_ready(self) -> None:
+        def is_ready() -> bool:
+            assert self._process.poll() is None, f"{self.name} has exited: {self.log.read_text()}"
+            return "is ready" in self.log.read_text()
+
+        seconds_until(is_ready, f"{self.name} is ready")
+
+    def kill(self) -> None:
+        self._process.kill()
+        self._process.wait()
+
+    def freeze(self) -> None:
+        """Stops the process, so that its connections stay open and silent."""
+        self._process.send_signal(signal.SIGSTOP)
+
+    def parent(self) -> Any:
+        """Returns what `miso status` says about the parent site."""
+        command = [*self._command, "status", "--json"]
+        output = subprocess.run(command, env=self._environment, check=True, capture_output=True)
+        return json.loads(output.stdout)["site"]["sites"][0]
+
+    def call(self, object_id: str, path: str, **arguments: object) -> tuple[int, Any]:
+        if self._api is None:
+            self._api = http.client.HTTPConnection("127.0.0.1", 5001, timeout=PATIENCE_SECONDS)
+            inside(self.name, self._api.connect)
+            self._api.auto_open = False
+        url = f"/v1/shop/{quote(object_id, safe='')}/{path}"
+        try:
+            self._api.request("POST", url, json.dumps(arguments))
+            response = self._api.getresponse()
+        except (http.client.RemoteDisconnected, BrokenPipeError):
+            # The node closes an idle connection, and has then not read the request.
+            self._api = None
+            return self.call(object_id, path, **arguments)
+        return response.status, json.loads(response.read())
+
+    def do(self, object_id: str, path: str, **arguments: object) -> Any:
+        status, body = self.call(object_id, path, **arguments)
+        assert status == 200, f"{self.name}: {object_id}/{path} failed: {body}"
+        return body
+
+    def add(self, object_id: str) -> int:
+        return int(self.do(object_id, "PNCounter/count/add")["value"])
+
+    def count(self, object_id: str) -> int:
+        return int(self.do(object_id, "PNCounter/count/get")["value"])
+
+    def seconds_until_count(self, object_id: str, value: int) -> float:
+        return seconds_until(
+            lambda: self.count(object_id) == value, f"{self.name} counts {value} in {object_id}"
+        )
+
+    def has_on_disk(self, text: str) -> bool:
+        files = (path for path in self.home.rglob("*") if path.is_file() and path != self.log)
+        return any(text.encode() in path.read_bytes() for path in files)
