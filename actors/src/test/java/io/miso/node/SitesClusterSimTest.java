@@ -141,6 +141,26 @@ final class SitesClusterSimTest {
   }
 
   @Test
+  void changeThatAKilledHubHadAcknowledged_arrivesAtOnce_althoughItsCounterKeepsChanging() {
+    try (Sites sites = runningFleet(Map.of())) {
+      int killed = sites.parentOf(B);
+      int survivor = 1 - killed;
+      sites.cluster.network().partition(sites.cluster.node(killed), sites.cluster.node(survivor));
+      sites.cluster.network().partition(sites.cluster.node(killed), sites.cluster.node(A));
+      sites.add(B, CATALOG, 1_000);
+      sites.advance(1);
+      sites.cluster.crash(killed);
+
+      for (int i = 0; i < 40; i++) {
+        sites.add(survivor, CATALOG, 1);
+        sites.cluster.advance(Duration.ofMillis(100));
+      }
+
+      assertThat(sites.read(survivor, CATALOG)).isEqualTo(1_040);
+    }
+  }
+
+  @Test
   void changeThatAFailedGatewayWasToSend_goesUpThroughAnother() {
     try (Sites sites = runningFleet(Map.of())) {
       int second = sites.start("b", "cloud", "b/", "catalog/");

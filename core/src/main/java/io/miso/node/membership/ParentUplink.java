@@ -28,6 +28,8 @@ final class ParentUplink implements StreamLink.Receiver {
   /** After this many failures in a row, the node dials only once per fault pause, because each attempt may cost a TLS handshake on a metered link. */
   private static final int PERSISTENT_FAILURES = 100;
 
+  private static final int MAX_PATIENCE = 3;
+
   private static final String DIAL = "uplink dial";
 
   private final UplinkScope scope;
@@ -60,7 +62,9 @@ final class ParentUplink implements StreamLink.Receiver {
   private void dial() {
     StreamLink link = new StreamLink(true, this);
     current = link;
-    scope.effects().later(DIAL, settings.handshakeTimeout(), () -> {
+    // The first pass moves on quickly. Later ones give a slow link or a busy machine more time.
+    int patience = Math.min(MAX_PATIENCE, 1 + failures / addresses.size());
+    scope.effects().later(DIAL, settings.handshakeTimeout().multipliedBy(patience), () -> {
       if (link.equals(current) && parent == null) {
         link.abandon(new TimeoutException("no response"));
       }

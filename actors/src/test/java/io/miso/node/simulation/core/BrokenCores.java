@@ -427,6 +427,7 @@ final class BrokenCores {
     public Set<FaultKind> faults() {
       return EnumSet.of(FaultKind.ISOLATION, FaultKind.CRASH_WITH_DISK);
     }
+
     @Override
     public Replication replication(Replication sound) {
       return new Forwarding(sound) {

@@ -50,6 +50,9 @@ public final class AntiEntropy {
   /** The delay after a stream's first round, which skips replicas that are changing. */
   private static final long FOLLOW_UP_MS = 1_000;
 
+  /** Rounds on an uplink are far apart, so those after a failover repair even the replicas that are changing. */
+  private static final long URGENT_MS = 5_000;
+
   /** The other functions need their rounds during a long bulk transfer, too. */
   private static final int MAX_POSTPONED_ROUNDS = 5;
 
@@ -98,6 +101,7 @@ public final class AntiEntropy {
   private boolean followsUp;
 
   private long roundBeganMs;
+  private long urgentUntilMs = Long.MIN_VALUE;
   private long postponedUntilMs = Long.MIN_VALUE;
   private long nextOffersMs;
 
@@ -207,6 +211,11 @@ public final class AntiEntropy {
     @Override
     public boolean isKnown(CopyDigest copy) {
       return outbox.known().has(copy.key(), copy.version());
+    }
+
+    @Override
+    public boolean isUrgent() {
+      return nowMs < urgentUntilMs;
     }
 
     @Override
@@ -695,6 +704,7 @@ public final class AntiEntropy {
     followsUp = true;
     if (idleRounds != null) {
       idleRounds.reset();
+      urgentUntilMs = now + URGENT_MS;
     }
   }
 

@@ -46,6 +46,11 @@ public final class Reconciliation {
     /** Returns true if the peer is known to have all of the replica. */
     boolean isKnown(CopyDigest copy);
 
+    /** Returns true if changes may just have been lost on another route, so that a change in flight excuses no difference. */
+    default boolean isUrgent() {
+      return false;
+    }
+
     /** Returns false if the peer accepts no state of the replica from this node. */
     default boolean maySend(CopyDigest copy) {
       return true;
@@ -314,7 +319,11 @@ public final class Reconciliation {
    */
   private void repair(DigestEntry entry, boolean changing) {
     Long until = leftOut.get(entry.hash());
-    if (until == null && isExcused(entry)) {
+    if (view.isUrgent()
+        && !isStreaming(entry)
+        && !entry.copies().stream().allMatch(view::isKnown)) {
+      toRepair(entry).forEach(view::repair);
+    } else if (until == null && isExcused(entry)) {
       leftOut.put(entry.hash(), Math.max(nowMs + 1, settledMs(entry)));
     } else if ((until == null || nowMs >= until) && !changing && !isStreaming(entry)) {
       leftOut.remove(entry.hash());
