@@ -9,11 +9,13 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
+import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -210,6 +212,47 @@ final class SitesClusterSimTest {
       sites.cluster.restart(formerParent);
       sites.advance(5 * 60);
       assertThat(List.of(A, BEHIND_A, B, HUB, OTHER_HUB)).map(sites::replicas).containsOnly(0);
+    }
+  }
+
+  @Test
+  void expiredCounter_doesNotReturnFromASiteThatMissedItsTtl() {
+    try (Sites sites = runningFleet(Map.of())) {
+      sites.add(BEHIND_A, CATALOG, 5);
+      sites.advance(2);
+      sites.cluster.crash(B);
+
+      sites.cluster.await(sites.at(BEHIND_A).update(CATALOG, new Update.Expire(10_000, true)));
+      sites.advance(15 * 60);
+      sites.cluster.restart(B);
+      sites.advance(10);
+
+      List<Integer> all = List.of(A, BEHIND_A, B, HUB, OTHER_HUB);
+      assertThat(all).map(sites::objects).containsOnly(Set.of());
+      sites.advance(10 * 60);
+      assertThat(all).map(sites::replicas).containsOnly(0);
+    }
+  }
+
+  @Test
+  void longInterval_sendsManyChangesOfACounterAsOne() {
+    try (Sites sites = new Sites(Map.of())) {
+      int cloud = sites.start("cloud", "");
+      int shop = sites.start("a", "cloud", Map.of("miso.site.uplink.interval", "30 s"));
+      sites.run(shop);
+      sites.add(shop, OF_A, 1);
+      sites.advance(3);
+      long before = sites.status(shop).getParent().getLinks(0).getStateBytesSent();
+
+      for (int second = 0; second < 20; second++) {
+        sites.add(shop, OF_A, 1);
+        sites.advance(1);
+      }
+      sites.advance(40);
+
+      assertThat(sites.status(shop).getParent().getLinks(0).getStateBytesSent() - before)
+          .isBetween(1L, 2 * before);
+      assertThat(sites.read(cloud, OF_A)).isEqualTo(21);
     }
   }
 
