@@ -15,7 +15,7 @@ public final class Zlib {
 
   private Zlib() {}
 
-  /** @param level a level of {@link Deflater} */
+  /** Compresses data at a level of {@link Deflater}. */
   public static ByteString deflate(ByteString plain, int level) {
     ByteString.Output compressed = ByteString.newOutput();
     Deflater deflater = new Deflater(level);

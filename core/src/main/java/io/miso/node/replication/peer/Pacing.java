@@ -9,7 +9,7 @@ interface Pacing {
    */
   boolean waits(long nowMs, boolean isAwaited, Peer.Effects effects);
 
-  /** @param receivers the number of peers that receive the functions in the batch */
+  /** Notes a batch, and the number of peers that receive its functions. */
   void batchSent(long nowMs, int receivers);
 
   /** Notes the size of any frame as it was sent. */

@@ -228,7 +228,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     CompletableFuture<SyncReport> report =
         start(SyncPlan.of(covered, sites, neighbours, enough, timeout), peers -> peers.syncs--);
     var unused = report.thenAccept(done -> reply.complete(done.result()));
-    var alsoUnused = reply.whenComplete((result, failure) -> report.cancel(false));
+    var unusedCancellation = reply.whenComplete((result, failure) -> report.cancel(false));
   }
 
   /** Runs this node's part in a wait of another node, or for tombstones. These have a limit of their own, so that they cannot lock out local callers. */
