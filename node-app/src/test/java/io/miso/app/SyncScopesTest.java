@@ -101,12 +101,17 @@ final class SyncScopesTest {
 
   @Test
   void peersAcknowledgement_doesNotPassForThatOfAnUnreachableParent() throws IOException {
-    Socket refusing = new Socket();
-    refusing.bind(new InetSocketAddress("127.0.0.1", 0));
-    try (refusing;
-        MisoNode one = node("ship", List.of("127.0.0.1:" + refusing.getLocalPort()));
-        MisoNode other = node("ship", List.of(), LocalNodes.address(one));
-        Miso here = EmbeddedMiso.of(one, "f");
+    try (Socket refusing = new Socket()) {
+      refusing.bind(new InetSocketAddress("127.0.0.1", 0));
+      try (MisoNode one = node("ship", List.of("127.0.0.1:" + refusing.getLocalPort()));
+          MisoNode other = node("ship", List.of(), LocalNodes.address(one))) {
+        assertParentIsMissed(one, other);
+      }
+    }
+  }
+
+  private static void assertParentIsMissed(MisoNode one, MisoNode other) {
+    try (Miso here = EmbeddedMiso.of(one, "f");
         Miso there = EmbeddedMiso.of(other, "f")) {
       there.statefulObject().getGCounter("n").add(1);
       StatefulObject object = here.statefulObject();

@@ -50,7 +50,8 @@ record AddressCheck(LocalNetwork network, boolean hasUplinks) {
           "the node advertises to each peer the local address on the route to that peer");
     }
     if (hasUplinks && !hasOthers) {
-      return CHECK.ok("the node advertises " + told + "; its uplink needs no incoming connections");
+      return CHECK.ok(
+          "the node has no peers on other machines, and its uplink needs no incoming connections");
     }
     if (address.isLoopbackAddress()) {
       String what = "the node advertises " + told.host() + ", which only this machine can reach";

@@ -63,6 +63,9 @@ final class SiteCheck {
     if (uplinkFault.contains("certificate")) {
       return "check that each node's certificate is for its MISO_SITE, and that both sites trust the same CA";
     }
+    if (uplinkFault.contains("not an SSL/TLS record")) {
+      return "that port does not use TLS; name the parent's peer port in MISO_UPLINKS";
+    }
     if (uplinkFault.contains("without sites")) {
       return "upgrade the nodes of the parent site";
     }

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SiteCheckTest {
   private static List<String> lines(List<Finding> findings) {
@@ -61,6 +63,19 @@ final class SiteCheckTest {
             Fleets.offlineShop().toBuilder().setParent(Fleets.online("cloud")).build()))
         .extracting(Finding::level)
         .containsExactly(Finding.Level.OK, Finding.Level.WARNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "not an SSL/TLS record: 4854, peer port",
+    "it runs a release without sites, upgrade",
+    "its certificate is for site a, same CA",
+    "it reported: too many sites, the cause that it reported"
+  })
+  void advice_dependsOnWhyTheUplinkFailed(String fault, String advice) {
+    SiteStatus shop = Fleets.offlineShop().toBuilder().setUplinkFault(fault).build();
+
+    assertThat(SiteCheck.of(shop).get(0).advice()).contains(advice);
   }
 
   @Test
