@@ -14,6 +14,7 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.SyncScope;
 import io.miso.sdk.embedded.EmbeddedMiso;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -102,7 +103,7 @@ final class SyncScopesTest {
   @Test
   void peersAcknowledgement_doesNotPassForThatOfAnUnreachableParent() throws IOException {
     try (Socket refusing = new Socket()) {
-      refusing.bind(new InetSocketAddress("127.0.0.1", 0));
+      refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       try (MisoNode one = node("ship", List.of("127.0.0.1:" + refusing.getLocalPort()));
           MisoNode other = node("ship", List.of(), LocalNodes.address(one))) {
         assertParentIsMissed(one, other);
