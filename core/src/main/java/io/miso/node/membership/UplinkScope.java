@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What both ends of uplinks need from node discovery. Only its actor may call the callbacks.
+ * The parts of node discovery that both ends of an uplink use. Only its actor may call the callbacks.
  *
  * @param actor runs a task in that actor; thread-safe
  * @param farewell the last frame when this node stops

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What an uplink adds to the conversation with a peer: it exchanges the sites' summaries, admits the other end, and enforces the grant. Runs on the peer's actor. */
+/** The uplink's part of the peer protocol. It exchanges the sites' summaries, admits the other end, and enforces the grant. Runs on the peer's actor. */
 final class PeerUplink {
   private final PeerCore.Scope scope;
   private final PeerTable table;

@@ -37,7 +37,7 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
   /** A function without waiting tombstones is forgotten after this time. */
   private static final long UNUSED_MS = 60 * 60_000;
 
-  /** What is known of one site for one function. */
+  /** One site's confirmations for one function. */
   private static final class Site {
     private long confirmedMs = Long.MIN_VALUE;
     private long retryAtMs = Long.MIN_VALUE;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one node does in a sync: which data it delivers, and to whom.
+ * One node's part in a sync: which data it delivers, and to whom.
  *
  * @param covered empty for all tombstones of the function
  * @param nodes nodes of this site
