@@ -8,7 +8,7 @@ hub:
   enabled: true
 networkPolicy:
   enabled: true
-# Every node stores the data of all sites. A heap of 640 MiB or more admits 2,000 connections.
+# Every node stores the data of all sites, and needs about 200 KB of heap per uplink.
 resources:
   requests:
     cpu: "1"

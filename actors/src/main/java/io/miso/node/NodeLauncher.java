@@ -299,12 +299,15 @@ final class NodeLauncher {
   }
 
   private ServerBinding bind() {
+    Config http = settings.security().isOn() || settings.site().name().isEmpty()
+        ? system.serverSettings()
+        : Servers.withRarePings(system.serverSettings());
     return await(
         server(
                 settings.grpcHost(),
                 settings.grpcPort(),
                 functionConnections,
-                system.serverSettings())
+                http)
             .bind(this::handle),
         "cannot listen",
         forFunctions());

@@ -78,6 +78,16 @@ public final class Servers {
         .withFallback(others);
   }
 
+  /**
+   * Adapts the settings for {@link #grpc} to a function port that may accept uplinks. Their heartbeats
+   * then arrive before a ping is due. A system property takes precedence.
+   */
+  public static Config withRarePings(Config others) {
+    return ConfigFactory.defaultOverrides()
+        .withFallback(ConfigFactory.parseMap(Map.of(SERVER + "http2.ping-interval", "90 s")))
+        .withFallback(others);
+  }
+
   /** Returns the settings of the management server, which answers probes. */
   public static ServerSettings management(
       Connections settings, Config others, Descriptors descriptors, LimitCounts refusals) {
