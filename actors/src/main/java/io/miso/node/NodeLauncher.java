@@ -303,11 +303,7 @@ final class NodeLauncher {
         ? system.serverSettings()
         : Servers.withRarePings(system.serverSettings());
     return await(
-        server(
-                settings.grpcHost(),
-                settings.grpcPort(),
-                functionConnections,
-                http)
+        server(settings.grpcHost(), settings.grpcPort(), functionConnections, http)
             .bind(this::handle),
         "cannot listen",
         forFunctions());

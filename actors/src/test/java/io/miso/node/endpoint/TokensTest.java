@@ -18,11 +18,18 @@ import io.grpc.Status.Code;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
+import io.miso.crdt.CrdtType;
 import io.miso.grpc.common.CounterResponse;
+import io.miso.grpc.node.v1.CrdtEntry;
 import io.miso.grpc.node.v1.ListRequest;
+import io.miso.grpc.node.v1.ListResponse;
 import io.miso.grpc.node.v1.ObjectAddress;
 import io.miso.node.MisoNode;
+import io.miso.node.NodeCalls;
 import io.miso.node.TestNodes;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Update;
 import io.miso.node.security.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -206,14 +213,23 @@ class TokensTest {
 
   @Test
   void listOfSeveralNames_keepsItsCaller_onOtherThreads() throws Exception {
+    CrdtKey counter =
+        new CrdtKey(new ObjectKey("orders", "listed"), "name-49", CrdtType.BOUNDED_COUNTER);
+    NodeCalls.add(node, counter);
+    NodeCalls.result(
+        node.operations().update(counter, new Update.Spread(Update.Spread.Mode.CONTINUOUSLY)));
     ListRequest request = ListRequest.newBuilder()
+        .setWithSpreading(true)
         .setObject(ObjectAddress.newBuilder().setFunction("orders").setObjectId("listed"))
         .addAllNames(IntStream.range(0, 50).mapToObj(number -> "name-" + number).toList())
         .build();
     try (WireClient client =
         WireClient.with(node, authority.function("orders", List.of(), List.of(), null))) {
-      assertThat(client.call("miso.node.v1.NodeService/List", request.toByteArray()))
-          .isEmpty();
+      ListResponse response = ListResponse.parseFrom(
+          client.call("miso.node.v1.NodeService/List", request.toByteArray()));
+      assertThat(response.getCrdtsList())
+          .singleElement()
+          .matches(CrdtEntry::getSpreadsContinuously);
     }
   }
 

@@ -80,22 +80,23 @@ record NodeEndpoint(
           "names",
           "must be at most " + NamePage.MAX_SIZE + ", and cannot be combined with a limit");
     }
+    NodeOperations permitted = ofCaller.get();
     if (request.getLimit() > 0) {
-      return operations
+      return permitted
           .names(object, "", request.getAfter(), request.getLimit())
-          .thenCompose(page -> listed(request, page.crdts())
+          .thenCompose(page -> listed(permitted, request, page.crdts())
               .thenApply(response -> response.setNext(page.next().orElse("")).build()));
     }
     return (request.getNamesCount() == 0
-            ? operations.list(object)
-            : find(object, request.getNamesList()))
-        .thenCompose(keys -> listed(request, keys))
+            ? permitted.list(object)
+            : find(permitted, object, request.getNamesList()))
+        .thenCompose(keys -> listed(permitted, request, keys))
         .thenApply(ListResponse.Builder::build);
   }
 
   /** Looks up one name after the other. A name is the first of all that start with it. */
-  private CompletionStage<List<CrdtKey>> find(ObjectKey object, List<String> names) {
-    NodeOperations permitted = ofCaller.get();
+  private CompletionStage<List<CrdtKey>> find(
+      NodeOperations permitted, ObjectKey object, List<String> names) {
     List<CrdtKey> found = new ArrayList<>();
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     for (String name : names.stream().filter(requests::isValidName).toList()) {
@@ -106,7 +107,8 @@ record NodeEndpoint(
     return done.thenApply(all -> found);
   }
 
-  private CompletionStage<ListResponse.Builder> listed(ListRequest request, List<CrdtKey> keys) {
+  private static CompletionStage<ListResponse.Builder> listed(
+      NodeOperations permitted, ListRequest request, List<CrdtKey> keys) {
     ListResponse.Builder response = ListResponse.newBuilder();
     keys.forEach(key -> response.addCrdts(
         CrdtEntry.newBuilder().setName(key.name()).setType(key.type().name())));
@@ -115,7 +117,7 @@ record NodeEndpoint(
       CrdtKey key = keys.get(i);
       if (key.type() == CrdtType.BOUNDED_COUNTER) {
         CrdtEntry.Builder entry = response.getCrdtsBuilder(i);
-        done = done.thenCompose(previous -> operations.read(key, Deadline.NONE))
+        done = done.thenCompose(previous -> permitted.read(key, Deadline.NONE))
             .thenAccept(outcome -> entry.setSpreadsContinuously(outcome instanceof Outcome.Done read
                 && ((BoundedCounter) read.state()).isSpreading()));
       }
