@@ -46,7 +46,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final List<SimulatedNode> nodes = new ArrayList<>();
   private final Map<Integer, SimulatedClock> clocks = new HashMap<>();
   private final Map<Integer, MemoryDisk> disks = new HashMap<>();
- private final Map<Integer, Config> ownSettings = new HashMap<>();
+  private final Map<Integer, Config> ownSettings = new HashMap<>();
 
   private SimulatedCluster(long seed, Config overrides) {
     this.random = new Random(seed);
@@ -274,7 +274,8 @@ public final class SimulatedCluster implements AutoCloseable {
     return random;
   }
 
-  Config overrides(int index) { return ownSettings.getOrDefault(index, ConfigFactory.empty()).withFallback(overrides);
+  Config overrides(int index) {
+    return ownSettings.getOrDefault(index, ConfigFactory.empty()).withFallback(overrides);
   }
 
   private Seed seedAddress() {
