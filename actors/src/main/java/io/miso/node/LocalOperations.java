@@ -482,17 +482,8 @@ public final class LocalOperations implements NodeOperations {
           new UnavailableException(refused.get().message()));
     }
     CompletableFuture<SyncResult> reply = new CompletableFuture<>();
-    CompletableFuture<SyncResult> result = scope == SyncScope.SITE || enough == 0
-        ? reply
-        : CountedAcknowledgements.of(
-            reply,
-            () -> lives
-                .node()
-                .directory()
-                .view()
-                .interestedPeers(covered.get(0).object().function()));
     lives.peers().tell(peers -> peers.sync(covered, scope, enough, timeout, reply));
-    return result;
+    return reply;
   }
 
   @Override

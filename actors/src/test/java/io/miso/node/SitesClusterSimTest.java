@@ -124,7 +124,7 @@ final class SitesClusterSimTest {
           sites.at(BEHIND_A).deliver(OF_A, SyncScope.PARENT, 1, Duration.ofSeconds(5)));
 
       assertThat(result.complete()).isTrue();
-      assertThat(names(result.acknowledged())).contains("node-" + sites.parentOf(A));
+      assertThat(names(result.acknowledged())).containsExactly("node-" + sites.parentOf(A));
       assertThat(sites.objects(sites.parentOf(A))).containsExactly("a/sales");
     }
   }

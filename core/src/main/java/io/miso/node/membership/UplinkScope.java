@@ -45,6 +45,7 @@ record UplinkScope(
     String text = link.farewell()
         .map(goodbye -> "it reported: " + goodbye.getDetail())
         .orElseGet(() -> Causes.describe(cause))
+        .replaceAll("(SSL/TLS record): \\p{XDigit}+", "$1") // Netty appends a hex dump
         .replaceAll("\\p{Cntrl}", "?");
     return text.substring(0, Math.min(text.length(), 2 * NodeSettings.LONGEST_NODE_NAME));
   }

@@ -175,10 +175,14 @@ final class SyncCore implements Core<Runnable> {
 
   private void ended(NodeId node, SyncAnswer answer) {
     awaitedNodes.remove(node);
-    (answer.acknowledged() ? acknowledged : answer.full() ? missing : unreachable)
-        .add(answer.node());
-    hasPeerFailed |= !answer.acknowledged();
-    counted += answer.acknowledged() && plan.role() != Role.ORIGIN_FOR_OTHER_SITES ? 1 : 0;
+    if (!answer.acknowledged()) {
+      hasPeerFailed = true;
+      (answer.full() ? missing : unreachable).add(answer.node());
+    } else if (plan.role() != Role.ORIGIN_FOR_OTHER_SITES || plan.enough() == 0) {
+      // Clients compare the length of this list with their number, so it has only nodes that count.
+      acknowledged.add(answer.node());
+      counted++;
+    }
   }
 
   /** Delivers the data to a node of a neighbouring site, which then covers that site. */
