@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.SiteMember;
+import io.miso.grpc.replication.v1.SiteOutline;
 import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
@@ -136,10 +137,20 @@ public final class FunctionRows {
     chooseKept(nowMs);
   }
 
-  /** Stores what an uplink has shown of a neighbouring site, unless that is known. The record's version is ignored. */
+  /**
+   * Stores what an uplink has shown of a neighbouring site, unless that is known. The record's version is ignored. If it is marked as
+   * removed, the site has been refused.
+   */
   void setSite(SiteRecord latest, long nowMs) {
     NeighbourSite known = view.sites().get(latest.getKey());
     SiteRecord before = known == null ? SiteRecord.getDefaultInstance() : known.record();
+    if (latest.getIsRemoved()) {
+      if (UplinkRows.hasYetToReturn(before)) {
+        write(removed(before, latest.getOutline())
+            .setOutline(before.getOutline().toBuilder().clearMembers()));
+      }
+      return;
+    }
     SiteRecord.Builder record =
         latest.toBuilder().setVersion(before.getVersion()).addAllExpelled(before.getExpelledList());
     if (UplinkRows.hasMember(latest.getOutline(), before.getGateway())) {
@@ -165,16 +176,20 @@ public final class FunctionRows {
             "site '{}' has been offline for {} (miso.peers.forget-after); removing it",
             child.key(),
             settings.peers().forgetAfter());
-        SiteRecord record = child.record();
-        List<ByteString> expelled = Stream.concat(
-                record.getOutline().getMembersList().stream().map(SiteMember::getNodeId),
-                record.getExpelledList().stream())
-            .distinct()
-            .limit(UplinkRows.MAX_MEMBERS)
-            .toList();
-        write(record.toBuilder().setIsRemoved(true).clearExpelled().addAllExpelled(expelled));
+        write(removed(child.record(), child.record().getOutline()));
       }
     }
+  }
+
+  /** Marks a site as removed, and the members of an outline as expelled. */
+  private static SiteRecord.Builder removed(SiteRecord record, SiteOutline outline) {
+    List<ByteString> expelled = Stream.concat(
+            outline.getMembersList().stream().map(SiteMember::getNodeId),
+            record.getExpelledList().stream())
+        .distinct()
+        .limit(UplinkRows.MAX_MEMBERS)
+        .toList();
+    return record.toBuilder().setIsRemoved(true).clearExpelled().addAllExpelled(expelled);
   }
 
   /** Accounts for elapsed time. Must be called once per check interval. */

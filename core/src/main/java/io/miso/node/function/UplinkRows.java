@@ -122,7 +122,11 @@ public final class UplinkRows {
         .sorted(ByteString.unsignedLexicographicalComparator())
         .forEach(summary::addRemoved);
     if (link.isToParent()) {
-      return summary.setOutline(outline(site, connections)).setInSync(isInSync).build();
+      return summary
+          .setOutline(outline(site, connections))
+          .setInSync(isInSync)
+          .setIsNew(site.sites().get(link.key()) == null)
+          .build();
     }
     return summary.addAllExpelled(known(site).getExpelledList()).build();
   }
@@ -199,7 +203,8 @@ public final class UplinkRows {
         link.isToParent() ? theirSummary().getExpelledList() : known.getExpelledList();
     SiteOutline child =
         (link.isToParent() ? view.ownRow().getSummary() : theirSummary()).getOutline();
-    return expelled.stream().anyMatch(node -> hasMember(child, node))
+    return (hasYetToReturn(known) && !theirSummary().getIsNew())
+            || expelled.stream().anyMatch(node -> hasMember(child, node))
         ? Standing.SITE_REMOVED
         : Standing.ADMITTED;
   }
@@ -220,6 +225,28 @@ public final class UplinkRows {
         .addAllFunctions(new TreeSet<>(functions()))
         .setGateway(other.toBytes())
         .build();
+  }
+
+  /**
+   * Returns the site's record with the other end's functions added, if it lacks any. Another node of that site has then written it, which
+   * does not know all nodes of its site.
+   */
+  public Optional<SiteRecord> correctedRecord(FunctionView site, Set<String> functions) {
+    NeighbourSite known = site.sites().get(link.key());
+    if (known == null || known.isParent() || known.functions().containsAll(functions)) {
+      return Optional.empty();
+    }
+    Set<String> all = new TreeSet<>(known.functions());
+    all.addAll(functions);
+    return all.size() > settings.limits().functions()
+        ? Optional.empty()
+        : Optional.of(
+            siteRecord().toBuilder().clearFunctions().addAllFunctions(all).build());
+  }
+
+  /** Returns true if a site was removed, and has not connected since. Its nodes may have passed their data on to others meanwhile. */
+  static boolean hasYetToReturn(SiteRecord site) {
+    return site.getIsRemoved() && site.getOutline().getMembersCount() > 0;
   }
 
   private SiteRecord known(FunctionView site) {

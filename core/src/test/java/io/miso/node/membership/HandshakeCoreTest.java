@@ -59,6 +59,28 @@ final class HandshakeCoreTest {
   }
 
   @Test
+  void childThatAnnouncesNoCapabilities_isNotTakenForAnEarlierRelease() {
+    NodeSettings shop = TestNodes.settings("site.name = shop");
+    PeerFrame.Builder hello = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())
+        .request(new Seed("10.0.0.1", 5001)).toBuilder();
+    UplinkHandshake parent = new UplinkHandshake(one, SETTINGS.site());
+    Verdict complete =
+        parent.judgeChild(hello.build(), Optional.empty(), Optional.empty(), Optional.empty());
+    hello
+        .getHelloBuilder()
+        .clearGivesRights()
+        .clearKnowsExpiry()
+        .clearKnowsFieldEnds()
+        .clearKnowsWriteTimes()
+        .clearReadsCellTypes();
+
+    assertThat(
+            parent.judgeChild(hello.build(), Optional.empty(), Optional.empty(), Optional.empty()))
+        .isInstanceOf(Verdict.Accepted.class)
+        .isEqualTo(complete);
+  }
+
+  @Test
   void ownHello_isRecognized() {
     assertThat(one.judge(one.hello(new Seed("10.0.0.1", 5001), 1))).isEqualTo(new Verdict.Self());
   }

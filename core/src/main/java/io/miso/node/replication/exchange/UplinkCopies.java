@@ -45,6 +45,11 @@ final class UplinkCopies extends TableCopies {
     return link.maySend(object);
   }
 
+  @Override
+  public boolean hides(Covered covered) {
+    return !maySend(covered.object());
+  }
+
   private boolean isGranted(CrdtKey key) {
     return link.grant().mayRead(key.object());
   }

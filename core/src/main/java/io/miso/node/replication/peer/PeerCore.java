@@ -321,8 +321,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private void tick() {
     NodeId id = peer.identity().id();
     if (uplink != null && stream != null && peer.uses(stream)) {
-      uplink.refresh(peer);
-      uplink.admit(stream);
+      uplink.tick(stream, peer);
     }
     peer.tick(now());
     relays.tick();

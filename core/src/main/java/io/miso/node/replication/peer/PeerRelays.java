@@ -7,6 +7,8 @@ import io.miso.grpc.replication.v1.RelayAnswer;
 import io.miso.grpc.replication.v1.RelayRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.function.Connections;
+import io.miso.node.function.FunctionView;
+import io.miso.node.function.NeighbourSite;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
@@ -191,7 +193,25 @@ final class PeerRelays {
       sites.remove(from.key());
     }
     return new SyncPlan(
-        Role.ENTRY, function, covered, List.of(), sites, Math.max(0, hops - 1), enough, timeout);
+        Role.ENTRY,
+        function,
+        covered,
+        covered.isEmpty() ? List.of() : keepers(function, from),
+        sites,
+        Math.max(0, hops - 1),
+        enough,
+        timeout);
+  }
+
+  /** Returns the other nodes of this site if a child's function makes them all keep it. They may not have announced that yet. */
+  private List<NodeId> keepers(String function, SiteLink from) {
+    FunctionView view = scope.directory().view();
+    NeighbourSite site = view.sites().get(from.key());
+    return site == null || site.isParent() || !site.replicates(function)
+        ? List.of()
+        : view.rows().keySet().stream()
+            .filter(node -> !node.equals(view.self()))
+            .toList();
   }
 
   /**

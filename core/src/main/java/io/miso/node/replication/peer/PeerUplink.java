@@ -121,7 +121,7 @@ final class PeerUplink {
   }
 
   /** Checks the other end against the removals that this site knows, and ends the stream if it fails. */
-  boolean admit(StreamLink stream) {
+  private boolean admit(StreamLink stream) {
     Standing before = standing;
     standing = rows.standing(scope.directory().view());
     if (standing == before) {
@@ -137,9 +137,20 @@ final class PeerUplink {
         remove(scope.directory().view().rows().keySet().stream()
             .map(NodeId::toBytes)
             .toList());
+      } else {
+        scope.rows().neighbour(rows.siteRecord().toBuilder().setIsRemoved(true).build(), () -> {});
       }
     }
     return isAdmitted();
+  }
+
+  /** Does the periodic work of an open stream. */
+  void tick(StreamLink stream, Peer peer) {
+    refresh(peer);
+    if (admit(stream)) {
+      rows.correctedRecord(scope.directory().view(), functions)
+          .ifPresent(record -> scope.rows().neighbour(record, () -> {}));
+    }
   }
 
   void heard(Goodbye goodbye) {

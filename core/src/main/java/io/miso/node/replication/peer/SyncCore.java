@@ -105,7 +105,13 @@ final class SyncCore implements Core<Runnable> {
       return;
     }
     await();
-    awaitedNodes.keySet().forEach(node -> steps.deliver(node, answer -> delivered(node, answer)));
+    for (NodeId node : awaitedNodes.keySet()) {
+      if (plan.role() == Role.ENTRY && plan.nodes().contains(node)) {
+        steps.deliverToGateway(node, answer -> delivered(node, answer));
+      } else {
+        steps.deliver(node, answer -> delivered(node, answer));
+      }
+    }
     Connections connections = scope.directory().topology().connections();
     Map<NodeId, List<String>> viaPeers = new TreeMap<>();
     for (String key : List.copyOf(awaitedSites)) {

@@ -159,7 +159,10 @@ public record PeerIdentity(
         null);
   }
 
-  /** Returns this identity for a node of a neighbouring site. */
+  /**
+   * Returns this identity for a node of a neighbouring site. Every release with uplinks has all these capabilities. A child that denied one could
+   * otherwise turn off expiry on its parent, or exceed the parent's heap limit.
+   */
   public PeerIdentity across(SiteLink link) {
     return new PeerIdentity(
         id,
@@ -168,17 +171,17 @@ public record PeerIdentity(
         address,
         maxFrameBytes,
         durable,
-        givesRights,
-        knowsExpiry,
-        knowsFieldEnds,
-        readsShortAddresses,
-        knowsWriteTimes,
-        batchesFetches,
-        readsLog,
-        readsCells,
-        readsBroadcasts,
-        spreadsRights,
-        relays,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
+        true,
         link);
   }
 
