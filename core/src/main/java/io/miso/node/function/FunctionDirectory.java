@@ -64,6 +64,15 @@ public final class FunctionDirectory {
     return topology;
   }
 
+  /**
+   * Returns true if this node has never heard of another node of its site, although it should have peers. Through an uplink it may get the site's data and
+   * deletions all the same, but it cannot know who else needs a tombstone.
+   */
+  public boolean hasYetToMeetSite() {
+    FunctionView known = view();
+    return topology.expectsPeers() && known.rows().size() <= 1 && known.marks().isEmpty();
+  }
+
   public Absences absences() {
     return absences;
   }

@@ -33,6 +33,7 @@ public final class Topology {
   private volatile @Nullable Connections connections;
 
   private volatile String uplinkFault = "";
+  private volatile boolean expectsPeers;
 
   Topology(NodeId self) {
     this.self = self;
@@ -156,6 +157,15 @@ public final class Topology {
 
   public void setUplinkFault(String fault) {
     uplinkFault = fault;
+  }
+
+  /** Records whether the seeds or the discovery service name other nodes of this site. */
+  public void setExpectsPeers(boolean expects) {
+    expectsPeers = expects;
+  }
+
+  boolean expectsPeers() {
+    return expectsPeers;
   }
 
   private static Set<NodeId> without(Set<NodeId> nodes, NodeId node) {

@@ -224,6 +224,11 @@ public final class AddressBook {
         .forEach(entry -> entry.id = null);
   }
 
+  /** Returns true if an address is configured that is not known to be this node's own. */
+  boolean hasConfiguredPeers() {
+    return entries.values().stream().anyMatch(entry -> entry.configured && !entry.self);
+  }
+
   private boolean configured(Seed address) {
     Entry entry = entries.get(address);
     return entry != null && entry.configured;

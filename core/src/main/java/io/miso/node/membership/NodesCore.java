@@ -38,6 +38,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final Runner<Consumer<NodesCore>> runner;
   private final Handshake handshake;
   private final PeerStreams streams;
+  private final AddressBook book;
   private final Dialling dialling;
   private final Membership membership;
   private final Notices notices;
@@ -47,17 +48,19 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final @Nullable ParentUplink parent;
 
   private final NewStreams newStreams = new NewStreams();
+  private final long startedMs;
   private boolean leaving;
 
   private NodesCore(OverlayScope scope, Runner<Consumer<NodesCore>> runner) {
     this.scope = scope;
     this.runner = runner;
+    this.startedMs = scope.clock().steadyMillis();
     NodeSettings settings = scope.settings();
     this.handshake =
         new Handshake(scope.self(), scope.incarnation(), scope.random().nextLong(), settings);
     this.streams = new PeerStreams(scope.self(), settings.peers().maxConnected());
     this.notices = new Notices(settings.peers().maxKnown(), scope.clock()::steadyMillis);
-    AddressBook book = new AddressBook(settings.peers(), scope.random());
+    this.book = new AddressBook(settings.peers(), scope.random());
     this.dialling = new Dialling(scope.self(), book, scope.firstRound(), streams, new Dials());
     Peers effects = new Peers();
     this.membership =
@@ -148,6 +151,13 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     for (Candidate candidate : candidates) {
       dialling.found(candidate, finder.configured());
     }
+    // A seed that never responds is given up like a peer that never returns.
+    long uptimeMs = scope.clock().steadyMillis() - startedMs;
+    scope
+        .directory()
+        .topology()
+        .setExpectsPeers(book.hasConfiguredPeers()
+            && uptimeMs < scope.settings().peers().forgetAfter().toMillis());
   }
 
   /** Stops the finders' threads, because {@link #leave} is not called after a failure. */

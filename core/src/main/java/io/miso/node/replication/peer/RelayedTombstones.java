@@ -77,7 +77,7 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
   @Override
   public boolean haveAll(ObjectKey object, boolean isWithPeers, long sinceMs) {
     Node started = node;
-    if (started == null || (!isWithPeers && !hasStrangers())) {
+    if (started == null || directory.hasYetToMeetSite() || (!isWithPeers && !hasStrangers())) {
       return false;
     }
     List<String> keys = new ArrayList<>(isWithPeers ? List.of() : List.of(SiteNames.OWN));

@@ -280,7 +280,8 @@ final class SyncCore implements Core<Runnable> {
     if (plan.sites().contains(SiteNames.OWN)
         && unflushed == 0
         && awaitedNodes.isEmpty()
-        && !hasPeerFailed) {
+        && !hasPeerFailed
+        && !scope.directory().hasYetToMeetSite()) {
       completeSites.add(SiteNames.OWN);
     }
     over.complete(null);
