@@ -44,7 +44,6 @@
       <!-- Measures what a state takes in memory, object by object. -->
       <groupId>org.openjdk.jol</groupId>
       <artifactId>jol-core</artifactId>
-      <version>0.17</version>
     </dependency>
     <dependency>
       <!-- Baselines: persistent maps that stand where the kernel has its own (docs/adr/0009-dot-stores-and-digests.md). -->

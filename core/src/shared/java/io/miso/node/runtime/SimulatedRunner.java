@@ -59,6 +59,10 @@ public final class SimulatedRunner<M> implements Runner<M> {
   private final LongSupplier wayMs;
 
   private final List<Runnable> over = new ArrayList<>();
+
+  /** Ends this core's watches when it stops, as an actor does. The watched cores would otherwise keep it in memory. */
+  private final List<Runnable> unwatch = new ArrayList<>();
+
   private final Map<Object, Long> timers = new HashMap<>();
   private long timersStarted;
   private boolean stopped;
@@ -166,7 +170,10 @@ public final class SimulatedRunner<M> implements Runner<M> {
 
   @Override
   public void whenOver(Mailbox<?> other, M message) {
-    ((SimulatedRunner<?>) other).over.add(() -> tell(message));
+    Runnable notice = () -> tell(message);
+    List<Runnable> notices = ((SimulatedRunner<?>) other).over;
+    notices.add(notice);
+    unwatch.add(() -> notices.remove(notice));
   }
 
   @Override
@@ -176,6 +183,7 @@ public final class SimulatedRunner<M> implements Runner<M> {
         stopped = true;
         loop.cores--;
         core.stopped();
+        unwatch.forEach(Runnable::run);
         over.forEach(Runnable::run);
       }
     });

@@ -3,29 +3,30 @@ package io.miso.node.simulation.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** The way from one node to another, and how bad it is. What is sent into a cut waits, as TCP keeps it, and goes on when the cut is over. */
-final class Direction {
+public final class Direction {
   private static final long BASE_DELAY_MS = 1;
 
   private final VirtualTime time;
   private final Random random;
-  private final RunReport report;
+  private final Consumer<FaultKind> faults;
   private final List<Runnable> waiting = new ArrayList<>();
   private int cuts;
   private long freeAtMs;
   private long lastArrivalMs;
-  long delayMs;
-  long jitterMs;
-  long bytesPerSecond = Long.MAX_VALUE;
+  public long delayMs;
+  public long jitterMs;
+  public long bytesPerSecond = Long.MAX_VALUE;
   double loss;
   double duplication;
   double reordering;
 
-  Direction(VirtualTime time, Random random, RunReport report) {
+  public Direction(VirtualTime time, Random random, Consumer<FaultKind> faults) {
     this.time = time;
     this.random = random;
-    this.report = report;
+    this.faults = faults;
   }
 
   boolean isCut() {
@@ -50,11 +51,11 @@ final class Direction {
         && lastArrivalMs <= time.nowMs() + BASE_DELAY_MS;
   }
 
-  void cut() {
+  public void cut() {
     cuts++;
   }
 
-  void uncut() {
+  public void uncut() {
     cuts--;
     if (cuts == 0) {
       List<Runnable> now = List.copyOf(waiting);
@@ -64,13 +65,13 @@ final class Direction {
   }
 
   /** Delivers a frame of a stream. */
-  void stream(int bytes, Runnable arrival) {
+  public void stream(int bytes, Runnable arrival) {
     if (cuts > 0) {
       waiting.add(() -> stream(bytes, arrival));
       return;
     }
     if (random.nextDouble() < duplication) {
-      report.fault(FaultKind.DUPLICATION);
+      faults.accept(FaultKind.DUPLICATION);
       deliver(bytes, arrival);
     }
     deliver(bytes, arrival);
@@ -82,7 +83,7 @@ final class Direction {
     }
     long arrivalMs = Math.max(time.nowMs(), freeAtMs) + latencyMs();
     if (random.nextDouble() < reordering) {
-      report.fault(FaultKind.REORDERING);
+      faults.accept(FaultKind.REORDERING);
       arrivalMs += 1 + random.nextInt(100);
     } else {
       arrivalMs = Math.max(arrivalMs, lastArrivalMs);
@@ -92,7 +93,7 @@ final class Direction {
   }
 
   /** Delivers what opens or resets a stream; a cut swallows it. */
-  void control(Runnable arrival) {
+  public void control(Runnable arrival) {
     if (cuts == 0) {
       time.after(latencyMs(), arrival);
     }

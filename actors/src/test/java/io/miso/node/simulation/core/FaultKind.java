@@ -1,7 +1,7 @@
 package io.miso.node.simulation.core;
 
 /** What goes wrong. */
-enum FaultKind {
+public enum FaultKind {
   /** A frame is lost; a stream that cannot tell breaks. */
   LOSS,
   /** A frame comes twice. */

@@ -3,7 +3,7 @@ package io.miso.node.simulation.core;
 import java.util.regex.Matcher;
 
 /** A rule that a checker saw broken. */
-final class Violation extends AssertionError {
+public final class Violation extends AssertionError {
   private static final long serialVersionUID = 1;
 
   private Violation(String message) {
@@ -15,7 +15,7 @@ final class Violation extends AssertionError {
    *
    * @param broken what is wrong, with {@code {}} for each detail
    */
-  static void unless(boolean holds, String broken, Object... details) {
+  public static void unless(boolean holds, String broken, Object... details) {
     if (!holds) {
       throw of(broken, details);
     }
@@ -26,7 +26,7 @@ final class Violation extends AssertionError {
    *
    * @param broken what is wrong, with {@code {}} for each detail
    */
-  static Violation of(String broken, Object... details) {
+  public static Violation of(String broken, Object... details) {
     String message = broken;
     for (Object detail : details) {
       message = message.replaceFirst("\\{}", Matcher.quoteReplacement(String.valueOf(detail)));

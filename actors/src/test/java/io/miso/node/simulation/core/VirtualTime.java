@@ -3,7 +3,7 @@ package io.miso.node.simulation.core;
 import java.util.PriorityQueue;
 
 /** A clock that jumps from event to event. Events of one time happen in the order in which they were asked for. */
-final class VirtualTime {
+public final class VirtualTime {
   private record Event(long atMs, long number, Runnable action) implements Comparable<Event> {
     @Override
     public int compareTo(Event other) {
@@ -16,15 +16,15 @@ final class VirtualTime {
   private long nowMs;
   private long asked;
 
-  long nowMs() {
+  public long nowMs() {
     return nowMs;
   }
 
-  void after(long delayMs, Runnable action) {
+  public void after(long delayMs, Runnable action) {
     events.add(new Event(nowMs + Math.max(0, delayMs), asked++, action));
   }
 
-  void runUntil(long endMs) {
+  public void runUntil(long endMs) {
     while (!events.isEmpty() && events.peek().atMs() <= endMs) {
       Event event = events.poll();
       nowMs = event.atMs();

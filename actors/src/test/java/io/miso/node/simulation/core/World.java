@@ -58,7 +58,7 @@ final class World implements Wire.Watcher {
     for (int from = 0; from < size; from++) {
       places.add(new Place(from, this));
       for (int to = 0; to < size; to++) {
-        directions[from][to] = new Direction(time, random, report);
+        directions[from][to] = new Direction(time, random, report::fault);
       }
     }
   }

@@ -1,0 +1,68 @@
+package io.miso.node.actor;
+
+import io.miso.node.engine.EngineScope;
+import io.miso.node.engine.table.Replication;
+import io.miso.node.runtime.Core;
+import io.miso.node.runtime.EventLoop;
+import io.miso.node.runtime.Mailbox;
+import io.miso.node.runtime.Runner;
+import io.miso.node.runtime.SimulatedRunner;
+import java.util.List;
+import java.util.function.Function;
+
+/** Starts all cores of a node with the production wiring, but without actors. The node cannot leave or take a new id. */
+public final class SimulatedLife implements Life.Host {
+  private final SimulatedRunner<Runnable> runner;
+
+  private SimulatedLife(SimulatedRunner.Later later) {
+    this.runner = SimulatedRunner.start(later, own -> Runnable::run);
+  }
+
+  /** Starts a node whose engine uses the given replication, which is normally the node's own. */
+  public static Lives begin(
+      NodeAssembly node,
+      Replication replication,
+      EngineScope.Observer observer,
+      SimulatedRunner.Later later) {
+    Life life =
+        Life.begin(node, node.engineScope(replication, observer), new SimulatedLife(later), ran -> {
+          throw new AssertionError(node.settings().nodeName() + " was removed although it runs");
+        });
+    return new Lives(
+        command -> {
+          throw new UnsupportedOperationException("there is no guardian for " + command);
+        },
+        life);
+  }
+
+  @Override
+  public int loops() {
+    return 1;
+  }
+
+  @Override
+  public EventLoop loop(int index) {
+    return EventLoop.EXCLUSIVE;
+  }
+
+  @Override
+  public Mailbox<Runnable> startOnLoop(int index, Function<Runner<Runnable>, Core<Runnable>> core) {
+    return runner.beside(core);
+  }
+
+  @Override
+  public Mailbox<Runnable> startWorker(
+      String name, Function<Runner<Runnable>, Core<Runnable>> core) {
+    return runner.beside(core);
+  }
+
+  @Override
+  public <M> Mailbox<M> startVital(String name, Function<Runner<M>, Core<M>> core) {
+    return runner.beside(core);
+  }
+
+  @Override
+  public List<Mailbox<Runnable>> started() {
+    return List.of(runner);
+  }
+}

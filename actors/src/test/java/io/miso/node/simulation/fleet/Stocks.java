@@ -1,0 +1,118 @@
+package io.miso.node.simulation.fleet;
+
+import static java.util.Objects.requireNonNull;
+
+import io.miso.crdt.BoundedCounter;
+import io.miso.crdt.CrdtType;
+import io.miso.node.identity.NodeId;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome;
+import io.miso.node.operation.Update;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Sells from a bounded counter in each object. No more may be sold than was in stock, and at rest any writer can sell all that is left. */
+final class Stocks implements Activity {
+  /** Longer than a node pauses after a refusal. */
+  private static final long PAUSE_MS = 6_000;
+
+  private static final long LATE_RIGHTS_MS = 500;
+  private static final int MAX_SELL_OUTS = 6;
+
+  private static final class Stock {
+    private long supplied;
+    private long sold;
+  }
+
+  private final Fleet fleet;
+  private final Placement placement;
+  private final Map<CrdtKey, Stock> stocks = new LinkedHashMap<>();
+
+  Stocks(Fleet fleet, Placement placement) {
+    this.fleet = fleet;
+    this.placement = placement;
+  }
+
+  @Override
+  public void step(Node node, ObjectKey object) {
+    CrdtKey key = new CrdtKey(object, "stock", CrdtType.BOUNDED_COUNTER);
+    Stock stock = stocks.computeIfAbsent(key, same -> new Stock());
+    if (stock.supplied == 0 || fleet.random.nextInt(5) == 0) {
+      long amount = 1L + fleet.random.nextInt(12);
+      stock.supplied += amount;
+      node.write(key, new Update.CounterAdd(amount), () -> {});
+    } else {
+      sell(node, key, 1 + fleet.random.nextInt(4), outcome -> {});
+    }
+  }
+
+  private void sell(Node node, CrdtKey key, long amount, Consumer<Outcome> then) {
+    Stock stock = requireNonNull(stocks.get(key));
+    node.update(
+        key,
+        new Update.CounterSubtract(amount),
+        outcome -> node.whenSaved(() -> {
+          boolean isSold = outcome instanceof Outcome.Done;
+          fleet.count(isSold ? "sales" : "refused sales");
+          stock.sold += isSold ? amount : 0;
+          fleet.check(
+              stock.sold <= stock.supplied,
+              "{} is oversold: {} of {}",
+              key,
+              stock.sold,
+              stock.supplied);
+          then.accept(outcome);
+        }));
+  }
+
+  @Override
+  public Stream<String> unsettled() {
+    return stocks.keySet().stream().flatMap(key -> placement.divergence(key).stream());
+  }
+
+  @Override
+  public void checkAtRest() {
+    List<CrdtKey> keys = new ArrayList<>(stocks.keySet());
+    keys.sort(Comparator.comparingInt(key -> -placement.sites(key.object()).size()));
+    fleet.pass(PAUSE_MS);
+    keys.stream().limit(MAX_SELL_OUTS).forEach(this::sellOut);
+  }
+
+  /** A call asks one node after the other until it times out, so it is repeated as long as it brings rights. */
+  private void sellOut(CrdtKey key) {
+    Machine seller = fleet.anyOf(placement.writers(key.object()));
+    long left = rights(key, seller, placement.sources(key.object()));
+    while (left > 0) {
+      long before = rights(key, seller, List.of(seller));
+      Outcome outcome = fleet.await(then -> sell(seller.running(), key, left, then));
+      if (outcome instanceof Outcome.Done) {
+        fleet.count("sell-outs");
+        return;
+      }
+      fleet.count("repeated sell-outs");
+      fleet.pass(LATE_RIGHTS_MS);
+      if (rights(key, seller, List.of(seller)) <= before) {
+        fleet.fail("{} cannot sell the {} that are left of {}: {}", seller, left, key, outcome);
+        return;
+      }
+    }
+  }
+
+  /** Returns the rights of the machines' current nodes, as the seller knows them. Those of a lost disk are lost. */
+  private static long rights(CrdtKey key, Machine seller, List<Machine> machines) {
+    BoundedCounter stock = (BoundedCounter) seller.state(key);
+    Set<NodeId> nodes = machines.stream().map(Machine::id).collect(Collectors.toSet());
+    return stock.replicas().stream()
+        .filter(replica -> nodes.contains(new NodeId(replica.nodeHigh(), replica.nodeLow())))
+        .mapToLong(stock::rights)
+        .sum();
+  }
+}
