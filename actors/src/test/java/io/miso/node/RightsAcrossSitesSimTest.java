@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.PeerStatus;
+import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,29 @@ final class RightsAcrossSitesSimTest {
 
     assertThat(sells(BEHIND_A, 8)).isTrue();
     assertThat(sells(B, 1)).isFalse();
+  }
+
+  @Test
+  void request_endsAtItsHopLimit() {
+    int cloud = sites.start("cloud", "");
+    int shop = sites.start("a", "cloud");
+    int other = sites.start("b", "cloud");
+    AtomicInteger hops = new AtomicInteger();
+    cluster.network().tap((from, to, frame) -> {
+      PeerFrame.Builder changed = frame.toBuilder();
+      if (frame.getRightsRequest().hasRoute()) {
+        changed.getRightsRequestBuilder().getRouteBuilder().setHops(hops.get());
+      }
+      return changed.build();
+    });
+    sites.run(cloud, shop, other);
+    sites.add(other, STOCK, 1);
+    sites.advance(3);
+
+    assertThat(sells(shop, 1)).isFalse();
+    hops.set(1);
+    sites.advance(1);
+    assertThat(sells(shop, 1)).isTrue();
   }
 
   @Test

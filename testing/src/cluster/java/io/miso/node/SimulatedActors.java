@@ -13,6 +13,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.operation.NodeOperations;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.stream.PeerTransport;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -123,6 +124,10 @@ public final class SimulatedActors {
   /** Returns the node's databases. Use them only while no actor runs. */
   public Databases databases() {
     return started.join().objects().databases();
+  }
+
+  public Broadcasts broadcasts() {
+    return current().replication().table().broadcasts();
   }
 
   private NodeAssembly current() {

@@ -31,6 +31,9 @@ public final class UplinkRows {
   /** The maximum number of levels of sites below a node. */
   public static final int MAX_DEPTH = 8;
 
+  /** The longest route: up the deepest tree and down again, with three nodes in each site. */
+  public static final int MAX_HOPS = 3 * (2 * MAX_DEPTH + 1);
+
   private static final int MAX_REMOVED = 100;
 
   /** Enough for the outline of 20,000 nodes. */

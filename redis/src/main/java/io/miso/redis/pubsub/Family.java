@@ -25,7 +25,8 @@ enum Family {
     return switch (topic.kind()) {
       case TOPIC_KIND_PATTERN -> PATTERNS;
       case TOPIC_KIND_SHARD_CHANNEL -> SHARD_CHANNELS;
-      case TOPIC_KIND_CHANNEL, UNRECOGNIZED -> CHANNELS;
+      case TOPIC_KIND_CHANNEL, TOPIC_KIND_WANTED_NAME, TOPIC_KIND_WANTED_PREFIX, UNRECOGNIZED ->
+        CHANNELS;
     };
   }
 

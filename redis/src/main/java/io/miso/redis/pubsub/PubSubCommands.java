@@ -18,16 +18,16 @@ import java.util.List;
 /** The pub/sub commands. Channels belong to the client's function, and not to a database. */
 public final class PubSubCommands {
   private static final String RECEIVES =
-      "Receives the messages that are published on this node and on connected nodes, at most once.";
+      "Receives the messages that are published on this node, on connected nodes and in other sites, at most once.";
   private static final String LOCAL = "Affects only this connection.";
   private static final String SENDS =
-      "Reaches subscribers on this node and on connected nodes, at most once, in the order of this node's calls, and after its earlier writes unless the peer is far behind. The result counts the subscribers that this node knows of.";
-  private static final String COUNTS = "Covers this node and the connected nodes.";
+      "Reaches subscribers on this node, on connected nodes and in other sites, at most once, in the order of this node's calls, and after its earlier writes unless the peer is far behind. The result counts the subscribers on this node and on the connected nodes of its site.";
+  private static final String COUNTS = "Covers this node and the connected nodes of its site.";
   private static final int MESSAGE_OVERHEAD_BYTES = 200;
   private static final List<String> HELP = List.of(
       "PUBSUB <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
       "CHANNELS [<pattern>]",
-      "    List the channels that have subscribers on any connected node.",
+      "    List the channels that have subscribers on any connected node of this site.",
       "NUMPAT",
       "    Count the distinct patterns that have subscribers.",
       "NUMSUB [<channel> ...]",

@@ -28,7 +28,7 @@ public final class SimulatedNetwork {
   private record Direction(Seed from, Seed to) {}
 
   /** Sees each frame when it is sent, and returns the frame to deliver. */
-  interface Tap {
+  public interface Tap {
     PeerFrame sent(Seed from, Seed to, PeerFrame frame);
   }
 
@@ -242,7 +242,7 @@ public final class SimulatedNetwork {
     return leavesMs + delays.getOrDefault(direction, Duration.ZERO).toMillis();
   }
 
-  synchronized void tap(Tap next) {
+  public synchronized void tap(Tap next) {
     tap = next;
   }
 

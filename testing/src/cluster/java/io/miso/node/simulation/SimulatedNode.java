@@ -12,6 +12,7 @@ import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.PeerFinder;
 import io.miso.node.operation.NodeOperations;
+import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
 import java.util.List;
@@ -143,6 +144,11 @@ public final class SimulatedNode implements LocalNode {
   /** Returns the id by which peers know this node. */
   public NodeId id() {
     return actors.id();
+  }
+
+  /** Returns the node's pub/sub messages and subscriber counts. */
+  public Broadcasts broadcasts() {
+    return actors.broadcasts();
   }
 
   Databases databases() {

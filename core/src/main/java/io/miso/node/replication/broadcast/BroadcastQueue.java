@@ -1,7 +1,6 @@
 package io.miso.node.replication.broadcast;
 
 import io.miso.grpc.replication.v1.Broadcast;
-import io.miso.grpc.replication.v1.ChannelMessage;
 import io.miso.grpc.replication.v1.SubscriberCount;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,12 +8,14 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The messages and changed subscriber counts that wait for one peer. Bounded, and thread-safe. */
 final class BroadcastQueue {
   private final SubscriberCounts counts;
+  private final Predicate<Topic> isAnnounced;
   private final long maxBytes;
-  private final Deque<Message> messages = new ArrayDeque<>();
+  private final Deque<Envelope> messages = new ArrayDeque<>();
   private final Set<Topic> changed = new LinkedHashSet<>();
 
   /** The functions whose writes the next barrier must cover. */
@@ -31,17 +32,20 @@ final class BroadcastQueue {
   private boolean replacesCounts;
   private boolean isClosed;
 
-  BroadcastQueue(SubscriberCounts counts, long maxBytes) {
+  BroadcastQueue(SubscriberCounts counts, Predicate<Topic> isAnnounced, long maxBytes) {
+    this.isAnnounced = isAnnounced;
     this.counts = counts;
     this.maxBytes = maxBytes;
   }
 
   /** Returns false if the queue is full or closed. */
-  synchronized boolean add(Message message, boolean followsWrites) {
+  synchronized boolean add(Envelope envelope) {
+    Message message = envelope.message();
+    boolean followsWrites = envelope.followsWrites();
     if (isClosed || messageBytes + message.weight() > maxBytes) {
       return false;
     }
-    messages.add(message);
+    messages.add(envelope);
     messageBytes += message.weight();
     if (followsWrites) {
       unflushed.add(message.channel().function());
@@ -81,7 +85,7 @@ final class BroadcastQueue {
   }
 
   private void note(Topic topic) {
-    changedBytes += changed.add(topic) ? topic.weight() : 0;
+    changedBytes += isAnnounced.test(topic) && changed.add(topic) ? topic.weight() : 0;
   }
 
   synchronized boolean hasFrame() {
@@ -105,15 +109,12 @@ final class BroadcastQueue {
     }
     changedBytes -= bytes;
     while (messages.size() > held
-        && (frame.getMessagesCount() == 0 || bytes + messages.element().weight() <= frameBytes)) {
-      Message message = messages.remove();
-      bytes += message.weight();
-      messageBytes -= message.weight();
-      frame.addMessages(ChannelMessage.newBuilder()
-          .setFunction(message.channel().function())
-          .setKind(message.channel().kind())
-          .setChannel(message.channel().name())
-          .setPayload(message.payload()));
+        && (frame.getMessagesCount() == 0
+            || bytes + messages.element().message().weight() <= frameBytes)) {
+      Envelope next = messages.remove();
+      bytes += next.message().weight();
+      messageBytes -= next.message().weight();
+      frame.addMessages(next.encode());
     }
     return frame;
   }

@@ -33,28 +33,32 @@ public final class SubscriberCounts {
     return weight;
   }
 
-  void set(Topic topic, int subscribers) {
+  /** Returns 1 if the topic has its first subscribers now, -1 if it has lost its last, and otherwise 0. */
+  int set(Topic topic, int subscribers) {
     Group group = new Group(topic.function(), topic.kind());
     Map<ByteString, Integer> names =
         groups.computeIfAbsent(group, same -> new ConcurrentHashMap<>());
+    int change;
     if (subscribers > 0) {
-      weight += names.put(topic.name(), subscribers) == null ? topic.weight() : 0;
+      change = names.put(topic.name(), subscribers) == null ? 1 : 0;
     } else {
-      weight -= names.remove(topic.name()) == null ? 0 : topic.weight();
+      change = names.remove(topic.name()) == null ? 0 : -1;
     }
+    weight += change * topic.weight();
     if (names.isEmpty()) {
       groups.remove(group);
     }
+    return change;
+  }
+
+  /** Like {@link #set}, relative to the current number. */
+  int add(Topic topic, int subscribers) {
+    return set(topic, get(topic) + subscribers);
   }
 
   void forEach(Consumer<Topic> action) {
     groups.forEach((group, names) -> names
         .keySet()
         .forEach(name -> action.accept(new Topic(group.function(), group.kind(), name))));
-  }
-
-  void clear() {
-    groups.clear();
-    weight = 0;
   }
 }

@@ -1,11 +1,14 @@
 package io.miso.node.replication.peer;
 
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.codec.MalformedStateException;
 import io.miso.node.identity.NodeId;
 import io.miso.node.replication.broadcast.BroadcastLink;
 import io.miso.node.replication.broadcast.Broadcasts;
+import io.miso.node.replication.broadcast.Neighbour;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.runtime.Runner;
+import io.miso.node.site.SiteLink;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -34,22 +37,31 @@ final class PeerBroadcasts {
     if (peer.identity().readsBroadcasts()) {
       NodeId id = peer.identity().id();
       BroadcastLink.Target target = new BroadcastLink.Target(
+          new Neighbour(id, peer.identity().relays(), peer.identity().uplink()),
           peer.identity().maxFrameBytes(),
           function -> scope.directory().view().interestedPeers(function).contains(id),
           actor,
           peer::send,
-          (functions, done) -> new WriteBarrier(scope, peer, runner, functions, done).start());
+          (functions, done) -> new WriteBarrier(scope, peer, runner, functions, done).start(),
+          (delay, action) -> runner.tellAfterExactly(this, delay, core -> action.run()));
       open = new Open(
           stream,
           BroadcastLink.open(node, target, scope.settings().replication().pendingBytes()));
     }
   }
 
-  void take(PeerFrame frame) {
+  void take(PeerFrame frame) throws MalformedStateException {
     if (open != null && frame.hasBroadcast()) {
       open.link().received(frame.getBroadcast());
     } else if (open != null) {
       open.link().confirmed(frame.getBroadcastHandled());
+    }
+  }
+
+  void tick() {
+    SiteLink uplink = peer.identity().uplink();
+    if (open != null && uplink != null && uplink.isToParent()) {
+      node.checkRelays();
     }
   }
 

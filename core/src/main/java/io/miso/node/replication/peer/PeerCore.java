@@ -307,12 +307,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
     if (uplink == null) {
       peer.attached(identity, link, now());
       shortcut.attached(link);
-      broadcasts.attached(link);
       routes.attached();
     } else {
       uplink.streamOpened(peer);
       peer.attached(identity, link, now());
     }
+    broadcasts.attached(link);
     relays.attached(link);
     rights.reset();
     updateTopology();
@@ -326,6 +326,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     peer.tick(now());
     relays.tick();
     rights.tick();
+    broadcasts.tick();
     table.setConnected(id, peer.connectedForMs(now()) > 0);
     table.setInSync(id, peer.connectedForMs(now()) >= IN_SYNC_AFTER_MS);
     updateTopology();
@@ -580,6 +581,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     try {
       if (frame.hasRelayRequest()) {
         relays.serve(frame.getRelayRequest());
+      } else if (frame.hasBroadcast() || frame.hasBroadcastHandled()) {
+        broadcasts.take(frame);
       } else if (PeerRights.handles(frame)) {
         rights.take(link, frame);
       } else if (!frame.hasFunctionRow() || !isGone()) {
@@ -596,7 +599,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
           fanout.forward(peer.identity().id(), rows(frame));
         }
       }
-      case BROADCAST, BROADCAST_HANDLED -> broadcasts.take(frame);
       case HEARTBEAT -> {
         if (uplink == null) {
           scope.rows().alive(peer.identity().id());

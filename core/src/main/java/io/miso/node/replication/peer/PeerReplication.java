@@ -17,6 +17,7 @@ import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.UplinkRows;
 import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -70,6 +71,7 @@ public final class PeerReplication implements Replication {
     this.directory = directory;
     this.table = table;
     this.copies = copies;
+    table.broadcasts().routeBy(directory);
   }
 
   /**
@@ -137,14 +139,14 @@ public final class PeerReplication implements Replication {
     NodeId giver = question.giver();
     RightsRequest request = RightsExchange.request(question);
     if (!rights.send(
-        giver, question.key(), next -> next.ask(giver, PeerRights.MAX_HOPS, request, answered))) {
+        giver, question.key(), next -> next.ask(giver, UplinkRows.MAX_HOPS, request, answered))) {
       answered.run();
     }
   }
 
   @Override
   public void inviteToRights(NodeId node, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
-    if (!rights.send(node, key, next -> next.invite(node, PeerRights.MAX_HOPS, key, answered))) {
+    if (!rights.send(node, key, next -> next.invite(node, UplinkRows.MAX_HOPS, key, answered))) {
       answered.accept(null);
     }
   }

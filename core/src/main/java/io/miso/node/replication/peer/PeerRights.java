@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * apply as they do to any other state.
  */
 final class PeerRights {
-  /** Up the deepest tree and down again, with three nodes in each site. */
-  static final int MAX_HOPS = 3 * (2 * UplinkRows.MAX_DEPTH + 1);
-
   /** The most requests of the peer that this node has passed on and not answered. Further ones get no rights. */
   static final int MAX_RELAYED = 1_024;
 
@@ -93,6 +90,7 @@ final class PeerRights {
   /**
    * Requests rights from the peer, or from a node beyond it.
    *
+   * @param hops the number of further nodes that may pass the request on; negative if this node may not
    * @param answered must only send a message; runs once the response is joined, or at once if the peer cannot be asked
    */
   void ask(NodeId giver, int hops, RightsRequest request, Runnable answered) {
@@ -139,7 +137,9 @@ final class PeerRights {
   }
 
   private boolean maySend(NodeId target, int hops, CrdtKey key) {
-    return (target.equals(peer.identity().id()) || (hops > 0 && peer.identity().relays()))
+    return (target.equals(peer.identity().id())
+            ? hops >= 0
+            : hops > 0 && peer.identity().relays())
         && isGranted(key)
         && peer.reachable(now());
   }
@@ -223,7 +223,7 @@ final class PeerRights {
   }
 
   private static int hopsAfter(RightsRoute route) {
-    return (int) Math.min(MAX_HOPS, Integer.toUnsignedLong(route.getHops())) - 1;
+    return (int) Math.min(UplinkRows.MAX_HOPS, Integer.toUnsignedLong(route.getHops())) - 1;
   }
 
   private void passOn(Call call, NodeId target, Consumer<PeerRights> action) {

@@ -1,15 +1,28 @@
 package io.miso.node.replication.broadcast;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.miso.grpc.replication.v1.Broadcast;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.SubscriberCount;
 import io.miso.grpc.replication.v1.TopicKind;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.identity.NodeId;
+import io.miso.node.site.Grant;
+import io.miso.node.site.Prefixes;
+import io.miso.node.site.SiteLink;
+import io.miso.node.site.UplinkTerms;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class BroadcastLinkTest {
@@ -23,8 +36,9 @@ class BroadcastLinkTest {
   private final Deque<PeerFrame> frames = new ArrayDeque<>();
   private final Deque<PeerFrame> confirmations = new ArrayDeque<>();
   private final Deque<Runnable> barriers = new ArrayDeque<>();
-  private final BroadcastLink outgoing = open(sender, frames);
-  private final BroadcastLink incoming = open(receiver, confirmations);
+  private final List<Duration> pauses = new ArrayList<>();
+  private final BroadcastLink outgoing = open(sender, null, frames);
+  private final BroadcastLink incoming = open(receiver, null, confirmations);
   private final List<Message> received = new ArrayList<>();
 
   BroadcastLinkTest() {
@@ -34,15 +48,17 @@ class BroadcastLinkTest {
     });
   }
 
-  private BroadcastLink open(Broadcasts node, Deque<PeerFrame> stream) {
+  private BroadcastLink open(Broadcasts node, @Nullable SiteLink uplink, Deque<PeerFrame> stream) {
     return BroadcastLink.open(
         node,
         new BroadcastLink.Target(
+            new Neighbour(new NodeId(1, 1), true, uplink),
             MAX_FRAME_BYTES,
             "shop"::equals,
             tasks::add,
             stream::add,
-            (functions, done) -> barriers.add(done)),
+            (functions, done) -> barriers.add(done),
+            (delay, action) -> pauses.add(delay)),
         PENDING_BYTES);
   }
 
@@ -66,9 +82,92 @@ class BroadcastLinkTest {
         outgoing.confirmed(confirmations.remove().getBroadcastHandled());
       } else {
         assertThat(frames.element().getSerializedSize()).isLessThan(MAX_FRAME_BYTES);
-        incoming.received(frames.remove().getBroadcast());
+        receive(incoming, frames.remove().getBroadcast());
       }
     }
+  }
+
+  private static void receive(BroadcastLink link, Broadcast frame) {
+    assertThatCode(() -> link.received(frame)).doesNotThrowAnyException();
+  }
+
+  /** Returns an uplink whose child may write {@code own/}, and read {@code all/} too. */
+  private static SiteLink uplink(boolean isToParent, String site, long bytesPerSecond) {
+    return new SiteLink(
+        isToParent,
+        site,
+        new Grant(Set.of("shop"), new Prefixes(List.of("all/")), new Prefixes(List.of("own/"))),
+        new UplinkTerms(
+            Duration.ZERO, Duration.ofSeconds(50), Duration.ofSeconds(7), bytesPerSecond, false));
+  }
+
+  private static Broadcast frameOf(long sequence, String channel, long number) {
+    Message message = new Message(topic(channel), ByteString.copyFromUtf8("" + number));
+    return Broadcast.newBuilder()
+        .setSequence(sequence)
+        .addMessages(new Envelope(message, 7, number, "", 0, false).encode())
+        .build();
+  }
+
+  @Test
+  void child_cannotPublishOnAChannelThatItMayOnlyRead_andIsToldOfNoSubscribers() {
+    Deque<PeerFrame> toChild = new ArrayDeque<>();
+    receiver.setSubscribers(topic("all/news"), 1);
+    BroadcastLink child = open(receiver, uplink(false, "a", 0), toChild);
+    receiver.setSubscribers(topic("own/news"), 1);
+
+    assertThatThrownBy(() -> child.received(frameOf(1, "all/news", 1)))
+        .isInstanceOf(MalformedStateException.class);
+
+    runTasks();
+    assertThat(received).isEmpty();
+    assertThat(toChild).isEmpty();
+  }
+
+  @Test
+  void twoUplinksOfOneSite_deliverAMessageOnce_andAnotherSiteCannotSuppressIt() {
+    receive(open(receiver, uplink(false, "b", 0), new ArrayDeque<>()), frameOf(1, "own/x", 99));
+    BroadcastLink one = open(receiver, uplink(false, "a", 0), new ArrayDeque<>());
+    BroadcastLink other = open(receiver, uplink(false, "a", 0), new ArrayDeque<>());
+
+    receive(one, frameOf(1, "own/x", 2));
+    receive(other, frameOf(1, "own/x", 1));
+    receive(other, frameOf(2, "own/x", 2));
+    receive(other, frameOf(3, "own/x", 3));
+
+    assertThat(received).map(each -> each.payload().toStringUtf8()).containsExactly("99", "2", "3");
+  }
+
+  @Test
+  void childWithTooManySubscriptions_wantsEverything_andCostsNoMoreMemory() {
+    BroadcastLink child = open(receiver, uplink(false, "a", 0), new ArrayDeque<>());
+    Broadcast.Builder frame = Broadcast.newBuilder().setSequence(1);
+    IntStream.range(0, 10_000)
+        .forEach(i -> frame.addCounts(SubscriberCount.newBuilder()
+            .setFunction("shop")
+            .setKind(TopicKind.TOPIC_KIND_WANTED_NAME)
+            .setName(ByteString.copyFromUtf8("all/" + i))
+            .setSubscribers(1)));
+
+    receive(child, frame.build());
+
+    assertThat(child.theirs.weight()).isLessThan(Subscribers.MAX_BYTES_PER_CHILD + 1_000);
+    assertThat(child.wants(topic("all/9999"))).isTrue();
+    receive(child, Broadcast.newBuilder().setSequence(2).setReplacesCounts(true).build());
+    assertThat(child.wants(topic("all/1"))).isFalse();
+  }
+
+  @Test
+  void uplinkWithABandwidthLimit_leavesHalfOfItToReplication() {
+    Deque<PeerFrame> toParent = new ArrayDeque<>();
+    open(sender, uplink(true, "cloud", 1_024), toParent);
+    for (int i = 0; i < 2; i++) {
+      sender.publish(message(i, 1_024), false);
+      runTasks();
+    }
+
+    assertThat(toParent).hasSize(1);
+    assertThat(pauses.get(0)).isBetween(Duration.ofMillis(2_000), Duration.ofMillis(2_200));
   }
 
   @Test
