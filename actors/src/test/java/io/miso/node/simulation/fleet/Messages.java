@@ -109,7 +109,7 @@ final class Messages implements Activity {
     fleet.pass(DELIVERY_MS);
     for (int index = first; index < published.size(); index++) {
       Sent sent = published.get(index);
-      for (Machine machine : sent.origin().machine.site.machines) {
+      for (Machine machine : placement.machines(sent.channel())) {
         fleet.check(
             !machine.runsFunction
                 || machine == sent.origin().machine
