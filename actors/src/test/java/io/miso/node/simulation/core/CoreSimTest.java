@@ -56,12 +56,12 @@ final class CoreSimTest {
       Map.entry("ForgetfulDisk", 153),
       Map.entry("TrustedBackup", 35),
       Map.entry("LostResend", 58),
-      Map.entry("HastyReturn", 292),
+      Map.entry("HastyReturn", 36),
       Map.entry("into a batch", 10),
       Map.entry("is run or kept by", 20),
       Map.entry("ReusedReplicaId", 9),
       Map.entry("HastyCore", 50),
-      Map.entry("SkippedEntries", 37),
+      Map.entry("SkippedEntries", 88),
       Map.entry("SkippedRanges", 33));
 
   /** A search that takes more runs prints the seed that it found. */

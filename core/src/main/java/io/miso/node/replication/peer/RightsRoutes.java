@@ -33,7 +33,7 @@ final class RightsRoutes implements OtherSites {
   private final FunctionDirectory directory;
   private final PeerTable table;
 
-  /** What {@link #routesVersion} last saw. */
+  /** The snapshot at the last call of {@link #routesVersion}. */
   private @Nullable Connections seen;
 
   private Set<String> onlineSites = Set.of();
@@ -65,29 +65,39 @@ final class RightsRoutes implements OtherSites {
 
   /** Returns true if this node could pass on a peer's request for some object. */
   boolean hasRoute(PeerIdentity from, NodeId target) {
-    return next(target, grant -> true, from).isPresent();
+    return next(target, grant -> true, any -> true, from).isPresent();
   }
 
   /** Returns true if only another peer reaches a node of this site. */
   boolean isRelayed(NodeId node) {
     return !node.equals(self())
         && isInSite(node)
-        && withinSite(node, null).filter(next -> !next.equals(node)).isPresent();
+        && withinSite(node, any -> true, null)
+            .filter(next -> !next.equals(node))
+            .isPresent();
   }
 
   private Optional<NodeId> next(NodeId target, ObjectKey object, @Nullable PeerIdentity from) {
-    return next(target, grant -> grant.mayWrite(object), from);
+    // A relay joins the counter's state, so it must replicate the function.
+    return next(
+        target,
+        grant -> grant.mayWrite(object),
+        peer -> directory.view().interestedPeers(object.function()).contains(peer),
+        from);
   }
 
   /** @param from null if the request starts here */
   private Optional<NodeId> next(
-      NodeId target, Predicate<Grant> allows, @Nullable PeerIdentity from) {
+      NodeId target,
+      Predicate<Grant> allows,
+      Predicate<NodeId> mayRelay,
+      @Nullable PeerIdentity from) {
     FunctionView view = directory.view();
     if (target.equals(self()) || view.isGone(target)) {
       return Optional.empty();
     }
     if (isInSite(target)) {
-      return withinSite(target, from);
+      return withinSite(target, mayRelay, from);
     }
     List<NeighbourSite> below = view.sites().members().sitesOf(target).stream()
         .filter(site -> allows.test(site.grant()))
@@ -107,7 +117,8 @@ final class RightsRoutes implements OtherSites {
   }
 
   /** A relay needs the target's own report that it does not reach the sender. Otherwise the target has probably failed, and the relay is only later to notice. */
-  private Optional<NodeId> withinSite(NodeId target, @Nullable PeerIdentity from) {
+  private Optional<NodeId> withinSite(
+      NodeId target, Predicate<NodeId> mayRelay, @Nullable PeerIdentity from) {
     Connections connections = connections();
     if (from != null && from.uplink() == null) {
       return Optional.of(target)
@@ -115,7 +126,7 @@ final class RightsRoutes implements OtherSites {
     }
     return connections.reaches(target)
         ? Optional.of(target)
-        : connections.relayTo(target, peer -> mayReach(peer, target));
+        : connections.relayTo(target, peer -> mayRelay.test(peer) && mayReach(peer, target));
   }
 
   private Optional<NodeId> toSite(String key, NodeId target, @Nullable PeerIdentity from) {
