@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the holder of a site's certificate can do at a real hub. */
+/** The limits of a site's certificate at a real hub. */
 final class SiteCertificatesTest {
   @RegisterExtension
   static final ActorTestKitExtension KIT = new ActorTestKitExtension();

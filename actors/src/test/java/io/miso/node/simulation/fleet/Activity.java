@@ -8,7 +8,7 @@ interface Activity extends Fleet.Observer {
   /** Starts an operation on an object that the node may change. */
   void step(Node node, ObjectKey object);
 
-  /** Describes what must still change now that the faults are over. */
+  /** Describes the differences that remain after the faults. */
   default Stream<String> unsettled() {
     return Stream.empty();
   }

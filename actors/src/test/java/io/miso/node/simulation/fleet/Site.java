@@ -22,7 +22,7 @@ final class Site {
   final List<Site> children = new ArrayList<>();
   final List<Machine> machines = new ArrayList<>();
 
-  /** What holds a site to its grant. */
+  /** The source of a site's grant. */
   enum Limit {
     PREFIXES,
     /** The site asks for all objects. */

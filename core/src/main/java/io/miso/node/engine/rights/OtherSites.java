@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a bounded counter needs to know about the nodes of other sites (docs/adr/0048-rights-and-pubsub-across-sites.md). Thread-safe. */
+/** A bounded counter's view of the nodes of other sites (docs/adr/0048-rights-and-pubsub-across-sites.md). Thread-safe. */
 public interface OtherSites {
 
   /** For a cluster without sites. */
   OtherSites NONE = new OtherSites() {};
 
-  /** Where a node is, from the nearest to the farthest. */
+  /** A node's distance, from the nearest to the farthest. */
   enum Distance {
     /** In this site, reachable or not. */
     SAME_SITE,

@@ -34,7 +34,7 @@ public final class RightsExchange {
   private static final long EXPIRES_AFTER_MS = 30_000;
 
   /**
-   * What a response says apart from the state.
+   * A response without its state.
    *
    * @param isKeeper whether the node does not run the function; null if it did not say
    */

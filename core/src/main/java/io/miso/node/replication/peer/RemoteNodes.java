@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What the responses about rights have said about nodes that are not peers of this one. Thread-safe. */
+/** Facts about nodes that are not peers, from the responses about rights. Thread-safe. */
 final class RemoteNodes {
   /** The most unreachable nodes per peer, and the most keepers. Further ones are simply asked. */
   static final int MAX_NODES = 10_000;

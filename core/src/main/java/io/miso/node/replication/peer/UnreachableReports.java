@@ -14,7 +14,7 @@ final class UnreachableReports {
   private final Predicate<NodeId> hasRoute;
   private final Set<NodeId> reported = new TreeSet<>();
 
-  /** What the routes depended on at the last check. */
+  /** The inputs of the routes at the last check. */
   private List<Object> checked = List.of();
 
   UnreachableReports(Predicate<NodeId> hasRoute) {
