@@ -63,7 +63,7 @@ final class SiteReport {
     for (var site : view.sites().all()) {
       if (!site.isParent()) {
         status.addChildren(describe(site.record(), site.absenceId()));
-      } else if (view.hasParent()) {
+      } else if (view.hasParent() || !site.record().getIsRemoved()) {
         status.setParent(describe(site.record(), site.absenceId()));
       }
     }

@@ -260,17 +260,12 @@ final class SitesClusterSimTest {
   void newHubThatHasMetNoPeer_holdsTombstonesBack_untilTheOtherHubHasThem() {
     try (Sites sites = new Sites(Map.of("miso.replication.tombstone-retention", "2 s"))) {
       int oldHub = sites.start("cloud", "");
-      List<String> hubs = List.of(
-          SimulatedCluster.addressOf(0).toString(),
-          SimulatedCluster.addressOf(2).toString());
-      int shop = 1;
-      sites.cluster.startNode(Map.of("miso.site.name", "a", "miso.site.uplinks", hubs));
-      sites.run(shop);
-      sites.add(shop, OF_A, 1);
-      sites.advance(3);
       sites.cluster.crash(oldHub);
       int newHub = sites.start("cloud", "");
-      sites.advance(5);
+      int shop = sites.start("a", "cloud");
+      sites.run(shop);
+      sites.add(shop, OF_A, 1);
+      sites.advance(10);
 
       sites.delete(shop, OF_A);
       sites.advance(40);

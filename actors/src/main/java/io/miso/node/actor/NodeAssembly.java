@@ -12,6 +12,7 @@ import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionUses;
+import io.miso.node.function.SiteRemoval;
 import io.miso.node.identity.Births;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
@@ -117,8 +118,10 @@ public record NodeAssembly(
     StoredNode next =
         storage.map(disk -> disk.startOver(fresh)).orElseGet(() -> StoredNode.inMemory(fresh));
     // Nodes that were removed together with this one must not bring their data to its new id.
-    FunctionTable removed =
-        FunctionTable.newBuilder().addAllGone(directory.view().certainMarks()).build();
+    FunctionTable removed = FunctionTable.newBuilder()
+        .addAllGone(directory.view().certainMarks())
+        .addAllSites(SiteRemoval.afterOwnRemoval(directory.view()))
+        .build();
     FunctionDirectory unknown = directory(next, removed, storage);
     CrdtTable none = new CrdtTable();
     return new NodeAssembly(

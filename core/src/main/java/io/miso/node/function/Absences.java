@@ -67,12 +67,16 @@ final class Absences {
    * @param known all other known nodes
    */
   void passed(long elapsedMs, Set<NodeId> known) {
+    passed(elapsedMs, known, Set.of());
+  }
+
+  /** @param unexpected those of the known nodes whose absence no partition explains, so that it also counts while this node is alone */
+  void passed(long elapsedMs, Set<NodeId> known, Set<NodeId> unexpected) {
     absentMs.keySet().retainAll(known);
-    if (!alone) {
-      known.stream()
-          .filter(node -> !heard.contains(node))
-          .forEach(node -> absentMs.merge(node, elapsedMs, Long::sum));
-    }
+    (alone ? unexpected : known)
+        .stream()
+            .filter(node -> !heard.contains(node))
+            .forEach(node -> absentMs.merge(node, elapsedMs, Long::sum));
     heard.clear();
     alone = true;
     Map<NodeId, Integer> now = new HashMap<>();

@@ -9,6 +9,7 @@ public final class FunctionDirectory {
   private final Runnable changed;
   private final Absences absences;
   private final Topology topology;
+  private final boolean hadSiteTombstones;
   private volatile FunctionView view;
   private volatile Others others;
 
@@ -33,7 +34,19 @@ public final class FunctionDirectory {
     this.topology = new Topology(self);
     this.absences = new Absences(absentHours, changed);
     this.view = FunctionView.empty(self).merge(known);
-    this.others = new Others(view, view.others());
+    this.hadSiteTombstones = known.getHasSiteTombstones();
+    this.others = new Others(view, stored(view));
+  }
+
+  /** Returns true if an earlier process had the tombstones that this site keeps for child sites. */
+  boolean hadSiteTombstones() {
+    return hadSiteTombstones;
+  }
+
+  private FunctionTable stored(FunctionView latest) {
+    return latest.others().toBuilder()
+        .setHasSiteTombstones(hadSiteTombstones || latest.ownRow().getHasSiteTombstones())
+        .build();
   }
 
   public FunctionView view() {
@@ -49,7 +62,7 @@ public final class FunctionDirectory {
     if (known.of() == latest) {
       return known.table();
     }
-    FunctionTable table = latest.others();
+    FunctionTable table = stored(latest);
     others = new Others(latest, table.equals(known.table()) ? known.table() : table);
     return others.table();
   }
@@ -65,12 +78,17 @@ public final class FunctionDirectory {
   }
 
   /**
-   * Returns true if this node has never heard of another node of its site, although it should have peers. Through an uplink it may get the site's data and
+   * Returns true if this node has never heard from another node of its site, although it should have peers. Through an uplink it may get the site's data and
    * deletions all the same, but it cannot know who else needs a tombstone.
    */
   public boolean hasYetToMeetSite() {
     FunctionView known = view();
-    return topology.expectsPeers() && known.rows().size() <= 1 && known.marks().isEmpty();
+    return topology.expectsPeers()
+        && known.rows().values().stream()
+                .filter(row -> !UnmetMembers.isPlaceholder(row))
+                .count()
+            <= 1
+        && known.marks().isEmpty();
   }
 
   public Absences absences() {

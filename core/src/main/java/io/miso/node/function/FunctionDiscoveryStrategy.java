@@ -31,6 +31,9 @@ public interface FunctionDiscoveryStrategy {
       counted.run();
     }
 
+    /** Records that this node has stored the tombstones that its site keeps for child sites. */
+    default void siteTombstonesReceived() {}
+
     /** Records that a node is alive. */
     void alive(NodeId node);
   }

@@ -1,21 +1,18 @@
 package io.miso.node.function;
 
-import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
-import io.miso.grpc.replication.v1.SiteMember;
-import io.miso.grpc.replication.v1.SiteOutline;
 import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.SiteNames;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,9 +86,7 @@ public final class FunctionRows {
     this.topology = topology;
     this.passedMs = nowMs;
     this.keepers = new Keepers(self, settings.functions().minCopies());
-    own.describe(
-        settings.site().name().isEmpty() ? "" : settings.nodeName(),
-        !settings.site().uplinks().isEmpty());
+    own.describe(settings);
     ownChanged(nowMs);
   }
 
@@ -146,7 +141,7 @@ public final class FunctionRows {
     SiteRecord before = known == null ? SiteRecord.getDefaultInstance() : known.record();
     if (latest.getIsRemoved()) {
       if (UplinkRows.hasYetToReturn(before)) {
-        write(removed(before, latest.getOutline())
+        write(SiteRemoval.of(before, latest.getOutline())
             .setOutline(before.getOutline().toBuilder().clearMembers()));
       }
       return;
@@ -159,6 +154,20 @@ public final class FunctionRows {
     if (!record.build().equals(before)) {
       write(record);
       chooseKept(nowMs);
+    }
+  }
+
+  /**
+   * Declares that this node has the site's tombstones, if it has children and no node can have any that it lacks. Its peers then get theirs from it.
+   *
+   * @param hasYetToMeetSite see {@link FunctionDirectory#hasYetToMeetSite}
+   */
+  void becomeFirstParent(boolean hasYetToMeetSite, long nowMs) {
+    if (!hasYetToMeetSite
+        && view.rows().values().stream().noneMatch(FunctionRow::getHasSiteTombstones)
+        && !view.sites().children().isEmpty()
+        && own.setHasSiteTombstones()) {
+      ownChanged(nowMs);
     }
   }
 
@@ -176,20 +185,15 @@ public final class FunctionRows {
             "site '{}' has been offline for {} (miso.peers.forget-after); removing it",
             child.key(),
             settings.peers().forgetAfter());
-        write(removed(child.record(), child.record().getOutline()));
+        write(SiteRemoval.of(child.record(), child.record().getOutline()));
       }
     }
   }
 
-  /** Marks a site as removed, and the members of an outline as expelled. */
-  private static SiteRecord.Builder removed(SiteRecord record, SiteOutline outline) {
-    List<ByteString> expelled = Stream.concat(
-            outline.getMembersList().stream().map(SiteMember::getNodeId),
-            record.getExpelledList().stream())
-        .distinct()
-        .limit(UplinkRows.MAX_MEMBERS)
-        .toList();
-    return record.toBuilder().setIsRemoved(true).clearExpelled().addAllExpelled(expelled);
+  /** Returns the parent if no node is configured to dial it. The site has been detached, or its last gateway is being replaced. */
+  private @Nullable NeighbourSite undialledParent() {
+    NeighbourSite parent = view.sites().get(SiteNames.PARENT);
+    return parent == null || parent.record().getIsRemoved() || view.hasParent() ? null : parent;
   }
 
   /** Accounts for elapsed time. Must be called once per check interval. */
@@ -203,18 +207,42 @@ public final class FunctionRows {
         absences.alive(site.absenceId());
       }
     }
-    absences.passed(Math.min(Math.max(0, nowMs - passedMs), mostMs), watched);
+    NeighbourSite undialled = undialledParent();
+    absences.passed(
+        Math.min(Math.max(0, nowMs - passedMs), mostMs),
+        watched,
+        undialled == null ? Set.of() : Set.of(undialled.absenceId()));
     passedMs = nowMs;
     long forgetMs = settings.peers().forgetAfter().toMillis();
     Set<NodeId> toForget = absences.forAtLeast(forgetMs);
     removeSites(toForget);
+    if (undialled != null && toForget.contains(undialled.absenceId())) {
+      LOG.warn(
+          "no node of this site has had an uplink for {} (miso.peers.forget-after); no longer keeping tombstones for the parent site",
+          settings.peers().forgetAfter());
+      write(undialled.record().toBuilder().setIsRemoved(true));
+    }
     toForget.retainAll(others());
+    view.rows().forEach((node, row) -> {
+      if (UnmetMembers.isPlaceholder(row)
+          && absences
+              .forAtLeast(UnmetMembers.removedAfter(row, settings, nowMs).toMillis())
+              .contains(node)) {
+        toForget.add(node);
+      }
+    });
     GoneMarks.Part here = partHere(forgetMs);
     for (NodeId node : toForget) {
-      LOG.warn(
-          "node {} has been offline for {} (miso.peers.forget-after); removing it from the cluster",
-          node,
-          settings.peers().forgetAfter());
+      FunctionRow row = view.row(node);
+      if (row != null && UnmetMembers.isPlaceholder(row)) {
+        LOG.warn(
+            "former node {} ({}) of this site has not returned; removing it", row.getName(), node);
+      } else {
+        LOG.warn(
+            "node {} has been offline for {} (miso.peers.forget-after); removing it from the cluster",
+            node,
+            settings.peers().forgetAfter());
+      }
       know(view.forgotten(node, nowMs, here));
       effects.gone().accept(node);
     }

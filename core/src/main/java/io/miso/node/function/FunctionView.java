@@ -201,13 +201,7 @@ public final class FunctionView {
 
   /** Returns the neighbouring sites that may have replicas of an object, online or not. A parent that was never reached is not among them. */
   public List<NeighbourSite> holdingSites(ObjectKey object) {
-    if (sites.isEmpty()) {
-      return List.of();
-    }
-    List<NeighbourSite> holding = sites.holding(object);
-    return hasParent
-        ? holding
-        : holding.stream().filter(site -> !site.isParent()).toList();
+    return sites.isEmpty() ? List.of() : sites.holding(object);
   }
 
   /** Returns the marks of the nodes whose removal cannot be disputed by another side of a partition. */

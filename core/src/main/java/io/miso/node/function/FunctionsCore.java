@@ -69,6 +69,9 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
         scope.incarnation(),
         scope.settings().limits().instancesPerFunction(),
         scope.before());
+    if (scope.directory().hadSiteTombstones()) {
+      own.setHasSiteTombstones();
+    }
     this.rows = new FunctionRows(
         scope.directory().view(),
         scope.directory().absences(),
@@ -223,6 +226,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
         .releaseUnless(function -> own.runs(function) || listeners.holds().test(function));
     scope.directory().topology().check(rows.others(), scope.uses().now());
     rows.passed(scope.uses().now());
+    rows.becomeFirstParent(scope.directory().hasYetToMeetSite(), scope.uses().now());
   }
 
   /** Returns the time before which a call or registration no longer holds a lease. */
@@ -272,9 +276,16 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
       runner.tell(functions -> {
         if (functions.successor == null) {
           functions.rows.setSite(site, scope.uses().now());
+          functions.rows.becomeFirstParent(
+              scope.directory().hasYetToMeetSite(), scope.uses().now());
         }
         counted.run();
       });
+    }
+
+    @Override
+    public void siteTombstonesReceived() {
+      runner.tell(functions -> functions.publishIf(functions.own.setHasSiteTombstones()));
     }
 
     @Override

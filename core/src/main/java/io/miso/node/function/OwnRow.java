@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.FunctionEntry;
 import io.miso.grpc.replication.v1.FunctionInstance;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.identity.NodeId;
+import io.miso.node.settings.NodeSettings;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -37,6 +38,8 @@ public final class OwnRow {
 
   private long version = 1;
   private boolean hasUplinks;
+  private boolean hasStorage;
+  private boolean hasSiteTombstones;
   private String name = "";
 
   public OwnRow(NodeId node, long incarnation, int instancesLimit) {
@@ -65,9 +68,22 @@ public final class OwnRow {
   }
 
   /** Sets what the record says about the node's settings. Call this before the record is first published. */
-  void describe(String nodeName, boolean dialsParent) {
-    name = nodeName;
-    hasUplinks = dialsParent;
+  void describe(NodeSettings settings) {
+    hasUplinks = !settings.site().uplinks().isEmpty();
+    if (!settings.site().name().isEmpty()) {
+      name = settings.nodeName();
+      hasStorage = settings.storage().mode() != NodeSettings.Storage.Mode.NONE;
+    }
+  }
+
+  /** Returns true if the record changed. See {@code FunctionRow} in replication.proto. */
+  boolean setHasSiteTombstones() {
+    if (hasSiteTombstones) {
+      return false;
+    }
+    hasSiteTombstones = true;
+    version++;
+    return true;
   }
 
   /** Marks a function as running. Returns true if the record changed. */
@@ -189,6 +205,8 @@ public final class OwnRow {
         .addAllFunctions(entries.values())
         .setHasUplinks(hasUplinks)
         .setName(name)
+        .setHasStorage(hasStorage)
+        .setHasSiteTombstones(hasSiteTombstones)
         .build();
   }
 

@@ -131,15 +131,24 @@ public final class UplinkRows {
           .setIsNew(site.sites().get(link.key()) == null)
           .build();
     }
+    if (view.row(other) == null) {
+      summary.addAllKnownMembers(UnmetMembers.withStorage(known(site)));
+    }
     return summary.addAllExpelled(known(site).getExpelledList()).build();
   }
 
   private SiteOutline outline(FunctionView site, Connections connections) {
     SiteOutline.Builder outline =
         SiteOutline.newBuilder().setName(settings.site().name());
-    site.rows()
-        .forEach((node, row) -> outline.addMembers(
-            SiteMember.newBuilder().setNodeId(node.toBytes()).setName(row.getName())));
+    site.rows().forEach((node, row) -> {
+      SiteMember.Builder member =
+          SiteMember.newBuilder().setNodeId(node.toBytes()).setName(row.getName());
+      if (UnmetMembers.isPlaceholder(row)) {
+        outline.addUnmet(member.setUnmetSinceMs(row.getUnmetSinceMs()));
+      } else {
+        outline.addMembers(member.setHasStorage(row.getHasStorage()));
+      }
+    });
     Set<String> online = connections.onlineSites();
     for (NeighbourSite child : site.sites().children()) {
       outline.addChildren(trimmed(child.record().getOutline(), MAX_DEPTH - 1)

@@ -229,6 +229,12 @@ public final class AddressBook {
     return entries.values().stream().anyMatch(entry -> entry.configured && !entry.self);
   }
 
+  /** Returns true if it is not known which node has an address. */
+  boolean isUnidentified(Seed address) {
+    Entry entry = entries.get(address);
+    return entry != null && entry.id == null && !entry.self;
+  }
+
   private boolean configured(Seed address) {
     Entry entry = entries.get(address);
     return entry != null && entry.configured;

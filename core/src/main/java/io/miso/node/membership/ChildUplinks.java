@@ -2,6 +2,7 @@ package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.function.FunctionView;
 import io.miso.node.function.SiteTable;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.Handshake.Verdict;
@@ -32,6 +33,7 @@ final class ChildUplinks {
   private record Child(PeerIdentity identity, String site, long process, StreamLink link) {}
 
   private final UplinkScope scope;
+  private final ParentReadiness readiness;
   private final int maxChildren;
   private final Map<NodeId, Child> byNode = new LinkedHashMap<>();
   private final Map<StreamLink, Child> byStream = new LinkedHashMap<>();
@@ -42,8 +44,9 @@ final class ChildUplinks {
   /** The nodes that may still have an actor and a queue, longest disconnected first. */
   private final Set<NodeId> disconnected = new LinkedHashSet<>();
 
-  ChildUplinks(UplinkScope scope) {
+  ChildUplinks(UplinkScope scope, ParentReadiness readiness) {
     this.scope = scope;
+    this.readiness = readiness;
     this.maxChildren = scope.node().settings().site().maxChildren();
   }
 
@@ -53,7 +56,8 @@ final class ChildUplinks {
 
   /** Handles the Hello of an uplink. No more frames are read from a rejected one. */
   void opened(StreamLink link, PeerFrame hello, Runnable handled) {
-    SiteTable sites = scope.node().directory().view().sites();
+    FunctionView view = scope.node().directory().view();
+    SiteTable sites = view.sites();
     Optional<String> parent = Optional.ofNullable(sites.get(SiteNames.PARENT))
         .map(site -> site.record().getOutline().getName());
     Verdict verdict = scope
@@ -63,6 +67,10 @@ final class ChildUplinks {
       SiteLink uplink = Objects.requireNonNull(accepted.identity().uplink());
       Child child = new Child(accepted.identity(), uplink.site(), accepted.process(), link);
       refusal(child, sites)
+          .or(() -> readiness
+              .obstacle(view, child.site(), hello.getHello().getUplink().getIsNew())
+              .map(why -> new Verdict.Rejected(
+                  Goodbye.Reason.NOT_READY, child.identity().toString(), why)))
           .ifPresentOrElse(
               rejected -> refuse(link, rejected), () -> accept(child, uplink, handled));
     } else if (verdict instanceof Verdict.Rejected rejected) {

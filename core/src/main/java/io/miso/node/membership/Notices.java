@@ -163,6 +163,12 @@ public final class Notices {
 
   /** Warns that this node rejected another. */
   void refused(String remote, Verdict.Rejected rejected) {
+    if (rejected.reason() == Goodbye.Reason.NOT_READY) {
+      if (isNew(rejected.reason().name(), rejected.detail())) {
+        LOG.info("not accepting child sites yet: {}", rejected.detail());
+      }
+      return;
+    }
     boolean first = rejected.reason() == Goodbye.Reason.TOO_MANY_PEERS
         // Logged only once, because a different node exceeds the limit each time.
         ? isNew(rejected.reason().name(), "")

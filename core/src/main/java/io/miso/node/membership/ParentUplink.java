@@ -69,7 +69,11 @@ final class ParentUplink implements StreamLink.Receiver {
         link.abandon(new TimeoutException("no response"));
       }
     });
-    link.bind(scope.node().transport().dialUplink(address(), scope.handshake()::request, link));
+    boolean isNew = scope.node().directory().view().sites().get(SiteNames.PARENT) == null;
+    link.bind(scope
+        .node()
+        .transport()
+        .dialUplink(address(), own -> scope.handshake().request(own, isNew), link));
   }
 
   private Seed address() {
@@ -113,7 +117,7 @@ final class ParentUplink implements StreamLink.Receiver {
           reason == Goodbye.Reason.PROTOCOL_VERSION
               ? "it runs a release without sites"
               : UplinkScope.cause(link, null),
-          reason != Goodbye.Reason.SHUTTING_DOWN);
+          reason != Goodbye.Reason.SHUTTING_DOWN && reason != Goodbye.Reason.NOT_READY);
     }
   }
 

@@ -18,9 +18,14 @@ import java.util.function.Function;
 /** Builds and validates the first frames of an uplink, and derives its grant from the child's request and certificate. Performs no I/O. */
 record UplinkHandshake(Handshake handshake, NodeSettings.Site site) {
 
-  /** Returns the child's Hello. */
-  PeerFrame request(Seed own) {
-    return hello(own, site.terms().encode(Grant.of(site.prefixes())));
+  /**
+   * Returns the child's Hello.
+   *
+   * @param isNew true if this site has never reached a parent
+   */
+  PeerFrame request(Seed own, boolean isNew) {
+    Uplink terms = site.terms().encode(Grant.of(site.prefixes()));
+    return hello(own, terms.toBuilder().setIsNew(isNew).build());
   }
 
   /** Returns the parent's Hello. The child keeps the address that it dialled, so the parent's own need not be looked up. */

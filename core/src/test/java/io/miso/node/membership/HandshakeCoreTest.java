@@ -62,7 +62,7 @@ final class HandshakeCoreTest {
   void childThatAnnouncesNoCapabilities_isNotTakenForAnEarlierRelease() {
     NodeSettings shop = TestNodes.settings("site.name = shop");
     PeerFrame.Builder hello = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())
-        .request(new Seed("10.0.0.1", 5001)).toBuilder();
+        .request(new Seed("10.0.0.1", 5001), true).toBuilder();
     UplinkHandshake parent = new UplinkHandshake(one, SETTINGS.site());
     Verdict complete =
         parent.judgeChild(hello.build(), Optional.empty(), Optional.empty(), Optional.empty());

@@ -81,17 +81,10 @@ final class Deletions implements Activity {
       return;
     }
     if (state.isLive() && job.informed.contains(machine)) {
-      fleet.check(hasNewParentNode(key), "the deleted {} has returned on {}", key, machine);
-      fleet.count("temporary returns through a new parent node");
+      fleet.fail("the deleted {} has returned on {}", key, machine);
     } else if (!state.isLive() && !state.unretainedState().isEmpty()) {
       job.informed.add(machine);
     }
-  }
-
-  /** Until such a node has its peers' tombstones, it forwards a child's old data. The tombstones must still win in the end. */
-  private boolean hasNewParentNode(CrdtKey key) {
-    return placement.machines(key.object()).stream()
-        .anyMatch(machine -> machine.hasLostDisk() && !machine.site.children.isEmpty());
   }
 
   @Override

@@ -249,6 +249,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private final Fanout fanout;
   private final ForwardingJoin joins;
   private final PeerRelays relays;
+  private final TombstoneCatchUp tombstones;
   private final PeerRights rights;
   private final RouteExchange routes;
 
@@ -285,6 +286,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         link == null ? scope.liveness().get() : new UplinkLiveness(link),
         new Effects(identity));
     this.relays = new PeerRelays(scope, table, peer, task -> runner.tell(core -> task.run()));
+    this.tombstones = new TombstoneCatchUp(scope, peer, relays);
     this.rights =
         new PeerRights(scope, table, peer, copies, task -> runner.tell(core -> task.run()));
     this.routes = new RouteExchange(topology, peer);
@@ -325,6 +327,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
     peer.tick(now());
     relays.tick();
+    tombstones.advance();
     rights.tick();
     broadcasts.tick();
     table.setConnected(id, peer.connectedForMs(now()) > 0);
@@ -597,6 +600,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         listeners.rowReceived().accept(peer.identity());
         if (uplink == null) {
           fanout.forward(peer.identity().id(), rows(frame));
+          tombstones.advance();
         }
       }
       case HEARTBEAT -> {

@@ -196,7 +196,7 @@ final class PeerRelays {
         Role.ENTRY,
         function,
         covered,
-        covered.isEmpty() ? List.of() : keepers(function, from),
+        keepers(function, from, covered.isEmpty()),
         sites,
         Math.max(0, hops - 1),
         enough,
@@ -204,26 +204,31 @@ final class PeerRelays {
   }
 
   /** Returns the other nodes of this site if a child's function makes them all keep it. They may not have announced that yet. */
-  private List<NodeId> keepers(String function, SiteLink from) {
+  private List<NodeId> keepers(String function, SiteLink from, boolean isOfTombstones) {
     FunctionView view = scope.directory().view();
     NeighbourSite site = view.sites().get(from.key());
-    return site == null || site.isParent() || !site.replicates(function)
-        ? List.of()
-        : view.rows().keySet().stream()
+    // Any of them may be the first that another child dials, so each needs the tombstones.
+    boolean isKept = isOfTombstones
+        ? view.sites().children().stream().anyMatch(child -> child.replicates(function))
+        : site != null && !site.isParent() && site.replicates(function);
+    return isKept
+        ? view.rows().keySet().stream()
             .filter(node -> !node.equals(view.self()))
-            .toList();
+            .toList()
+        : List.of();
   }
 
   /**
    * Returns the requested nodes that have themselves reported that they do not reach the peer. Any other has probably failed, and this node is only later
-   * to notice.
+   * to notice. The peer may also name itself.
    */
   private List<NodeId> nodes(RelayRequest request) throws MalformedStateException {
     Connections connections = scope.directory().topology().connections();
     try {
       return request.getNodesList().stream()
           .map(NodeId::of)
-          .filter(node -> connections.reportsMissing(node, peer.identity().id()))
+          .filter(node -> node.equals(peer.identity().id())
+              || connections.reportsMissing(node, peer.identity().id()))
           .toList();
     } catch (IllegalArgumentException invalid) {
       throw new MalformedStateException(invalid);

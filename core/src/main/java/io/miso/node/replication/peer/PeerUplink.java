@@ -11,6 +11,7 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.UnmetMembers;
 import io.miso.node.function.UplinkRows;
 import io.miso.node.function.UplinkRows.Standing;
 import io.miso.node.function.UplinkState;
@@ -116,6 +117,11 @@ final class PeerUplink {
     functions = rows.functions();
     if (link.isToParent()) {
       remove(rows.theirSummary().getExpelledList());
+      FunctionTable unmet =
+          UnmetMembers.placeholders(row, scope.directory().view(), scope.clock().millis());
+      if (unmet.getRowsCount() > 0) {
+        scope.rows().heard(unmet, () -> {});
+      }
     }
     scope.rows().neighbour(rows.siteRecord(), counted);
   }

@@ -63,6 +63,12 @@ public final class StreamedRows
 
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+  public void siteTombstonesReceived() {
+    receiver.thenAccept(Receiver::siteTombstonesReceived);
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void alive(NodeId from) {
     receiver.thenAccept(taker -> taker.alive(from));
   }

@@ -1,0 +1,234 @@
+package io.miso.node;
+
+import static io.miso.node.Sites.counter;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.simulation.SimulatedCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Deleted data must not return from a site that missed the deletion, even if nodes were replaced or removed meanwhile. */
+final class StaleSitesClusterSimTest {
+  private static final CrdtKey DELETED = counter("catalog/deleted");
+  private static final CrdtKey KEPT = counter("catalog/kept");
+
+  /** Nodes remember a dropped tombstone for ten times its retention. */
+  private static final long FORGOTTEN_SECONDS = 60;
+
+  private static final Map<String, ?> SHORT_RETENTION =
+      Map.of("miso.replication.tombstone-retention", "2 s");
+
+  private static final int HUB = 0;
+  private static final int OTHER_HUB = 1;
+
+  @TempDir
+  Path exports;
+
+  @Test
+  void hubWithAnEmptyDisk_acceptsChildrenOnlyWithTheTombstones_alsoAfterARestart() {
+    try (Sites sites = new Sites(SHORT_RETENTION)) {
+      sites.start("cloud", "");
+      sites.start("cloud", "");
+      int stale = sites.start("a", "cloud");
+      int informed = sites.start("b", "cloud");
+      deleteWhileDown(sites, stale, informed);
+      assertThat(sites.replicas(informed)).isEqualTo(1);
+      sites.cluster.crash(HUB);
+      sites.cluster.crash(OTHER_HUB);
+      sites.cluster.replaceDisk(OTHER_HUB);
+      sites.cluster.restart(OTHER_HUB);
+      sites.cluster.restart(stale);
+      sites.advance(30);
+
+      assertThat(sites.objects(informed)).containsExactly("catalog/kept");
+      assertThat(sites.status(stale).getUplinkFault()).isNotEmpty();
+
+      partition(sites, HUB, stale);
+      partition(sites, HUB, informed);
+      sites.cluster.restart(HUB);
+      assertNeverReturns(sites, informed, OTHER_HUB);
+      assertThat(sites.objects(stale)).containsExactly("catalog/kept");
+
+      sites.cluster.crash(HUB);
+      sites.cluster.crash(OTHER_HUB);
+      sites.cluster.restart(OTHER_HUB);
+      sites.add(stale, KEPT, 1);
+      sites.advance(30);
+      assertThat(sites.read(informed, KEPT)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void hubThatWasDownWhenAFunctionBegan_getsItsTombstonesBeforeAChildDropsThem() {
+    try (Sites sites = new Sites(SHORT_RETENTION)) {
+      sites.start("cloud", "");
+      sites.start("cloud", "");
+      int stale = sites.start("a", "cloud");
+      int informed = sites.start("b", "cloud");
+      sites.advance(10);
+      sites.cluster.crash(OTHER_HUB);
+      deleteWhileDown(sites, stale, informed);
+
+      sites.cluster.crash(HUB);
+      sites.cluster.restart(OTHER_HUB);
+      sites.cluster.restart(stale);
+      sites.advance(30);
+
+      assertThat(List.of(informed, OTHER_HUB, stale))
+          .allSatisfy(node -> assertThat(sites.objects(node)).containsExactly("catalog/kept"));
+    }
+  }
+
+  @Test
+  void onlyHubThatLosesItsDisk_isRefilledByItsChildren() {
+    try (Sites sites = new Sites(Map.of())) {
+      sites.start("cloud", "");
+      sites.add(sites.start("a", "cloud"), KEPT, 1);
+      sites.advance(10);
+
+      sites.cluster.crash(HUB);
+      sites.cluster.replaceDisk(HUB);
+      sites.cluster.restart(HUB);
+      sites.advance(20);
+
+      assertThat(sites.objects(HUB)).containsExactly("catalog/kept");
+    }
+  }
+
+  @Test
+  void removedRegion_takesAllSitesBelowItAlong() throws Exception {
+    ExpectedLog.of(
+        this::returnWithRegion,
+        "site 'europe' has been offline",
+        "was removed from the cluster",
+        "recovered the data");
+  }
+
+  private void returnWithRegion() {
+    try (Sites sites = new Sites(
+        Map.of("miso.peers.forget-after", "2 minutes", "miso.export-dir", exports.toString()))) {
+      sites.start("cloud", "");
+      int sibling = sites.start("b", "cloud");
+      int region = sites.start("europe", "cloud");
+      int secondOfRegion = sites.start("europe", "cloud");
+      sites.start("north", "europe");
+      int shop = sites.start("a", "north");
+      sites.run(sibling);
+      sites.add(shop, DELETED, 1);
+      sites.add(shop, KEPT, 1);
+      sites.advance(10);
+      partition(sites, HUB, region);
+      partition(sites, HUB, secondOfRegion);
+      sites.delete(sibling, DELETED);
+      sites.add(shop, KEPT, 1);
+      sites.advance(15 * 60);
+      assertThat(sites.replicas(HUB)).isEqualTo(1);
+
+      sites.cluster.network().heal();
+      assertNeverReturns(sites, HUB, sibling);
+      sites.advance(120);
+
+      assertThat(IntStream.rangeClosed(HUB, shop))
+          .allSatisfy(node -> assertThat(sites.objects(node)).containsExactly("catalog/kept"));
+      assertThat(sites.read(sibling, KEPT)).isEqualTo(2);
+      sites.add(shop, KEPT, 1);
+      sites.advance(3);
+      assertThat(sites.read(sibling, KEPT)).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void nodeThatTakesOverASite_keepsTombstonesForTheFormerOne() {
+    try (Sites sites = new Sites(SHORT_RETENTION)) {
+      sites.start("cloud", "");
+      int former = startAndKill(sites);
+      int successor = startAlone(sites);
+      sites.advance(5);
+      sites.delete(successor, DELETED);
+      sites.advance(FORGOTTEN_SECONDS);
+
+      sites.cluster.restart(former);
+
+      assertNeverReturns(sites, HUB, successor);
+      assertThat(sites.objects(former)).containsExactly("catalog/kept");
+    }
+  }
+
+  @Test
+  void nodeThatTakesOverASiteAndAName_removesTheFormerOneAfterAnHour() throws Exception {
+    ExpectedLog.of(
+        this::returnAfterReplacement,
+        "former node node-1",
+        "was removed from the cluster",
+        "recovered the data");
+  }
+
+  private void returnAfterReplacement() {
+    try (Sites sites = new Sites(Map.of("miso.export-dir", exports.toString()))) {
+      sites.start("cloud", "");
+      int successor = startAndKill(sites);
+      sites.cluster.copyDisk(successor, successor + 1);
+      sites.cluster.replaceDisk(successor);
+      sites.cluster.restart(successor);
+      sites.advance(5);
+      sites.delete(successor, DELETED);
+      sites.advance(55 * 60);
+      assertThat(sites.replicas(HUB)).isEqualTo(2);
+      sites.advance(20 * 60);
+      assertThat(sites.replicas(HUB)).isEqualTo(1);
+
+      int former = startAlone(sites);
+
+      assertNeverReturns(sites, HUB, successor);
+      assertThat(sites.objects(former)).containsExactly("catalog/kept");
+    }
+  }
+
+  /** Starts the only node of site a, gives it two counters, and kills it. */
+  private static int startAndKill(Sites sites) {
+    int node = sites.start("a", "cloud");
+    sites.add(node, DELETED, 1);
+    sites.add(node, KEPT, 1);
+    sites.advance(5);
+    sites.cluster.crash(node);
+    return node;
+  }
+
+  /** Starts a node of site a that has no seeds. */
+  private static int startAlone(Sites sites) {
+    sites.cluster.startNode(Map.of(
+        "miso.site.name",
+        "a",
+        "miso.site.uplinks",
+        List.of(SimulatedCluster.addressOf(HUB).toString())));
+    return sites.cluster.nodes().size() - 1;
+  }
+
+  private static void deleteWhileDown(Sites sites, int stale, int informed) {
+    sites.run(informed);
+    sites.add(stale, DELETED, 1);
+    sites.add(stale, KEPT, 1);
+    sites.advance(10);
+    sites.cluster.crash(stale);
+    sites.delete(informed, DELETED);
+    sites.advance(FORGOTTEN_SECONDS);
+  }
+
+  private static void assertNeverReturns(Sites sites, int... nodes) {
+    for (int second = 0; second < 60; second++) {
+      sites.advance(1);
+      for (int node : nodes) {
+        assertThat(sites.objects(node)).doesNotContain("catalog/deleted");
+      }
+    }
+  }
+
+  private static void partition(Sites sites, int one, int other) {
+    sites.cluster.network().partition(sites.cluster.node(one), sites.cluster.node(other));
+  }
+}
