@@ -51,7 +51,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -691,7 +690,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public boolean mustRelay(ObjectKey object) {
-      Fetches fetches = table.fetches;
+      Fetches fetches = table.fetches.getNow(null);
       return fetches != null
           && (uplink == null || (!uplink.isToParent() && uplink.mayRead(object)))
           && fetches.mustRelay(object, uplink != null);
@@ -699,7 +698,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public void relayFetch(ObjectKey object, String name, Runnable fetched) {
-      Objects.requireNonNull(table.fetches)
+      table
+          .fetches
+          .join()
           .relay(object, name, uplink != null, () -> runner.tell(core -> fetched.run()));
     }
 
@@ -715,7 +716,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void checkIdle(String function, Consumer<Boolean> result) {
       // The peer relies on this node to ask the parent about new names.
-      Fetches fetches = table.fetches;
+      Fetches fetches = table.fetches.getNow(null);
       boolean isBehind = fetches != null && fetches.isBehindParent(function);
       scope
           .objects()

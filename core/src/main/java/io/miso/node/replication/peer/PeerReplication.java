@@ -56,7 +56,6 @@ public final class PeerReplication implements Replication {
   private final Fanout fanout;
   private final RelayedTombstones tombstones;
   private final RightsRoutes rights;
-  private final CompletableFuture<Fetches> fetches = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> held = new CompletableFuture<>();
   private final CompletableFuture<Consumer<String>> released = new CompletableFuture<>();
 
@@ -85,7 +84,7 @@ public final class PeerReplication implements Replication {
       PeerCore.Scope ofPeers,
       Consumer<String> firstHeld,
       Consumer<String> lastReleased) {
-    table.fetches = new Fetches(
+    table.fetches.complete(new Fetches(
         new Fetches.Scope(
             ofPeers.settings().restore(),
             ofPeers.clock(),
@@ -95,8 +94,7 @@ public final class PeerReplication implements Replication {
             table::fetchTarget,
             ofPeers.heap(),
             ofPeers.events()),
-        (delay, action) -> started.tell(peers -> peers.afterFetchDelay(delay, action)));
-    fetches.complete(table.fetches);
+        (delay, action) -> started.tell(peers -> peers.afterFetchDelay(delay, action))));
     tombstones.started(started, ofPeers.clock());
     held.complete(firstHeld);
     released.complete(lastReleased);
@@ -207,26 +205,26 @@ public final class PeerReplication implements Replication {
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   public void restore(ObjectKey object, String name, RestoreMode mode, FetchEnd proceed) {
-    if (fetches.isDone()) {
-      fetches.join().fetch(object, name, mode, proceed);
+    if (table.fetches.isDone()) {
+      table.fetches.join().fetch(object, name, mode, proceed);
     } else {
-      fetches.thenAccept(started -> started.fetch(object, name, mode, proceed));
+      table.fetches.thenAccept(started -> started.fetch(object, name, mode, proceed));
     }
   }
 
   @Override
   public boolean restoresAtOnce(String function, RestoreMode mode) {
-    return fetches.isDone() && fetches.join().needsNoPeer(function, mode);
+    return table.fetches.isDone() && table.fetches.join().needsNoPeer(function, mode);
   }
 
   @Override
   public boolean skipsFetchOfNewName(String function) {
-    return fetches.isDone() && fetches.join().skipsFetchOfNewName(function);
+    return table.fetches.isDone() && table.fetches.join().skipsFetchOfNewName(function);
   }
 
   @Override
   public boolean isPassive(String function) {
-    return fetches.isDone() && fetches.join().isPassive(function);
+    return table.fetches.isDone() && table.fetches.join().isPassive(function);
   }
 
   @Override
@@ -333,8 +331,8 @@ public final class PeerReplication implements Replication {
 
     final RemoteNodes remoteNodes = new RemoteNodes();
 
-    /** Null until the node has started. */
-    volatile @Nullable Fetches fetches;
+    /** Completes when the node has started. */
+    final CompletableFuture<Fetches> fetches = new CompletableFuture<>();
 
     /** The actor that runs relayed waits; null until it has started. */
     volatile @Nullable Mailbox<Consumer<PeersCore>> owner;

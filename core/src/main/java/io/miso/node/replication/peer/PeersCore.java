@@ -169,7 +169,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     List<CompletableFuture<Boolean>> reached = new ArrayList<>();
     Set<NodeId> holders =
         new LinkedHashSet<>(scope.directory().view().holdingPeers(object.function()));
-    Fetches fetches = table.fetches;
+    Fetches fetches = table.fetches.getNow(null);
     if (fetches != null) {
       holders.addAll(fetches.upstreamNodes(object.function(), object));
     }
