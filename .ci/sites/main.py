@@ -11,6 +11,8 @@ from nodes import Node
 
 WORK = Path(sys.argv[1])
 SHARED = "shared/visits"
+CATALOG_CRDTS = 100_000
+OWN_CRDTS = 10_000
 REPLICATION_INTERVAL = 0.2
 MAX_LAG = 3 * REPLICATION_INTERVAL + 2 * 2 * DELAY_SECONDS
 MAX_INTERRUPTION = 10
@@ -90,6 +92,12 @@ def fleet(network: Network) -> None:
     shops = [second, *(sites.add_site(f"shop{number}")[0] for number in range(2, 7))]
     everyone = [*sites.hubs, carrier, *shops]
     start_using(everyone)
+    sites.hubs[0].fill("catalog/", CATALOG_CRDTS)
+    for number, shop in enumerate(shops, start=1):
+        shop.fill(f"shop{number}/", OWN_CRDTS)
+    all_crdts = CATALOG_CRDTS + len(shops) * OWN_CRDTS
+    for node in everyone:
+        node.await_crdts(all_crdts if node in sites.hubs else CATALOG_CRDTS + OWN_CRDTS)
     time.sleep(20)  # until the JVMs have compiled their start-up code
     check_lag("site to site", list(zip(shops, shops[1:] + shops[:1], strict=True)), MAX_LAG)
 
@@ -107,6 +115,12 @@ def fleet(network: Network) -> None:
     hub = sites.hub_of(shops[1])
     interruption("frozen hub", hub, shops, shops[1], is_silent=True)
     hub.kill()
+    hub.lose_disk()
+    hub.start()
+    hub.await_ready()
+    hub.await_crdts(all_crdts)
+    other = next(each for each in sites.hubs if each != hub)
+    interruption("killed hub, after the other lost its disk", other, shops, shops[1])
     for node in everyone:
         node.kill()
 

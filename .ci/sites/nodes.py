@@ -3,6 +3,7 @@
 import http.client
 import json
 import os
+import shutil
 import signal
 import subprocess
 import time
@@ -16,11 +17,11 @@ from network import inside
 PATIENCE_SECONDS = 120
 
 
-def seconds_until(holds: Callable[[], bool], what: str) -> float:
+def seconds_until(holds: Callable[[], bool], what: str, pause: float = 0.01) -> float:
     start = time.monotonic()
     while not holds():
         assert time.monotonic() - start < PATIENCE_SECONDS, f"timed out waiting until {what}"
-        time.sleep(0.01)
+        time.sleep(pause)
     return time.monotonic() - start
 
 
@@ -63,11 +64,29 @@ class Node:
         """Stops the process, so that its connections stay open and silent."""
         self._process.send_signal(signal.SIGSTOP)
 
-    def parent(self) -> Any:
-        """Returns what `miso status` says about the parent site."""
+    def lose_disk(self) -> None:
+        shutil.rmtree(self.home / ".local/state/miso")
+
+    def _status(self) -> Any:
         command = [*self._command, "status", "--json"]
         output = subprocess.run(command, env=self._environment, check=True, capture_output=True)
-        return json.loads(output.stdout)["site"]["sites"][0]
+        return json.loads(output.stdout)
+
+    def parent(self) -> Any:
+        """Returns what `miso status` says about the parent site."""
+        return self._status()["site"]["sites"][0]
+
+    def await_crdts(self, count: int) -> None:
+        def has_all() -> bool:
+            return sum(each["crdts"] for each in self._status()["functions"]) >= count
+
+        seconds_until(has_all, f"{self.name} has {count} CRDTs", pause=3)
+
+    def fill(self, prefix: str, count: int) -> None:
+        """Creates so many counters, in objects of a hundred."""
+        adds = [{"type": "PNCounter", "name": f"item-{each}", "op": "add"} for each in range(100)]
+        for number in range(count // len(adds)):
+            self.do(f"{prefix}{number}", "batch", operations=adds)
 
     def call(self, object_id: str, path: str, **arguments: object) -> tuple[int, Any]:
         if self._api is None:

@@ -343,6 +343,21 @@ final class SitesClusterSimTest {
   }
 
   @Test
+  void siteBeyondTheLimit_isToldWhy_andTheOthersStayOnline() {
+    try (Sites sites = new Sites(Map.of("miso.site.max-children", 1))) {
+      sites.start("cloud", "");
+      int first = sites.start("a", "cloud");
+      sites.advance(3);
+
+      int second = sites.start("b", "cloud");
+      sites.advance(3);
+
+      assertThat(sites.status(second).getUplinkFault()).contains("site.max-children");
+      assertThat(sites.status(first).getParent().getOnline()).isTrue();
+    }
+  }
+
+  @Test
   void newSite_getsItsShareOfManyEvictedReplicas_andThenIdles() {
     try (Sites sites = new Sites(Map.of("miso.functions.evict-after", "1 s"))) {
       int cloud = sites.start("cloud", "");

@@ -58,6 +58,11 @@ public final class SiteTable {
     return entries.isEmpty();
   }
 
+  /** Returns true if the record of a further site would be ignored. */
+  public boolean isFull() {
+    return entries.size() >= RowTable.MOST;
+  }
+
   public @Nullable NeighbourSite get(String key) {
     Entry entry = entries.get(key);
     return entry == null ? null : entry.site();

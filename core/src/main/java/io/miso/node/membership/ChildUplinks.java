@@ -102,6 +102,12 @@ final class ChildUplinks {
           "limit reached: the parent has " + maxChildren + " child sites or uplinks "
               + scope.node().limits().refusedBy(Limit.CHILD_SITES)));
     }
+    if (sites.isFull() && sites.get(child.site()) == null) {
+      // Without a record, no tombstone would wait for the site.
+      return Optional.of(Handshake.tooMany(
+          node.toString(),
+          "limit reached: the parent has known too many sites; use the name of a removed one"));
+    }
     return Optional.empty();
   }
 
