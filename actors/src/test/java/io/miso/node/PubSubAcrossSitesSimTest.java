@@ -112,16 +112,7 @@ final class PubSubAcrossSitesSimTest {
     int cloud = sites.start("cloud", "");
     int gateway = sites.start("a", "cloud", Map.of("miso.site.uplink.interval", "30 s"));
     int relay = sites.start("a", "");
-    int far = relay + 1;
-    cluster
-        .network()
-        .partition(SimulatedCluster.addressOf(gateway), SimulatedCluster.addressOf(far));
-    cluster.startNode(Map.of(
-        "miso.site.name",
-        "a",
-        "miso.discovery.seeds",
-        List.of(SimulatedCluster.addressOf(relay).toString())));
-    sites.advance(15);
+    int far = sites.startBehindRelay("a", relay, gateway);
     sites.run(cloud, relay, far);
     sites.advance(3);
     List<Integer> replicasAtArrival = new CopyOnWriteArrayList<>();

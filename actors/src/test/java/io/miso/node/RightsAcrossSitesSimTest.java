@@ -201,14 +201,7 @@ final class RightsAcrossSitesSimTest {
   void peersThatReachOnlyTheirSeed_moveRightsThroughIt() {
     int seed = sites.start("s", "");
     int one = sites.start("s", "");
-    int other = one + 1;
-    cluster.network().partition(SimulatedCluster.addressOf(one), SimulatedCluster.addressOf(other));
-    cluster.startNode(Map.of(
-        "miso.site.name",
-        "s",
-        "miso.discovery.seeds",
-        List.of(SimulatedCluster.addressOf(seed).toString())));
-    sites.advance(15);
+    int other = sites.startBehindRelay("s", seed, one);
     sites.run(one, other);
     sites.advance(2);
     sites.add(one, STOCK, 20);

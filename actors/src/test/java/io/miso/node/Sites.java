@@ -45,10 +45,26 @@ final class Sites implements AutoCloseable {
   }
 
   int start(String site, String parent, Map<String, ?> more) {
+    return start(site, parent, addresses(site), more);
+  }
+
+  /** Starts a node without uplinks that never reaches one node of its site, and waits until a relay connects the two. */
+  int startBehindRelay(String site, int relay, int unreachable) {
+    cluster
+        .network()
+        .partition(
+            SimulatedCluster.addressOf(unreachable),
+            SimulatedCluster.addressOf(cluster.nodes().size()));
+    int index = start(site, "", List.of(SimulatedCluster.addressOf(relay).toString()), Map.of());
+    advance(15);
+    return index;
+  }
+
+  private int start(String site, String parent, List<String> seeds, Map<String, ?> more) {
     Map<String, Object> settings = new HashMap<>(more);
     settings.put("miso.site.name", site);
     settings.put("miso.site.uplinks", addresses(parent));
-    settings.put("miso.discovery.seeds", addresses(site));
+    settings.put("miso.discovery.seeds", seeds);
     int index = cluster.nodes().size();
     nodesBySite.computeIfAbsent(site, same -> new ArrayList<>()).add(index);
     cluster.startNode(settings);
