@@ -21,13 +21,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pure state machine that fetches rights for a bounded counter's replica. One request is in
  * flight at a time, to the node with the most known rights, first in this site and then in others. Waiting operations resume when the
  * rights arrive, and are refused if no peer gives them. Requests then pause with a growing backoff,
- * unless the counter's value has increased. A peer that times out is asked last from then on.
+ * unless the counter's value has increased. A peer that times out is slow, and is asked last until it responds in time.
+ *
+ * <p>After a timeout, the operations wait again only if a source remains that is not slow. Each silent peer therefore delays them at most once.
  */
 public final class RightsFetch {
 
@@ -83,6 +86,9 @@ public final class RightsFetch {
   /** The peers that are giving up their rights. */
   private final Set<NodeId> offering = new HashSet<>();
 
+  /** The places that have timed out, each with the number of that wait. Each timeout drops those that are no longer sources. */
+  private final Map<Place, Long> slow = new HashMap<>();
+
   /** The number of the last request. */
   private long number;
 
@@ -100,16 +106,13 @@ public final class RightsFetch {
   private long refusedAtValue;
 
   /**
-   * Whether every peer with rights was asked for a waiting operation before the pause. Only then do
+   * Whether every peer with rights is slow, or was asked for a waiting operation before the pause. Only then do
    * operations not wait during the pause.
    */
   private boolean allAsked;
 
   /** The target of the last request. */
   private @Nullable Place place;
-
-  /** The place that last timed out. */
-  private @Nullable Place slow;
 
   /** @param timeoutMs the longest time that operations wait */
   public RightsFetch(ReplicaUpdater copy, NodeClock clock, long timeoutMs, Effects effects) {
@@ -206,9 +209,7 @@ public final class RightsFetch {
       return false;
     }
     open = false;
-    if (Objects.equals(place, slow)) {
-      slow = null;
-    }
+    slow.remove(place);
     if (own() >= wanted) {
       pauseMs = 0;
     } else if (awaited && askNext()) {
@@ -229,7 +230,8 @@ public final class RightsFetch {
     }
     open = false;
     number++;
-    slow = place;
+    slow.put(Objects.requireNonNull(place), wait);
+    slow.keySet().retainAll(sources().stream().map(Source::place).collect(Collectors.toSet()));
     pause();
     return endWait();
   }
@@ -245,7 +247,7 @@ public final class RightsFetch {
     pauseMs = Math.min(LONGEST_PAUSE_MS, Math.max(FIRST_PAUSE_MS, 2 * pauseMs));
     pausedUntilMs = clock.steadyMillis() + pauseMs;
     refusedAtValue = clipped(counter()::value);
-    allAsked = awaited && next().isEmpty();
+    allAsked = awaited && next().map(source -> slow.containsKey(source.place())).orElse(true);
   }
 
   private boolean isPaused() {
@@ -258,11 +260,11 @@ public final class RightsFetch {
     return next.isPresent();
   }
 
-  /** Returns the source with the most rights that has not been asked yet. Other sites come later, and a slow source last. */
+  /** Returns the source with the most rights that has not been asked yet. Other sites come later. Slow sources come last, and take turns. */
   private Optional<Source> next() {
     return sources().stream()
         .filter(source -> !asked.contains(source.place()))
-        .max(Comparator.comparing((Source source) -> !source.place().equals(slow))
+        .max(Comparator.comparingLong((Source source) -> -slow.getOrDefault(source.place(), 0L))
             .thenComparing(Source::isInSite)
             .thenComparingLong(Source::rights));
   }

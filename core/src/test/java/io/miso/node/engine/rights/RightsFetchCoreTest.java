@@ -47,7 +47,8 @@ final class RightsFetchCoreTest {
           null,
           0));
   private final ReplicaUpdater copy = handle.updater(births, () -> 0);
-  private final RightsFetch fetch = new RightsFetch(copy, () -> 0, 1_000, asked);
+  private long nowMs;
+  private final RightsFetch fetch = new RightsFetch(copy, () -> nowMs, 1_000, asked);
 
   @Test
   void askingAheadInVain_refusesNobody() {
@@ -69,6 +70,51 @@ final class RightsFetchCoreTest {
     assertThat(asked.nodes).containsExactly(RICH_NODE, POOR_NODE);
     assertThat(fetch.answered(3)).isFalse();
     assertThat(asked.nodes).containsExactly(RICH_NODE, POOR_NODE, RICH_NODE);
+  }
+
+  @Test
+  void twoSilentHolders_areAskedOnceEach_andThenNothingWaits() {
+    assertThat(timeoutsUntilRefusal()).isEqualTo(2);
+
+    assertThat(asked.nodes).containsExactly(RICH_NODE, POOR_NODE);
+  }
+
+  @Test
+  void manySilentHolders_costOneTimeoutEach_andLaterOperationsOnlyOne() {
+    for (int node = 100; node < 400; node++) {
+      copy.join(
+          BoundedCounter.empty().increment(new ReplicaId(node, node, 1), 1).state());
+    }
+    assertThat(timeoutsUntilRefusal()).isEqualTo(302);
+
+    nowMs += 10_000;
+    assertThat(timeoutsUntilRefusal()).isEqualTo(1);
+  }
+
+  @Test
+  void silentHolders_takeTurns_soOneThatRecoversIsFound() {
+    timeoutsUntilRefusal();
+    nowMs += 10_000;
+    timeoutsUntilRefusal();
+    nowMs += 10_000;
+
+    assertThat(fetch.holds(FIVE, Long.MAX_VALUE)).isTrue();
+
+    assertThat(asked.nodes).containsExactly(RICH_NODE, POOR_NODE, RICH_NODE, POOR_NODE);
+  }
+
+  @Test
+  void silentHolderWithoutRights_isForgotten() {
+    timeoutsUntilRefusal();
+    sellsOut(RICH, 1_000);
+    nowMs += 10_000;
+    timeoutsUntilRefusal();
+    copy.join(((BoundedCounter) copy.state()).increment(RICH, 2).state());
+    copy.join(BoundedCounter.empty().increment(new ReplicaId(9, 9, 1), 1).state());
+
+    assertThat(fetch.holds(FIVE, Long.MAX_VALUE)).isTrue();
+
+    assertThat(asked.nodes).last().isEqualTo(RICH_NODE);
   }
 
   @Test
@@ -142,6 +188,17 @@ final class RightsFetchCoreTest {
     assertThat(handle.takeUnsaved().published().replica()).isEqualTo(claimed);
   }
 
+  /** Resumes a subtraction without a deadline after each timeout, as the engine does. */
+  private int timeoutsUntilRefusal() {
+    int timeouts = 0;
+    while (fetch.holds(FIVE, Long.MAX_VALUE)) {
+      assertThat(++timeouts).as("timeouts of one subtraction").isLessThan(1_000);
+      nowMs += 1_000;
+      assertThat(fetch.overdue(asked.wait)).isTrue();
+    }
+    return timeouts;
+  }
+
   /** A peer gives what it is asked for, and says so. */
   private boolean gives(ReplicaId giver) {
     RightsQuestion question = Objects.requireNonNull(asked.last);
@@ -159,6 +216,7 @@ final class RightsFetchCoreTest {
   private static final class Asked implements RightsFetch.Effects {
     private final List<NodeId> nodes = new ArrayList<>();
     private @Nullable RightsQuestion last;
+    private long wait;
 
     @Override
     public void ask(RightsQuestion question, long number) {
@@ -167,7 +225,9 @@ final class RightsFetchCoreTest {
     }
 
     @Override
-    public void startDeadline(long ms, long wait) {}
+    public void startDeadline(long ms, long wait) {
+      this.wait = wait;
+    }
 
     @Override
     public List<NodeId> successors() {
