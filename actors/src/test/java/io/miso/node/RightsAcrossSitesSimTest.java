@@ -6,6 +6,7 @@ import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.codec.MalformedStateException;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
@@ -16,6 +17,7 @@ import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
 import io.miso.node.operation.Update;
 import io.miso.node.operation.Update.Spread.Mode;
+import io.miso.node.replication.exchange.FrameCompression;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
 import java.time.Duration;
@@ -107,6 +109,31 @@ final class RightsAcrossSitesSimTest {
     assertThat(sells(shop, 1)).isFalse();
     hops.set(1);
     sites.advance(1);
+    assertThat(sells(shop, 1)).isTrue();
+  }
+
+  @Test
+  void hub_passesOn1024RequestsOfOneShop_andMoreOnceThoseHaveExpired() {
+    sites.start("cloud", "");
+    int shop = sites.start("a", "cloud");
+    int silent = sites.start("b", "cloud");
+    int other = sites.start("c", "cloud");
+    sites.run(shop, silent, other);
+    List<CrdtKey> stocks = IntStream.range(0, 1_030)
+        .mapToObj(i -> new CrdtKey(STOCK.object(), "stock" + i, STOCK.type()))
+        .toList();
+    stocks.forEach(key -> sites.add(silent, key, 1));
+    sites.add(other, STOCK, 2);
+    sites.advance(3);
+    AtomicInteger passedOn = withholdRightsFrames(silent);
+
+    stocks.forEach(key -> sites.at(shop).update(key, new Update.CounterSubtract(1)));
+    sites.advance(25);
+
+    assertThat(passedOn).hasValue(1_024);
+    assertThat(sells(shop, 1)).isFalse();
+    assertThat(sells(silent, 1)).as("each neighbour has its own limit").isTrue();
+    sites.advance(7);
     assertThat(sells(shop, 1)).isTrue();
   }
 
@@ -252,6 +279,28 @@ final class RightsAcrossSitesSimTest {
     assertThat(stock(B).value()).isEqualTo(150 - sold);
     assertThat(sold == 150 || sells(B, 150 - sold)).isTrue();
     assertThat(sites.replicas(C)).isZero();
+  }
+
+  /** Keeps requests and invitations from a node, which stays reachable. Returns their number. */
+  private AtomicInteger withholdRightsFrames(int node) {
+    AtomicInteger withheld = new AtomicInteger();
+    cluster.network().tap((from, to, frame) -> {
+      if (to.equals(SimulatedCluster.addressOf(node)) && asksAboutRights(frame)) {
+        withheld.incrementAndGet();
+        return PeerFrame.getDefaultInstance();
+      }
+      return frame;
+    });
+    return withheld;
+  }
+
+  private static boolean asksAboutRights(PeerFrame frame) {
+    try {
+      PeerFrame plain = FrameCompression.inflate(frame, Long.MAX_VALUE);
+      return plain.hasRightsRequest() || plain.hasRightsInvitation();
+    } catch (MalformedStateException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private boolean sells(int node, long amount) {
