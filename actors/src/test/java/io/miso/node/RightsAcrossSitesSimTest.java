@@ -138,6 +138,26 @@ final class RightsAcrossSitesSimTest {
   }
 
   @Test
+  void hub_countsALargeRequestSeveralTimesTowardsItsLimit() {
+    Map<String, ?> longNames = Map.of("miso.limits.name-bytes", 100_000);
+    sites.start("cloud", "", longNames);
+    int shop = sites.start("a", "cloud", longNames);
+    int silent = sites.start("b", "cloud", longNames);
+    sites.run(shop, silent);
+    List<CrdtKey> stocks = IntStream.range(0, 70)
+        .mapToObj(i -> new CrdtKey(STOCK.object(), "x".repeat(62_000) + i, STOCK.type()))
+        .toList();
+    stocks.forEach(key -> sites.add(silent, key, 1));
+    sites.advance(5);
+    AtomicInteger passedOn = withholdRightsFrames(silent);
+
+    stocks.forEach(key -> sites.at(shop).update(key, new Update.CounterSubtract(1)));
+    sites.advance(5);
+
+    assertThat(passedOn).hasValue(64);
+  }
+
+  @Test
   void spread_givesOneShareToEachSiteThatMayWrite_andNoneToAHubThatOnlyKeepsTheFunction() {
     startFleet();
     sites.add(HUB, STOCK, 90);

@@ -38,8 +38,20 @@ final class PeerRights {
   /** The most requests of the peer that this node has passed on and not answered. Further ones get no rights. */
   static final int MAX_RELAYED = 1_024;
 
-  /** A request or invitation of the peer. */
-  private record Call(StreamLink stream, long number, CrdtKey key) {}
+  /** A request counts once more for each multiple of this size, because it stays in memory until it is answered. */
+  private static final int BYTES_PER_RELAYED = 4 * 1024;
+
+  /**
+   * A request or invitation of the peer.
+   *
+   * @param bytes its size without a state
+   */
+  private record Call(StreamLink stream, long number, CrdtKey key, int bytes) {
+    /** Returns how much it counts towards {@link #MAX_RELAYED}. */
+    private int weight() {
+      return 1 + bytes / BYTES_PER_RELAYED;
+    }
+  }
 
   private final PeerCore.Scope scope;
   private final RemoteNodes remoteNodes;
@@ -188,7 +200,8 @@ final class PeerRights {
 
   @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
   private void serve(StreamLink stream, RightsRequest request) throws MalformedStateException {
-    Call call = new Call(stream, request.getRequest(), RightsExchange.counter(request));
+    Call call = new Call(
+        stream, request.getRequest(), RightsExchange.counter(request), request.getSerializedSize());
     GiveRights gift = RightsExchange.gift(request);
     if (request.hasRoute()) {
       NodeId target = id(request.getRoute().getTarget());
@@ -205,7 +218,11 @@ final class PeerRights {
 
   private void serve(StreamLink stream, RightsInvitation invitation)
       throws MalformedStateException {
-    Call call = new Call(stream, invitation.getRequest(), RightsExchange.counter(invitation));
+    Call call = new Call(
+        stream,
+        invitation.getRequest(),
+        RightsExchange.counter(invitation),
+        invitation.getAddress().getSerializedSize());
     if (invitation.hasRoute()) {
       NodeId target = id(invitation.getRoute().getTarget());
       int hops = hopsAfter(invitation.getRoute());
@@ -227,8 +244,9 @@ final class PeerRights {
   }
 
   private void passOn(Call call, NodeId target, Consumer<PeerRights> action) {
-    if (relayed < MAX_RELAYED && routes.passOn(peer.identity(), target, call.key(), action)) {
-      relayed++;
+    if (relayed + call.weight() <= MAX_RELAYED
+        && routes.passOn(peer.identity(), target, call.key(), action)) {
+      relayed += call.weight();
     } else {
       answerFor(target, call, null);
     }
@@ -237,7 +255,7 @@ final class PeerRights {
   /** Thread-safe. */
   private void passBack(Call call, NodeId target, @Nullable ReplicaId recipient) {
     whenSafe(isSaved -> {
-      relayed--;
+      relayed -= call.weight();
       answerFor(target, call, recipient);
     });
   }
