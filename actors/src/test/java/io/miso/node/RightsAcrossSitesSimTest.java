@@ -8,6 +8,8 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.identity.NodeId;
+import io.miso.node.operation.BatchOutcome;
+import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome;
@@ -155,6 +157,25 @@ final class RightsAcrossSitesSimTest {
     sites.advance(5);
 
     assertThat(passedOn).hasValue(64);
+  }
+
+  @Test
+  void concurrentBatches_thatTransferToDifferentShops_allEnd() {
+    startFleet();
+    sites.add(HUB, STOCK, 10);
+    for (int shop : List.of(A, B)) {
+      for (int hub : List.of(HUB, OTHER_HUB)) {
+        cluster.network().delay(cluster.node(hub), cluster.node(shop), Duration.ofMillis(50));
+      }
+    }
+
+    List<CompletionStage<BatchOutcome>> batches = IntStream.of(A, B, BEHIND_A)
+        .mapToObj(node -> new Step.Change(Update.OfRights.transfer("node-" + node, 2)))
+        .map(step -> sites.at(HUB).batch(STOCK.object(), List.of(new BatchStep(STOCK, step))))
+        .toList();
+
+    assertThat(batches).map(cluster::await).hasOnlyElementsOfType(BatchOutcome.Applied.class);
+    assertThat(knownRights(HUB, A, BEHIND_A, B)).containsExactly(4L, 2L, 2L, 2L);
   }
 
   @Test

@@ -44,6 +44,12 @@ final class Distribution {
     private boolean covers(Need other) {
       return peers.containsAll(other.peers) && (spreads || !other.spreads);
     }
+
+    private Need plus(Need other) {
+      Set<NodeId> all = new TreeSet<>(peers);
+      all.addAll(other.peers);
+      return new Need(all, spreads || other.spreads);
+    }
   }
 
   private record Prepared(
@@ -99,7 +105,9 @@ final class Distribution {
     if (need.peers().isEmpty() || prepared().need().covers(need)) {
       return false;
     }
-    exchange.invite(need.peers(), accepted -> gather(need, accepted));
+    // Batches resume in any order. If each replaced what the other has prepared, neither would end.
+    Need both = need.plus(prepared().need());
+    exchange.invite(both.peers(), accepted -> gather(both, accepted));
     return true;
   }
 
