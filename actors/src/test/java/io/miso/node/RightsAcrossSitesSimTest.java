@@ -179,6 +179,19 @@ final class RightsAcrossSitesSimTest {
   }
 
   @Test
+  void transfer_thatNeedsASilentShopsRights_endsWithALongTimeoutToo() {
+    int cloud = sites.start("cloud", "", Map.of("miso.restore.timeout", "6 s"));
+    int silent = sites.start("a", "cloud");
+    sites.run(cloud, silent);
+    sites.add(silent, STOCK, 10);
+    sites.advance(3);
+    withholdRightsFrames(silent);
+
+    assertThat(perform(cloud, Update.OfRights.transfer("node-" + silent, 1)))
+        .isInstanceOf(StepResult.Refused.class);
+  }
+
+  @Test
   void spread_givesOneShareToEachSiteThatMayWrite_andNoneToAHubThatOnlyKeepsTheFunction() {
     startFleet();
     sites.add(HUB, STOCK, 90);

@@ -30,7 +30,7 @@ import java.util.TreeSet;
  */
 final class Distribution {
 
-  /** The time in which a waiting operation must use the reported ids. A batch runs again only after other messages. */
+  /** The time in which a waiting operation must use the reported ids, apart from a wait for rights. A batch runs again only after other messages. */
   private static final long PREPARED_MS = 5_000;
 
   /**
@@ -61,6 +61,10 @@ final class Distribution {
   private final NodeClock clock;
   private final SpreadEffects effects;
   private final Exchange exchange;
+
+  /** The length of the prepared phase. It outlasts a wait for rights, or the two waits could alternate for ever. */
+  private final long preparedMs;
+
   private final Runnable ended;
   private Prepared prepared = Prepared.NONE;
 
@@ -75,6 +79,7 @@ final class Distribution {
     this.clock = clock;
     this.effects = effects;
     this.exchange = new Exchange(effects, timeoutMs);
+    this.preparedMs = PREPARED_MS + timeoutMs;
     this.ended = ended;
   }
 
@@ -122,7 +127,7 @@ final class Distribution {
     }
     Runnable prepare = () -> {
       prepared = new Prepared(
-          need, accepted, List.copyOf(runners.values()), clock.steadyMillis() + PREPARED_MS);
+          need, accepted, List.copyOf(runners.values()), clock.steadyMillis() + preparedMs);
       ended.run();
     };
     List<RightsQuestion> requests =
