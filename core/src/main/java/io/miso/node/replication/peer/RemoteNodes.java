@@ -13,6 +13,9 @@ final class RemoteNodes {
   /** The most unreachable nodes per peer, and the most keepers. Further ones are simply asked. */
   static final int MAX_NODES = 10_000;
 
+  /** The most characters in the function names of all keepers. A neighbour chooses those names. */
+  private static final long MAX_KEEPER_CHARS = 1 << 20;
+
   private record Keeper(NodeId node, String function) {}
 
   private final Map<NodeId, Set<NodeId>> unreachableByPeer = new HashMap<>();
@@ -20,6 +23,7 @@ final class RemoteNodes {
   /** Oldest first. */
   private final Set<Keeper> keepers = new LinkedHashSet<>();
 
+  private long keeperChars;
   private long version;
 
   /** Returns a number that grows when a node is no longer known to be unreachable. */
@@ -61,9 +65,19 @@ final class RemoteNodes {
 
   synchronized void setKeeper(NodeId node, String function, boolean isKeeper) {
     Keeper keeper = new Keeper(node, function);
-    keepers.remove(keeper);
-    if (isKeeper && keepers.add(keeper) && keepers.size() > MAX_NODES) {
-      keepers.remove(keepers.iterator().next());
+    remove(keeper);
+    if (isKeeper && function.length() <= MAX_KEEPER_CHARS) {
+      keepers.add(keeper);
+      keeperChars += function.length();
+    }
+    while (keepers.size() > MAX_NODES || keeperChars > MAX_KEEPER_CHARS) {
+      remove(keepers.iterator().next());
+    }
+  }
+
+  private void remove(Keeper keeper) {
+    if (keepers.remove(keeper)) {
+      keeperChars -= keeper.function().length();
     }
   }
 }
