@@ -83,7 +83,8 @@ final class Subscribers {
       return;
     }
     boolean fits = link.neighbour().isChild()
-        ? link.theirs.weight() < MAX_BYTES_PER_CHILD && childrenBytes < MAX_BYTES_OF_CHILDREN
+        ? link.theirs.weight() + topic.weight() <= MAX_BYTES_PER_CHILD
+            && childrenBytes + topic.weight() <= MAX_BYTES_OF_CHILDREN
         : link.theirs.weight() < 2 * Broadcasts.MAX_TOPIC_BYTES;
     if (fits || subscribers <= 0 || link.theirs.get(topic) > 0) {
       changed(link, topic, link.theirs.set(topic, subscribers));

@@ -158,6 +158,32 @@ class BroadcastLinkTest {
   }
 
   @Test
+  void childWithOneHugeSubscription_doesNotUseUpTheLimitOfTheOthers() {
+    SiteLink unrestricted =
+        new SiteLink(false, "a", Grant.ALL, uplink(false, "a", 0).terms());
+    BroadcastLink child = open(receiver, unrestricted, new ArrayDeque<>());
+    BroadcastLink other = open(receiver, uplink(false, "b", 0), new ArrayDeque<>());
+
+    receive(child, interestIn("f".repeat(6 << 20), "all/news"));
+    receive(other, interestIn("shop", "all/news"));
+
+    assertThat(child.theirs.weight()).isLessThanOrEqualTo(Subscribers.MAX_BYTES_PER_CHILD);
+    assertThat(other.wants(topic("all/news"))).isTrue();
+    assertThat(other.wants(topic("all/other"))).isFalse();
+  }
+
+  private static Broadcast interestIn(String function, String channel) {
+    return Broadcast.newBuilder()
+        .setSequence(1)
+        .addCounts(SubscriberCount.newBuilder()
+            .setFunction(function)
+            .setKind(TopicKind.TOPIC_KIND_WANTED_NAME)
+            .setName(ByteString.copyFromUtf8(channel))
+            .setSubscribers(1))
+        .build();
+  }
+
+  @Test
   void uplinkWithABandwidthLimit_leavesHalfOfItToReplication() {
     Deque<PeerFrame> toParent = new ArrayDeque<>();
     open(sender, uplink(true, "cloud", 1_024), toParent);
