@@ -32,6 +32,12 @@ final class Stocks implements Activity {
     private long sold;
   }
 
+  private record Sale(Outcome outcome, long tookMs) {
+    private boolean isSold() {
+      return outcome instanceof Outcome.Done;
+    }
+  }
+
   private final Fleet fleet;
   private final Placement placement;
   private final Map<CrdtKey, Stock> stocks = new LinkedHashMap<>();
@@ -50,27 +56,27 @@ final class Stocks implements Activity {
       stock.supplied += amount;
       node.write(key, new Update.CounterAdd(amount), () -> {});
     } else {
-      sell(node, key, 1 + fleet.random.nextInt(4), outcome -> {});
+      sell(node, key, 1 + fleet.random.nextInt(4), sale -> {});
     }
   }
 
-  private void sell(Node node, CrdtKey key, long amount, Consumer<Outcome> then) {
+  private void sell(Node node, CrdtKey key, long amount, Consumer<Sale> then) {
     Stock stock = requireNonNull(stocks.get(key));
-    node.update(
-        key,
-        new Update.CounterSubtract(amount),
-        outcome -> node.whenSaved(() -> {
-          boolean isSold = outcome instanceof Outcome.Done;
-          fleet.count(isSold ? "sales" : "refused sales");
-          stock.sold += isSold ? amount : 0;
-          fleet.check(
-              stock.sold <= stock.supplied,
-              "{} is oversold: {} of {}",
-              key,
-              stock.sold,
-              stock.supplied);
-          then.accept(outcome);
-        }));
+    long startMs = fleet.time.nowMs();
+    node.update(key, new Update.CounterSubtract(amount), outcome -> {
+      Sale sale = new Sale(outcome, fleet.time.nowMs() - startMs);
+      node.whenSaved(() -> {
+        fleet.count(sale.isSold() ? "sales" : "refused sales");
+        stock.sold += sale.isSold() ? amount : 0;
+        fleet.check(
+            stock.sold <= stock.supplied,
+            "{} is oversold: {} of {}",
+            key,
+            stock.sold,
+            stock.supplied);
+        then.accept(sale);
+      });
+    });
   }
 
   @Override
@@ -86,21 +92,22 @@ final class Stocks implements Activity {
     keys.stream().limit(MAX_SELL_OUTS).forEach(this::sellOut);
   }
 
-  /** A call asks one node after the other until it times out, so it is repeated as long as it brings rights. */
+  /** A call fails if it times out while it asks the last holder. Only such a call is repeated, and only if it has brought rights. */
   private void sellOut(CrdtKey key) {
     Machine seller = fleet.anyOf(placement.writers(key.object()));
     long left = rights(key, seller, placement.sources(key.object()));
+    long timeoutMs = seller.settings().restore().timeout().toMillis();
     while (left > 0) {
       long before = rights(key, seller, List.of(seller));
-      Outcome outcome = fleet.await(then -> sell(seller.running(), key, left, then));
-      if (outcome instanceof Outcome.Done) {
+      Sale sale = fleet.await(then -> sell(seller.running(), key, left, then));
+      if (sale.isSold()) {
         fleet.count("sell-outs");
         return;
       }
       fleet.count("repeated sell-outs");
       fleet.pass(LATE_RIGHTS_MS);
-      if (rights(key, seller, List.of(seller)) <= before) {
-        fleet.fail("{} cannot sell the {} that are left of {}: {}", seller, left, key, outcome);
+      if (sale.tookMs() < timeoutMs || rights(key, seller, List.of(seller)) <= before) {
+        fleet.fail("{} cannot sell the {} that are left of {}: {}", seller, left, key, sale);
         return;
       }
     }
