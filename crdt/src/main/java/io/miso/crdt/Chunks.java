@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a state into deltas on demand: first its dots, then its counters, then the writes that its deadlines have observed. */
+/**
+ * Splits a state into deltas on demand: first the writes that its deadlines have observed, then its dots, then its counters. In another order, an expired write
+ * would be visible until the last chunk arrives.
+ */
 final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements Iterator<S> {
 
   private static final long RUN_WEIGHT = 32; // upper bound for a run with its replica id
@@ -46,17 +49,16 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
-    boolean hasDots = rest != null || runs.hasNext();
     CausalContext part = CausalContext.empty();
     T store = state.emptyStore();
     Crdt<?> writes = null;
-    if (hasDots) {
+    if (observed.hasNext()) {
+      writes = observed.next();
+    } else if (rest != null || runs.hasNext()) {
       part = CausalContext.ofRanges(nextRuns());
       store = state.store().within(part);
     } else if (counters.hasNext()) {
       store = counters.next();
-    } else if (observed.hasNext()) {
-      writes = observed.next();
     }
     sentLifetimes = true;
     // Every chunk has the lifetimes and write times, because it may arrive alone.

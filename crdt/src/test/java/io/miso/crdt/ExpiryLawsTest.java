@@ -3,8 +3,10 @@ package io.miso.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.crdt.TimedHistory.Place;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -42,6 +44,23 @@ class ExpiryLawsTest {
         assertThat(joined[0]).isEqualTo(a);
       }
     });
+  }
+
+  @Test
+  void expiredCounter_staysExpiredWhileItsChunksArrive_althoughItsWritersClockIsAhead() {
+    ReplicaId writer = new ReplicaId(1, 1, 1);
+    TimedChange<PNCounter> write = TimedChange.of(PNCounter.empty(), TimedChange.Context.at(500));
+    write.write(write.visible().add(writer, 1), writer);
+    TimedChange<PNCounter> expiry = TimedChange.of(write.state(), TimedChange.Context.at(100));
+    expiry.expireAt(new ReplicaId(2, 2, 1), 200);
+    assertThat(expiry.state().at(600).isLive()).isFalse();
+
+    PNCounter received = PNCounter.empty();
+    for (Iterator<PNCounter> chunks = expiry.state().chunks(1); chunks.hasNext(); ) {
+      received = received.join(chunks.next());
+      assertThat(received.at(600).isLive()).as("%s", received).isFalse();
+    }
+    assertThat(received).isEqualTo(expiry.state());
   }
 
   @ParameterizedTest
