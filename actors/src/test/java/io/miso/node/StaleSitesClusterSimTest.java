@@ -4,8 +4,11 @@ import static io.miso.node.Sites.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.SyncScope;
 import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.simulation.SimulatedNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -189,6 +192,103 @@ final class StaleSitesClusterSimTest {
     }
   }
 
+  @Test
+  void replacedNode_staysRemoved_afterASecondReplacement() throws Exception {
+    ExpectedLog.of(
+        this::returnAfterTwoReplacements,
+        "former node node-1",
+        "was removed from the cluster",
+        "recovered the data");
+  }
+
+  private void returnAfterTwoReplacements() {
+    try (Sites sites = new Sites(
+        Map.of("miso.peers.forget-after", "3 minutes", "miso.export-dir", exports.toString()))) {
+      sites.start("cloud", "");
+      int first = startAndKill(sites);
+      int second = startAlone(sites);
+      sites.advance(5);
+      sites.delete(second, DELETED);
+      sites.advance(8 * 60);
+      assertThat(sites.replicas(HUB)).isEqualTo(1);
+      sites.cluster.crash(second);
+      int third = startAlone(sites);
+      sites.advance(5);
+
+      sites.cluster.restart(first);
+
+      assertNeverReturns(sites, HUB, third);
+    }
+  }
+
+  @Test
+  void replacedNodeOfARegion_returns_withoutRemovingTheSitesBelow() throws Exception {
+    ExpectedLog.of(
+        this::returnToRegion,
+        "former node node-1",
+        "was removed from the cluster",
+        "recovered the data");
+  }
+
+  private void returnToRegion() {
+    try (Sites sites = new Sites(
+        Map.of("miso.peers.forget-after", "3 minutes", "miso.export-dir", exports.toString()))) {
+      sites.start("cloud", "");
+      int former = sites.start("a", "cloud");
+      int shop = former + 1;
+      int successor = shop + 1;
+      sites.cluster.startNode(
+          Map.of("miso.site.name", "b", "miso.site.uplinks", addresses(former, successor)));
+      sites.add(shop, KEPT, 1);
+      sites.advance(10);
+      String shopId = sites.cluster.node(shop).nodeId();
+      sites.cluster.crash(former);
+      startAlone(sites);
+      sites.advance(30);
+      assertThat(sites.sync(shop, KEPT, SyncScope.ALL).unreachable()).isEmpty();
+      sites.advance(5 * 60);
+
+      partition(sites, former, successor);
+      sites.cluster.restart(former);
+      sites.advance(30);
+      sites.cluster.network().heal();
+      sites.cluster.startNode(
+          Map.of("miso.site.name", "a", "miso.discovery.seeds", addresses(former, successor)));
+      sites.advance(60);
+
+      assertThat(sites.cluster.node(shop).nodeId()).isEqualTo(shopId);
+      assertThat(sites.status(shop).getParent().getOnline()).isTrue();
+    }
+  }
+
+  @Test
+  void newHub_doesNotWaitForALostPeerThatIsNoSeed() {
+    try (Sites sites = new Sites(Map.of())) {
+      int newHub = sites.start("cloud", "");
+      int lost = sites.start("cloud", "");
+      sites.add(sites.start("a", "cloud"), KEPT, 1);
+      sites.advance(10);
+      sites.cluster.crash(newHub);
+      sites.cluster.replaceDisk(newHub);
+      SimulatedNode started = sites.cluster.restart(newHub);
+      sites.cluster.network().delay(started, sites.cluster.node(lost), Duration.ofMillis(300));
+      sites.cluster.awaitTrue(
+          "the hubs have met", () -> started.functions().rows().size() > 1);
+
+      sites.cluster.crash(lost);
+      sites.advance(20);
+
+      assertThat(started.functions().ownRow().getHasSiteTombstones()).isFalse();
+      assertThat(sites.objects(newHub)).containsExactly("catalog/kept");
+    }
+  }
+
+  private static List<String> addresses(int... nodes) {
+    return IntStream.of(nodes)
+        .mapToObj(node -> SimulatedCluster.addressOf(node).toString())
+        .toList();
+  }
+
   /** Starts the only node of site a, gives it two counters, and kills it. */
   private static int startAndKill(Sites sites) {
     int node = sites.start("a", "cloud");
@@ -201,11 +301,7 @@ final class StaleSitesClusterSimTest {
 
   /** Starts a node of site a that has no seeds. */
   private static int startAlone(Sites sites) {
-    sites.cluster.startNode(Map.of(
-        "miso.site.name",
-        "a",
-        "miso.site.uplinks",
-        List.of(SimulatedCluster.addressOf(HUB).toString())));
+    sites.cluster.startNode(Map.of("miso.site.name", "a", "miso.site.uplinks", addresses(HUB)));
     return sites.cluster.nodes().size() - 1;
   }
 

@@ -95,6 +95,10 @@ final class Absences {
     return absentMs.containsKey(node);
   }
 
+  boolean isAbsentFor(NodeId node, Duration time) {
+    return absentMs.getOrDefault(node, 0L) >= time.toMillis();
+  }
+
   /** Returns the nodes that have been absent for at least this long, sorted. */
   Set<NodeId> forAtLeast(long ms) {
     Set<NodeId> absent = new TreeSet<>();

@@ -58,6 +58,7 @@ public final class FunctionRows {
   private final Absences absences;
   private final Keepers keepers;
   private final Topology topology;
+  private final Set<NodeId> reportedUnmet = new HashSet<>();
   private FunctionView view;
   private long passedMs;
   private long publishedMs;
@@ -196,6 +197,29 @@ public final class FunctionRows {
     return parent == null || parent.record().getIsRemoved() || view.hasParent() ? null : parent;
   }
 
+  /** Warns once about each node that this one knows only from the parent, and returns those to remove. */
+  private Set<NodeId> checkUnmet(long nowMs) {
+    Set<NodeId> away = absences.forAtLeast(settings.functions().awayAfter().toMillis());
+    reportedUnmet.retainAll(away);
+    Set<NodeId> overdue = new TreeSet<>();
+    for (NodeId node : away) {
+      FunctionRow row = view.row(node);
+      if (row == null || !UnmetMembers.isPlaceholder(row)) {
+        continue;
+      }
+      if (reportedUnmet.add(node)) {
+        LOG.warn(
+            "the parent knows node {} ({}) of this site, which this node has never met; tombstones wait for it. If it is running, add it to MISO_SEEDS",
+            row.getName(),
+            node);
+      }
+      if (absences.isAbsentFor(node, UnmetMembers.removedAfter(row, settings, nowMs))) {
+        overdue.add(node);
+      }
+    }
+    return overdue;
+  }
+
   /** Accounts for elapsed time. Must be called once per check interval. */
   public void passed(long nowMs) {
     long mostMs = 2 * settings.functions().checkInterval().toMillis();
@@ -223,14 +247,7 @@ public final class FunctionRows {
       write(undialled.record().toBuilder().setIsRemoved(true));
     }
     toForget.retainAll(others());
-    view.rows().forEach((node, row) -> {
-      if (UnmetMembers.isPlaceholder(row)
-          && absences
-              .forAtLeast(UnmetMembers.removedAfter(row, settings, nowMs).toMillis())
-              .contains(node)) {
-        toForget.add(node);
-      }
-    });
+    toForget.addAll(checkUnmet(nowMs));
     GoneMarks.Part here = partHere(forgetMs);
     for (NodeId node : toForget) {
       FunctionRow row = view.row(node);

@@ -25,11 +25,14 @@ public final class SiteRemoval {
   }
 
   /**
-   * Returns the records with which a removed node starts over. If no node of its site remains, it removes the children too, because they have missed the same
-   * deletions. Otherwise it gets the records from its peers.
+   * Returns the records with which a removed node starts over. If the parent has removed its whole site, it removes the children too, because they have missed
+   * the same deletions. Otherwise it gets the records from its peers.
    */
   public static List<SiteRecord> afterOwnRemoval(FunctionView view) {
-    if (view.sites().get(SiteNames.PARENT) == null || view.rows().size() > 1) {
+    boolean isWithSite = view.rows().size() <= 1
+        && view.certainMarks().stream()
+            .anyMatch(mark -> mark.getNodeId().equals(view.self().toBytes()));
+    if (!isWithSite || view.sites().get(SiteNames.PARENT) == null) {
       return List.of();
     }
     return view.sites().all().stream()

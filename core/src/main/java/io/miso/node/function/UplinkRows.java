@@ -34,7 +34,7 @@ public final class UplinkRows {
   /** The longest route: up the deepest tree and down again, with three nodes in each site. */
   public static final int MAX_HOPS = 3 * (2 * MAX_DEPTH + 1);
 
-  private static final int MAX_REMOVED = 100;
+  static final int MAX_REMOVED = 100;
 
   /** Enough for the outline of 20,000 nodes. */
   private static final int MAX_ROW_BYTES = 1 << 20;
@@ -132,7 +132,9 @@ public final class UplinkRows {
           .build();
     }
     if (view.row(other) == null) {
-      summary.addAllKnownMembers(UnmetMembers.withStorage(known(site)));
+      summary
+          .addAllKnownMembers(UnmetMembers.withStorage(known(site)))
+          .addAllKnownRemoved(known(site).getRemovedList());
     }
     return summary.addAllExpelled(known(site).getExpelledList()).build();
   }
@@ -221,6 +223,12 @@ public final class UplinkRows {
         : Standing.ADMITTED;
   }
 
+  /** Returns true if the child has yet to learn what this site knows about its site. Its record must not replace that knowledge. */
+  public boolean isUninformed(FunctionView site) {
+    NeighbourSite known = site.sites().get(link.key());
+    return theirSummary().getIsNew() && known != null && !known.record().getIsRemoved();
+  }
+
   /** Returns the record of the other end's site, without its version and its expelled nodes. */
   public SiteRecord siteRecord() {
     SiteSummary summary = theirSummary();
@@ -245,7 +253,10 @@ public final class UplinkRows {
    */
   public Optional<SiteRecord> correctedRecord(FunctionView site, Set<String> functions) {
     NeighbourSite known = site.sites().get(link.key());
-    if (known == null || known.isParent() || known.functions().containsAll(functions)) {
+    if (known == null
+        || known.isParent()
+        || isUninformed(site)
+        || known.functions().containsAll(functions)) {
       return Optional.empty();
     }
     Set<String> all = new TreeSet<>(known.functions());

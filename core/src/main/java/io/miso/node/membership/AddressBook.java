@@ -229,10 +229,12 @@ public final class AddressBook {
     return entries.values().stream().anyMatch(entry -> entry.configured && !entry.self);
   }
 
-  /** Returns true if it is not known which node has an address. */
-  boolean isUnidentified(Seed address) {
-    Entry entry = entries.get(address);
-    return entry != null && entry.id == null && !entry.self;
+  /** Returns the configured addresses at which no node is known. */
+  List<Seed> unidentifiedSeeds() {
+    return entries.values().stream()
+        .filter(entry -> entry.configured && entry.id == null && !entry.self)
+        .map(Entry::address)
+        .toList();
   }
 
   private boolean configured(Seed address) {

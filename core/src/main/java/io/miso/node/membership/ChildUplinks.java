@@ -2,7 +2,6 @@ package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.node.function.FunctionView;
 import io.miso.node.function.SiteTable;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.Handshake.Verdict;
@@ -56,8 +55,7 @@ final class ChildUplinks {
 
   /** Handles the Hello of an uplink. No more frames are read from a rejected one. */
   void opened(StreamLink link, PeerFrame hello, Runnable handled) {
-    FunctionView view = scope.node().directory().view();
-    SiteTable sites = view.sites();
+    SiteTable sites = scope.node().directory().view().sites();
     Optional<String> parent = Optional.ofNullable(sites.get(SiteNames.PARENT))
         .map(site -> site.record().getOutline().getName());
     Verdict verdict = scope
@@ -68,7 +66,7 @@ final class ChildUplinks {
       Child child = new Child(accepted.identity(), uplink.site(), accepted.process(), link);
       refusal(child, sites)
           .or(() -> readiness
-              .obstacle(view, child.site(), hello.getHello().getUplink().getIsNew())
+              .obstacle(child.site(), hello.getHello().getUplink().getIsNew())
               .map(why -> new Verdict.Rejected(
                   Goodbye.Reason.NOT_READY, child.identity().toString(), why)))
           .ifPresentOrElse(

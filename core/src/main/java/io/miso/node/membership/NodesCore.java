@@ -42,7 +42,6 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final Dialling dialling;
   private final Membership membership;
   private final Notices notices;
-  private final ParentReadiness readiness;
   private final ChildUplinks children;
 
   /** Null if this node dials no parent. */
@@ -73,8 +72,8 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
         effects,
         task -> runner.tell(nodes -> task.run()),
         Handshake.leaving(false));
-    this.readiness = new ParentReadiness(book, scope.firstRound());
-    this.children = new ChildUplinks(uplinks, readiness);
+    this.children =
+        new ChildUplinks(uplinks, new ParentReadiness(scope.directory(), book, scope.firstRound()));
     this.parent = settings.site().uplinks().isEmpty() ? null : new ParentUplink(uplinks);
     scope.transport().acceptWith(newStreams::accepted);
     scope.firstRound().expectLooks(scope.finders().size() + (parent == null ? 0 : 1));
@@ -150,9 +149,6 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
   private void looked(PeerFinder finder, List<Candidate> candidates, @Nullable Throwable failure) {
     notices.looked(finder, failure);
-    if (failure == null) {
-      readiness.looked(finder, candidates);
-    }
     for (Candidate candidate : candidates) {
       dialling.found(candidate, finder.configured());
     }

@@ -1,36 +1,28 @@
 package io.miso.node.membership;
 
-import io.miso.grpc.replication.v1.FunctionRow;
+import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.NeighbourSite;
-import io.miso.node.membership.PeerFinder.Candidate;
-import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.identity.NodeId;
 import io.miso.node.site.SiteNames;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides whether this node can accept a child yet. A node that lacks its site's tombstones would forward the stale data of a child that was offline to
  * sites that have dropped theirs (docs/adr/0047-sites.md). Performs no I/O.
  */
 final class ParentReadiness {
+  private final FunctionDirectory directory;
   private final AddressBook book;
   private final FirstRound firstRound;
 
-  /** The latest result of each configured finder. The address book would also have addresses that have left the DNS. */
-  private final Map<PeerFinder, List<Candidate>> configured = new LinkedHashMap<>();
-
-  ParentReadiness(AddressBook book, FirstRound firstRound) {
+  ParentReadiness(FunctionDirectory directory, AddressBook book, FirstRound firstRound) {
+    this.directory = directory;
     this.book = book;
     this.firstRound = firstRound;
-  }
-
-  void looked(PeerFinder finder, List<Candidate> candidates) {
-    if (finder.configured()) {
-      configured.put(finder, candidates);
-    }
   }
 
   /**
@@ -38,7 +30,8 @@ final class ParentReadiness {
    *
    * @param isNew true if the child's site has never reached a parent
    */
-  Optional<String> obstacle(FunctionView view, String site, boolean isNew) {
+  Optional<String> obstacle(String site, boolean isNew) {
+    FunctionView view = directory.view();
     NeighbourSite known = view.sites().get(site);
     if (known != null
         && known.record().getIsRemoved()
@@ -50,25 +43,24 @@ final class ParentReadiness {
     if (view.ownRow().getHasSiteTombstones()) {
       return Optional.empty();
     }
-    if (view.rows().values().stream().anyMatch(FunctionRow::getHasSiteTombstones)) {
-      return Optional.of("the parent node is new, and has yet to get the tombstones from a peer");
+    List<NodeId> sources = view.rows().entrySet().stream()
+        .filter(row -> row.getValue().getHasSiteTombstones())
+        .map(Map.Entry::getKey)
+        .toList();
+    if (sources.stream().anyMatch(directory.topology().connections()::reaches)) {
+      return Optional.of("the parent node is new, and is getting the tombstones from a peer");
     }
     if (!firstRound.isOver()) {
       return Optional.of("the parent node is still looking for its peers");
     }
     // A site that has had a parent, and has no record here, was a child of another node.
-    return unreachedSeed()
-        .filter(seed -> !isNew && known == null)
+    boolean hasSource = !sources.isEmpty() || (!isNew && known == null);
+    // It waits only for seeds, so that an operator can end the wait.
+    return Stream.concat(
+            sources.stream().flatMap(node -> book.configuredAddressesOf(node).stream()),
+            hasSource ? book.unidentifiedSeeds().stream() : Stream.empty())
+        .findFirst()
         .map(seed -> "the parent node is new, and waits for the tombstones of its seed " + seed
             + "; if that node is lost, remove it from MISO_SEEDS");
-  }
-
-  private Optional<Seed> unreachedSeed() {
-    return configured.values().stream()
-        .flatMap(List::stream)
-        .map(Candidate::addresses)
-        .filter(addresses -> addresses.stream().allMatch(book::isUnidentified))
-        .flatMap(List::stream)
-        .findFirst();
   }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 final class SiteRecordsCoreTest {
   private static final NodeId SELF = TestNodes.id(1);
   private static final NodeId OTHER = TestNodes.id(2);
+  private static final NodeId PARENT = TestNodes.id(9);
   private static final ObjectKey OBJECT = new ObjectKey("shop", "catalog");
   private static final long CHECK_MS = 5_000;
 
@@ -67,14 +68,15 @@ final class SiteRecordsCoreTest {
                 .setNodeId(longUnmet.toBytes())
                 .setUnmetSinceMs(nowMs - Duration.ofHours(5).toMillis())))
         .build();
-    rows.heard(UnmetMembers.placeholders(parent, view, nowMs), nowMs);
+    rows.heard(UnmetMembers.reportedBy(PARENT, parent, view, nowMs), nowMs);
     assertThat(rows.others()).isEqualTo(Set.of(OTHER, longUnmet));
 
     ExpectedLog.of(
         () -> pass(Duration.ofHours(2), () -> rows.alive(TestNodes.id(4))), "has not returned");
 
     assertThat(rows.others()).containsExactly(OTHER);
-    assertThat(UnmetMembers.placeholders(parent, view, nowMs).getRowsList()).isEmpty();
+    assertThat(UnmetMembers.reportedBy(PARENT, parent, view, nowMs).getRowsList())
+        .isEmpty();
   }
 
   private void pass(Duration time, Runnable beforeEachCheck) {

@@ -9,6 +9,7 @@ import io.miso.node.codec.MalformedStateException;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.NeighbourSite;
+import io.miso.node.function.UnmetMembers;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
@@ -212,7 +213,9 @@ final class PeerRelays {
         ? view.sites().children().stream().anyMatch(child -> child.replicates(function))
         : site != null && !site.isParent() && site.replicates(function);
     return isKept
-        ? view.rows().keySet().stream()
+        ? view.rows().entrySet().stream()
+            .filter(row -> isOfTombstones || !UnmetMembers.isPlaceholder(row.getValue()))
+            .map(Map.Entry::getKey)
             .filter(node -> !node.equals(view.self()))
             .toList()
         : List.of();

@@ -117,13 +117,17 @@ final class PeerUplink {
     functions = rows.functions();
     if (link.isToParent()) {
       remove(rows.theirSummary().getExpelledList());
-      FunctionTable unmet =
-          UnmetMembers.placeholders(row, scope.directory().view(), scope.clock().millis());
-      if (unmet.getRowsCount() > 0) {
+      FunctionTable unmet = UnmetMembers.reportedBy(
+          other, row, scope.directory().view(), scope.clock().millis());
+      if (unmet.getRowsCount() + unmet.getGoneCount() > 0) {
         scope.rows().heard(unmet, () -> {});
       }
     }
-    scope.rows().neighbour(rows.siteRecord(), counted);
+    if (rows.isUninformed(scope.directory().view())) {
+      counted.run();
+    } else {
+      scope.rows().neighbour(rows.siteRecord(), counted);
+    }
   }
 
   /** Checks the other end against the removals that this site knows, and ends the stream if it fails. */
@@ -161,7 +165,10 @@ final class PeerUplink {
 
   void heard(Goodbye goodbye) {
     if (link.isToParent() && goodbye.getReason() == Goodbye.Reason.NODE_REMOVED) {
-      remove(List.of(self().toBytes()));
+      // A mark for absence, unlike those of a removed site. See SiteRemoval.
+      GoneNode mark =
+          UnmetMembers.removalMark(self().toBytes(), other, scope.clock().millis());
+      scope.rows().heard(FunctionTable.newBuilder().addGone(mark).build(), () -> {});
     }
   }
 
