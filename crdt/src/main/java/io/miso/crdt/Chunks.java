@@ -7,13 +7,11 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Splits a state into deltas on demand: first the writes that its deadlines have observed, then its dots, then its counters. In another order, an expired write
- * would be visible until the last chunk arrives.
- */
+/** Splits a state into deltas on demand: first its dots, then its counters, then the writes that its deadlines have observed. */
 final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements Iterator<S> {
 
   private static final long RUN_WEIGHT = 32; // upper bound for a run with its replica id
+  private static final long SMALL_WEIGHT = 1_024;
 
   private final CausalCrdt<S, T> state;
   private final long weight;
@@ -21,6 +19,10 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
   private final Iterator<T> counters;
   private @Nullable DotRange rest; // the remainder of the run in which the last chunk ended
   private final Iterator<? extends Crdt<?>> observed;
+
+  /** The observed writes without which a chunk's expired content would look live; null if there are none, or too many for one chunk. */
+  private final @Nullable Crdt<?> inEveryChunk;
+
   private boolean sentLifetimes;
 
   Chunks(CausalCrdt<S, T> state, long weight) {
@@ -33,6 +35,9 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     this.counters = state.store().counterParts(weight).iterator();
     Crdt<?> writes = state.deadlines().observed().orElse(null);
     this.observed = writes == null ? Collections.emptyIterator() : writes.chunks(weight);
+    Crdt<?> late = writes == null ? null : state.expiration().observedAfterDeadline();
+    this.inEveryChunk =
+        late == null || late.weight() > Math.max(weight, SMALL_WEIGHT) ? null : late;
   }
 
   @Override
@@ -49,16 +54,17 @@ final class Chunks<S extends CausalCrdt<S, T>, T extends Store<T>> implements It
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
+    boolean hasDots = rest != null || runs.hasNext();
     CausalContext part = CausalContext.empty();
     T store = state.emptyStore();
-    Crdt<?> writes = null;
-    if (observed.hasNext()) {
-      writes = observed.next();
-    } else if (rest != null || runs.hasNext()) {
+    Crdt<?> writes = inEveryChunk;
+    if (hasDots) {
       part = CausalContext.ofRanges(nextRuns());
       store = state.store().within(part);
     } else if (counters.hasNext()) {
       store = counters.next();
+    } else if (observed.hasNext()) {
+      writes = observed.next();
     }
     sentLifetimes = true;
     // Every chunk has the lifetimes and write times, because it may arrive alone.

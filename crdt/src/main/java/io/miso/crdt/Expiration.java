@@ -66,6 +66,13 @@ record Expiration<S extends CausalCrdt<S, T>, T extends Store<T>>(S state) {
     return replicas.isEmpty() ? state.emptyState() : observed().only(replicas);
   }
 
+  /** Returns the observed writes of the members whose last write is after their deadline. No other observed write affects what has expired. */
+  S observedAfterDeadline() {
+    Set<ReplicaId> members = state.deadlines().members();
+    members.removeIf(member -> state.writeTimes().get(member) < memberDeadlineOf(member));
+    return observedOf(members);
+  }
+
   private S observed() {
     return state.deadlines().observed().map(state::cast).orElseGet(state::emptyState);
   }

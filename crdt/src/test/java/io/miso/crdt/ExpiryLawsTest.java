@@ -47,7 +47,7 @@ class ExpiryLawsTest {
   }
 
   @Test
-  void expiredCounter_staysExpiredWhileItsChunksArrive_althoughItsWritersClockIsAhead() {
+  void expiredCounter_isExpiredInEachOfItsChunks_althoughItsWritersClockIsAhead() {
     ReplicaId writer = new ReplicaId(1, 1, 1);
     TimedChange<PNCounter> write = TimedChange.of(PNCounter.empty(), TimedChange.Context.at(500));
     write.write(write.visible().add(writer, 1), writer);
@@ -57,8 +57,9 @@ class ExpiryLawsTest {
 
     PNCounter received = PNCounter.empty();
     for (Iterator<PNCounter> chunks = expiry.state().chunks(1); chunks.hasNext(); ) {
-      received = received.join(chunks.next());
-      assertThat(received.at(600).isLive()).as("%s", received).isFalse();
+      PNCounter chunk = chunks.next();
+      assertThat(chunk.at(600).isLive()).as("%s", chunk).isFalse();
+      received = received.join(chunk);
     }
     assertThat(received).isEqualTo(expiry.state());
   }
