@@ -4,6 +4,7 @@ import static io.miso.node.Sites.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
@@ -84,6 +85,28 @@ final class StaleSitesClusterSimTest {
 
       assertThat(List.of(informed, OTHER_HUB, stale))
           .allSatisfy(node -> assertThat(sites.objects(node)).containsExactly("catalog/kept"));
+    }
+  }
+
+  @Test
+  void hubThatLosesItsDiskWhileItsPeerIsDown_replacesItsFormerId() {
+    try (Sites sites = new Sites(Map.of())) {
+      sites.start("cloud", "");
+      sites.start("cloud", "");
+      int shop = sites.start("a", "cloud");
+      sites.add(shop, KEPT, 1);
+      sites.advance(10);
+      sites.cluster.crash(HUB);
+      sites.cluster.crash(OTHER_HUB);
+      sites.cluster.replaceDisk(OTHER_HUB);
+
+      sites.cluster.restart(HUB);
+      sites.cluster.restart(OTHER_HUB);
+      sites.advance(20);
+
+      SyncResult result = sites.sync(shop, KEPT, SyncScope.PARENT);
+      assertThat(Sites.names(result.acknowledged())).containsExactly("node-0", "node-1");
+      assertThat(result.unreachable()).isEmpty();
     }
   }
 

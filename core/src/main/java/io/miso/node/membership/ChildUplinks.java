@@ -5,6 +5,7 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.function.SiteTable;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.Handshake.Verdict;
+import io.miso.node.membership.ParentReadiness.Obstacle;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.stream.PeerFaultException;
 import io.miso.node.replication.stream.PeerIdentity;
@@ -64,13 +65,17 @@ final class ChildUplinks {
     if (verdict instanceof Verdict.Accepted accepted) {
       SiteLink uplink = Objects.requireNonNull(accepted.identity().uplink());
       Child child = new Child(accepted.identity(), uplink.site(), accepted.process(), link);
-      refusal(child, sites)
-          .or(() -> readiness
-              .obstacle(child.site(), hello.getHello().getUplink().getIsNew())
-              .map(why -> new Verdict.Rejected(
-                  Goodbye.Reason.NOT_READY, child.identity().toString(), why)))
-          .ifPresentOrElse(
-              rejected -> refuse(link, rejected), () -> accept(child, uplink, handled));
+      Optional<Obstacle> obstacle =
+          readiness.obstacle(child.site(), hello.getHello().getUplink().getIsNew());
+      Optional<Verdict.Rejected> refusal = refusal(child, sites);
+      if (refusal.isPresent()) {
+        refuse(link, refusal.get());
+      } else if (obstacle.isPresent()) {
+        scope.notices().notReady(obstacle.get());
+        link.end(Frames.goodbye(Goodbye.Reason.NOT_READY, obstacle.get().detail()));
+      } else {
+        accept(child, uplink, handled);
+      }
     } else if (verdict instanceof Verdict.Rejected rejected) {
       refuse(link, rejected);
     } else {

@@ -42,6 +42,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
   private final Dialling dialling;
   private final Membership membership;
   private final Notices notices;
+  private final LostDisks lostDisks;
   private final ChildUplinks children;
 
   /** Null if this node dials no parent. */
@@ -62,6 +63,7 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
     this.notices = new Notices(settings.peers().maxKnown(), scope.clock()::steadyMillis);
     this.book = new AddressBook(settings.peers(), scope.random());
     this.dialling = new Dialling(scope.self(), book, scope.firstRound(), streams, new Dials());
+    this.lostDisks = new LostDisks(scope.before());
     Peers effects = new Peers();
     this.membership =
         new Membership(handshake, settings, streams, dialling, notices, effects, scope.limits());
@@ -277,6 +279,10 @@ public final class NodesCore implements Core<Consumer<NodesCore>> {
 
     @Override
     public void attach(PeerIdentity peer, StreamLink link, Runnable attached) {
+      lostDisks.met(peer, scope.directory().view()).ifPresent(former -> {
+        notices.replaced(former, peer);
+        remove(former, true);
+      });
       scope.peers().tell(peers -> peers.attach(peer, link, attached));
     }
 

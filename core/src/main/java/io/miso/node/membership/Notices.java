@@ -1,6 +1,7 @@
 package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.Goodbye;
+import io.miso.node.identity.NodeId;
 import io.miso.node.membership.Handshake.Verdict;
 import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.settings.NodeSettings;
@@ -16,6 +17,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The log messages of node discovery. They say what to do, and repetitions are suppressed. */
 public final class Notices {
@@ -74,14 +76,14 @@ public final class Notices {
     }
   }
 
-  void replaced(PeerIdentity old, PeerIdentity by) {
+  void replaced(NodeId old, PeerIdentity by) {
     int untold = arrivals.came(by.address().toString(), by.id(), 1, nowMs.getAsLong());
     if (untold >= 0) {
       LOG.info(
           "peer {} reconnected as a new node: id {} replaces {}{}",
           by,
           by.id(),
-          old.id(),
+          old,
           besides(untold));
     }
   }
@@ -163,18 +165,19 @@ public final class Notices {
 
   /** Warns that this node rejected another. */
   void refused(String remote, Verdict.Rejected rejected) {
-    if (rejected.reason() == Goodbye.Reason.NOT_READY) {
-      if (isNew(rejected.reason().name(), rejected.detail())) {
-        LOG.info("not accepting child sites yet: {}", rejected.detail());
-      }
-      return;
-    }
     boolean first = rejected.reason() == Goodbye.Reason.TOO_MANY_PEERS
         // Logged only once, because a different node exceeds the limit each time.
         ? isNew(rejected.reason().name(), "")
         : isNew(rejected.reason() + host(remote), rejected.who());
     if (first) {
       LOG.warn("rejected {} at {}: {}", rejected.who(), remote, rejected.detail());
+    }
+  }
+
+  void notReady(ParentReadiness.Obstacle obstacle) {
+    if (isNew("not ready", obstacle.detail())) {
+      LOG.atLevel(obstacle.isBrief() ? Level.INFO : Level.WARN)
+          .log("not accepting child sites yet: {}", obstacle.detail());
     }
   }
 

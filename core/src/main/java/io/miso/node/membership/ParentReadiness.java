@@ -15,6 +15,9 @@ import java.util.stream.Stream;
  * sites that have dropped theirs (docs/adr/0047-sites.md). Performs no I/O.
  */
 final class ParentReadiness {
+  /** @param isBrief true if it ends by itself within seconds */
+  record Obstacle(String detail, boolean isBrief) {}
+
   private final FunctionDirectory directory;
   private final AddressBook book;
   private final FirstRound firstRound;
@@ -30,7 +33,7 @@ final class ParentReadiness {
    *
    * @param isNew true if the child's site has never reached a parent
    */
-  Optional<String> obstacle(String site, boolean isNew) {
+  Optional<Obstacle> obstacle(String site, boolean isNew) {
     FunctionView view = directory.view();
     NeighbourSite known = view.sites().get(site);
     if (known != null
@@ -38,7 +41,7 @@ final class ParentReadiness {
         && view.hasParent()
         && view.sites().get(SiteNames.PARENT) == null) {
       // The child would start over, find none of its data here, and export all of it.
-      return Optional.of("the parent node has not reached its own parent yet");
+      return Optional.of(new Obstacle("the parent node has not reached its own parent yet", false));
     }
     if (view.ownRow().getHasSiteTombstones()) {
       return Optional.empty();
@@ -48,10 +51,11 @@ final class ParentReadiness {
         .map(Map.Entry::getKey)
         .toList();
     if (sources.stream().anyMatch(directory.topology().connections()::reaches)) {
-      return Optional.of("the parent node is new, and is getting the tombstones from a peer");
+      return Optional.of(
+          new Obstacle("the parent node is new, and is getting the tombstones from a peer", true));
     }
     if (!firstRound.isOver()) {
-      return Optional.of("the parent node is still looking for its peers");
+      return Optional.of(new Obstacle("the parent node is still looking for its peers", true));
     }
     // A site that has had a parent, and has no record here, was a child of another node.
     boolean hasSource = !sources.isEmpty() || (!isNew && known == null);
@@ -60,7 +64,9 @@ final class ParentReadiness {
             sources.stream().flatMap(node -> book.configuredAddressesOf(node).stream()),
             hasSource ? book.unidentifiedSeeds().stream() : Stream.empty())
         .findFirst()
-        .map(seed -> "the parent node is new, and waits for the tombstones of its seed " + seed
-            + "; if that node is lost, remove it from MISO_SEEDS");
+        .map(seed -> new Obstacle(
+            "the parent node is new, and waits for the tombstones of its seed " + seed
+                + "; if that node is lost, remove it from MISO_SEEDS",
+            false));
   }
 }

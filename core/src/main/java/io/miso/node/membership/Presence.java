@@ -117,7 +117,7 @@ final class Presence {
         .filter(other -> streams.connected(other.id()))
         .findFirst();
     if (successor.isPresent()) {
-      notices.replaced(peer, successor.get());
+      notices.replaced(peer.id(), successor.get());
       return List.of(replaced(peer, successor.get()));
     }
     return gone(peer, () -> notices.lost(peer, cause));
@@ -177,7 +177,7 @@ final class Presence {
     List<PeerIdentity> gone = known.othersAt(peer).stream()
         .filter(old -> !streams.connected(old.id()))
         .toList();
-    gone.forEach(old -> notices.replaced(old, peer));
+    gone.forEach(old -> notices.replaced(old.id(), peer));
     if (gone.isEmpty()) {
       notices.connected(peer);
     }

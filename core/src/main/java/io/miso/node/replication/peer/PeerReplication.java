@@ -411,7 +411,13 @@ public final class PeerReplication implements Replication {
           .sorted(Comparator.comparing(PeerIdentity::id))
           .limit(MOST_REMEMBERED)
           .toList();
-      return some.isEmpty() ? before : Frames.knownNodes(some).getKnownNodes();
+      KnownNodes.Builder nodes = Frames.knownNodes(some).getKnownNodes().toBuilder();
+      for (int i = 0; i < some.size(); i++) {
+        nodes
+            .getNodesBuilder(i)
+            .setDurableName(some.get(i).durable() ? some.get(i).name() : "");
+      }
+      return some.isEmpty() ? before : nodes.build();
     }
 
     void put(PeerIdentity identity, Mailbox<PeerCore.Command> peer) {
