@@ -73,6 +73,8 @@ final class SyncScopesTest {
     assertThat(CommandResult.of(shop, "sync", "f").output()).isEqualTo("acknowledged by 0 nodes\n");
     assertThat(CommandResult.of(shop, "sync", "f", "--scope", "parent").output())
         .isEqualTo("acknowledged by 1 node\n");
+    assertThat(CommandResult.of(cloud, "sync", "unshared", "--scope", "parent").output())
+        .contains("no other site replicates this object");
     CommandResult all = CommandResult.of(shop, "sync", "f", "--scope", "all");
     assertThat(all.output()).containsPattern("unreachable +site kiosk");
     assertThat(all.status()).isEqualTo(1);

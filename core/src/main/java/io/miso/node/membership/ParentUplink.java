@@ -11,6 +11,9 @@ import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.StreamLink;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.settings.NodeSettings.Seed;
+import io.miso.node.site.Grant;
+import io.miso.node.site.Prefixes;
+import io.miso.node.site.SiteLink;
 import io.miso.node.site.SiteNames;
 import java.time.Duration;
 import java.util.List;
@@ -128,12 +131,23 @@ final class ParentUplink implements StreamLink.Receiver {
     parent = node;
     last = node.id();
     openedMs = scope.node().clock().steadyMillis();
-    LOG.info(
-        "uplink to {} of {} is open",
-        node,
-        SiteNames.describe(Objects.requireNonNull(node.uplink()).site()));
+    SiteLink uplink = Objects.requireNonNull(node.uplink());
+    LOG.info("uplink to {} of {} is open", node, SiteNames.describe(uplink.site()));
+    warnOfRefusedPrefixes(uplink.grant());
     setFault("");
     scope.effects().attach(node, link, handled);
+  }
+
+  private void warnOfRefusedPrefixes(Grant grant) {
+    List<String> refused = scope.node().settings().site().prefixes().list().stream()
+        .filter(prefix ->
+            grant.readable().intersection(new Prefixes(List.of(prefix))).list().isEmpty())
+        .toList();
+    if (!refused.isEmpty()) {
+      LOG.warn(
+          "the site's certificate allows no object with the prefixes {}, so those stay in this site; check MISO_SITE_PREFIXES",
+          refused);
+    }
   }
 
   /** Notes that the parent's record has arrived, so that fetches go to it. */

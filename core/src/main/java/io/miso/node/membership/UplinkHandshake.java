@@ -64,11 +64,12 @@ record UplinkHandshake(Handshake handshake, NodeSettings.Site site) {
       theirs.ifPresent(permit -> {
         require(
             permit.site().equals(name),
-            "its certificate is for " + SiteNames.describe(permit.site()) + ", not "
+            "the child's certificate is for " + SiteNames.describe(permit.site()) + ", not "
                 + SiteNames.describe(name));
         require(
             own.isEmpty() || own.get().site().equals(permit.parent()),
-            "its certificate does not name " + SiteNames.describe(site.name()) + " as its parent");
+            "the child's certificate does not name " + SiteNames.describe(site.name())
+                + " as its parent");
       });
       Prefixes wanted = Prefixes.checked(hello.getUplink().getGrant().getReadableList());
       Grant grant = theirs.map(SitePermit::grant).orElse(Grant.ALL).within(wanted);

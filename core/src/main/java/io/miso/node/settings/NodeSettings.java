@@ -805,7 +805,7 @@ public record NodeSettings(
         Address address = Address.parse(text);
         return new Seed(address.host(), address.port());
       } catch (IllegalArgumentException e) {
-        throw new InvalidSettingsException("seed " + e.getMessage(), e);
+        throw new InvalidSettingsException("address " + e.getMessage(), e);
       }
     }
 

@@ -49,6 +49,11 @@ final class SiteCheck {
                   what, "changes stay in this site; run doctor on a node with MISO_UPLINKS")
               : CHECK.fault(what + ", and " + noUplink, advice(uplinkFault)));
     }
+    if (parent.site().getReadableList().isEmpty()) {
+      return List.of(CHECK.fault(
+          what + ", but exchanges no object with this site",
+          "correct MISO_SITE_PREFIXES; the site's certificate allows none of them"));
+    }
     Finding state =
         parent.state() == State.BEHIND ? CHECK.warning(what, WHEN_BEHIND) : CHECK.ok(what);
     return uplinkFault.isEmpty()
@@ -65,6 +70,9 @@ final class SiteCheck {
     }
     if (uplinkFault.contains("not an SSL/TLS record")) {
       return "that port does not use TLS; name the parent's peer port in MISO_UPLINKS";
+    }
+    if (uplinkFault.contains("closed for unknown reason")) {
+      return "if the parent uses certificates, set MISO_SECURITY_DIR on this node; otherwise check the proxies on the way";
     }
     if (uplinkFault.contains("without sites")) {
       return "upgrade the nodes of the parent site";

@@ -80,9 +80,12 @@ public final class SyncCommand implements Callable<Integer> {
   }
 
   /** Only counts the nodes that have acknowledged, because there can be a thousand. */
-  private static List<String> lines(SyncResult result) {
+  private List<String> lines(SyncResult result) {
     List<String> lines = new ArrayList<>();
     lines.add("acknowledged by " + Plural.of(result.acknowledged().size(), "node"));
+    if (scope != SyncScope.SITE && result.complete() && result.acknowledged().isEmpty()) {
+      lines.add("no other site replicates this object; 'status' shows the prefixes");
+    }
     Table others = new Table("STATE", "NAME", "ADDRESS");
     result.missing().forEach(node -> others.row("missing", node.name(), node.address()));
     result.unreachable().forEach(node -> others.row("unreachable", node.name(), node.address()));

@@ -65,9 +65,23 @@ final class SiteCheckTest {
         .containsExactly(Finding.Level.OK, Finding.Level.WARNING);
   }
 
+  @Test
+  void uplinkWithoutAnyPrefix_isAFault() {
+    SiteStatus shop = SiteStatus.newBuilder()
+        .setParent(Fleets.online("cloud").clearReadable())
+        .build();
+
+    assertThat(lines(SiteCheck.of(shop)))
+        .singleElement()
+        .asString()
+        .startsWith("FAULT")
+        .contains("MISO_SITE_PREFIXES");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "not an SSL/TLS record: 4854, peer port",
+    "UNAVAILABLE: Network closed for unknown reason, MISO_SECURITY_DIR",
     "it runs a release without sites, upgrade",
     "its certificate is for site a, same CA",
     "it reported: too many sites, the cause that it reported"
