@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -381,6 +382,36 @@ final class SitesClusterSimTest {
           .as("heartbeats")
           .isBetween(19L, 21L);
       assertThat(after.getFramesReceived() - before.getFramesReceived()).isBetween(19L, 21L);
+    }
+  }
+
+  @Test
+  void restartedHub_readsTheObjectsThatSitesShare_onlyForTheFirstOfThem() {
+    try (Sites sites = new Sites(Map.of("miso.functions.evict-after", "1 s"))) {
+      sites.start("cloud", "");
+      int first = sites.start("a", "cloud", "a/", "catalog/");
+      int second = sites.start("b", "cloud", "b/", "catalog/");
+      sites.add(first, OF_A, 1);
+      sites.add(second, OF_B, 1);
+      for (int i = 0; i < 1_000; i++) {
+        sites.add(HUB, counter("catalog/" + i % 7, "n" + i), 1);
+      }
+      sites.advance(60);
+      List.of(first, second, HUB).forEach(sites.cluster::crash);
+      sites.cluster.restart(HUB);
+      AtomicLong reads = new AtomicLong();
+      sites.cluster.disk(HUB).tellReads(record -> reads.incrementAndGet());
+
+      sites.cluster.restart(first);
+      sites.advance(30);
+      long forFirst = reads.getAndSet(0);
+      sites.cluster.restart(second);
+      sites.advance(30);
+
+      assertThat(reads.get()).isLessThan(forFirst / 10);
+      assertThat(sites.status(second).getParent().getLinks(0).getStateBytesSent())
+          .isZero();
+      assertThat(sites.replicas(second)).isEqualTo(1_001);
     }
   }
 

@@ -9,17 +9,18 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.digest.EvictedDigests.Range;
 import io.miso.node.site.PrefixIndex;
 import io.miso.node.site.Prefixes;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digest sums of the evicted replicas within some sets of prefixes. The disk has no such sums, so each set is first counted, in the order of object ids and
- * names. Meanwhile it follows only the moves of the replicas that the count has passed. The monitor of {@link EvictedReplicas} guards it.
+ * The digest sums of the evicted replicas within some sets of prefixes. The disk has no such sums, so each prefix is first counted, in the order of object ids
+ * and names. Meanwhile its sums follow only the moves of the replicas that the count has passed. A set adds up the sums of its prefixes, so the objects that
+ * many sites share are read once. The monitor of {@link EvictedReplicas} guards it.
  */
 final class EvictedByPrefix {
   /** Evictions and loads wait while a page is read. */
@@ -27,7 +28,7 @@ final class EvictedByPrefix {
 
   private static final class Part {
     private final Prefixes prefixes;
-    private final Deque<String> uncounted;
+    private boolean isCounted;
 
     /** The count has passed the replicas before this object id and name. */
     private String objectId;
@@ -37,13 +38,11 @@ final class EvictedByPrefix {
 
     private Part(Prefixes prefixes) {
       this.prefixes = prefixes;
-      this.uncounted =
-          new ArrayDeque<>(prefixes.list().stream().sorted(MergedCursor.ORDER).toList());
-      this.objectId = uncounted.isEmpty() ? "" : uncounted.element();
+      this.objectId = prefixes.list().isEmpty() ? "" : prefixes.list().get(0);
     }
 
     private boolean hasPassed(CrdtKey key) {
-      if (uncounted.isEmpty()) {
+      if (isCounted) {
         return true;
       }
       int order = MergedCursor.ORDER.compare(key.object().objectId(), objectId);
@@ -56,7 +55,10 @@ final class EvictedByPrefix {
     }
   }
 
+  /** The requested sets, and each of their prefixes alone. */
   private final Map<Prefixes, Part> parts = new HashMap<>();
+
+  private final Set<Prefixes> requested = new HashSet<>();
 
   /** Null after the set of parts has changed. */
   private @Nullable PrefixIndex<Part> index;
@@ -73,10 +75,33 @@ final class EvictedByPrefix {
 
   /** Discards the sums that include a replica, which has changed outside the monitor. */
   void invalidate(CrdtKey key) {
-    matching(key).forEach(part -> release(part.prefixes));
+    matching(key).forEach(part -> remove(part.prefixes));
   }
 
   void release(Prefixes prefixes) {
+    requested.remove(prefixes);
+    if (prefixes.list().size() != 1) {
+      remove(prefixes);
+    }
+    for (String prefix : prefixes.list()) {
+      if (requested.stream().noneMatch(other -> other.list().contains(prefix))) {
+        remove(alone(prefix));
+      }
+    }
+  }
+
+  private static Prefixes alone(String prefix) {
+    return new Prefixes(List.of(prefix));
+  }
+
+  private Part obtain(Prefixes prefixes) {
+    return parts.computeIfAbsent(prefixes, same -> {
+      index = null;
+      return new Part(prefixes);
+    });
+  }
+
+  private void remove(Prefixes prefixes) {
     parts.remove(prefixes);
     index = null;
   }
@@ -98,28 +123,35 @@ final class EvictedByPrefix {
    */
   @Nullable
   Trie<Range> countNext(Prefixes prefixes, FunctionReplicas function, Trie<Range> all) {
-    Part part = parts.get(prefixes);
-    if (part == null) {
-      part = new Part(prefixes);
-      parts.put(prefixes, part);
-      index = null;
+    Part known = parts.get(prefixes);
+    requested.add(prefixes);
+    if (known != null && known.isCounted) {
+      return known.ranges;
     }
-    if (all.count() == 0) {
-      part.uncounted.clear();
+    List<Part> singles =
+        prefixes.list().stream().map(prefix -> obtain(alone(prefix))).toList();
+    for (Part single : singles) {
+      single.isCounted |= all.count() == 0;
+      if (!single.isCounted) {
+        countPage(single, function, all);
+        return null;
+      }
     }
-    if (part.uncounted.isEmpty()) {
-      return part.ranges;
+    Part set = obtain(prefixes);
+    if (!set.isCounted) {
+      set.isCounted = true;
+      for (Part single : singles) {
+        single.ranges.forEach(range -> add(set, range.key(), range.count(), range.sum(), all));
+      }
     }
-    countPage(part, function, all);
-    return null;
+    return set.ranges;
   }
 
   private static void countPage(Part part, FunctionReplicas function, Trie<Range> all) {
     StoredReplicas stored = function.reader.stored();
     List<StoredObject> next = stored.objects(function.name, part.objectId, 1);
-    if (next.isEmpty() || !next.get(0).objectId().startsWith(part.uncounted.element())) {
-      part.uncounted.remove();
-      part.moveTo(part.uncounted.isEmpty() ? "" : part.uncounted.element(), "");
+    if (next.isEmpty() || !part.prefixes.matches(next.get(0).objectId())) {
+      part.isCounted = true;
       return;
     }
     ObjectKey object = new ObjectKey(function.name, next.get(0).objectId());
@@ -128,7 +160,7 @@ final class EvictedByPrefix {
     for (String name : names) {
       for (Digest each : function.reader.read(object, name).digests()) {
         if (function.get(each.key()) == null) {
-          part.ranges = part.ranges.plus(plus(part.ranges, each, all));
+          add(part, each.hash(), 1, KeyHash.with(each.hash(), each.digest()), all);
         }
       }
     }
@@ -139,14 +171,15 @@ final class EvictedByPrefix {
     }
   }
 
-  private static Range plus(Trie<Range> ranges, Digest replica, Trie<Range> all) {
-    Range before = EvictedReplicas.rangeOf(ranges, replica.hash());
-    Range whole = EvictedReplicas.rangeOf(all, replica.hash());
-    return new Range(
+  /** Adds replicas to the range of a key hash. */
+  private static void add(Part part, long hash, int count, long sum, Trie<Range> all) {
+    Range before = EvictedReplicas.rangeOf(part.ranges, hash);
+    Range whole = EvictedReplicas.rangeOf(all, hash);
+    part.ranges = part.ranges.plus(new Range(
         before.key(),
-        before.count() + 1,
-        before.sum() + KeyHash.with(replica.hash(), replica.digest()),
+        before.count() + count,
+        before.sum() + sum,
         whole.lastEviction(),
-        whole.fetchedInEra());
+        whole.fetchedInEra()));
   }
 }
