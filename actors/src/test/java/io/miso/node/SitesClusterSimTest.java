@@ -416,6 +416,31 @@ final class SitesClusterSimTest {
   }
 
   @Test
+  void hubWithoutUplinks_takesOverAChild_withoutReadingItsEvictedReplicas() {
+    try (Sites sites = new Sites(Map.of("miso.functions.evict-after", "1 s"))) {
+      sites.start("cloud", "");
+      sites.start("cloud", "");
+      int shop = sites.start("a", "cloud", "a/", "catalog/");
+      for (int i = 0; i < 1_000; i++) {
+        sites.add(shop, counter("a/" + i % 7, "n" + i), 1);
+      }
+      sites.advance(60);
+      sites.cluster.crash(OTHER_HUB);
+      sites.advance(5);
+      sites.cluster.restart(OTHER_HUB);
+      sites.advance(5);
+      AtomicLong reads = new AtomicLong();
+      sites.cluster.disk(OTHER_HUB).tellReads(record -> reads.incrementAndGet());
+
+      sites.cluster.crash(HUB);
+      sites.advance(10);
+
+      assertThat(sites.parentOf(shop)).isEqualTo(OTHER_HUB);
+      assertThat(reads.get()).isLessThan(100);
+    }
+  }
+
+  @Test
   void bandwidthLimit_holdsAfterCompression() {
     try (Sites sites = new Sites(Map.of())) {
       int cloud = sites.start("cloud", "");

@@ -43,6 +43,14 @@ public final class WithinPrefixes {
     return replicas.evictedWithin(prefixes);
   }
 
+  /** Reads the next page of the evicted replicas that the first call of the methods above would read. Returns true if none is left. */
+  public boolean countPage(String function) {
+    FunctionReplicas replicas = functions.apply(function);
+    return replicas == null
+        || prefixes.isAll()
+        || replicas.evicted.countNextWithin(prefixes, replicas) != null;
+  }
+
   /** Frees the digests, unless another view has the same prefixes. Call this once. */
   public void close() {
     release.run();

@@ -327,6 +327,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
     peer.tick(now());
     relays.tick();
     tombstones.advance();
+    Mailbox<Consumer<PeersCore>> owner = table.owner;
+    if (owner != null
+        && uplink == null
+        && scope.directory().view().ownRow().getHasSiteTombstones()) {
+      owner.tell(PeersCore::standBy);
+    }
     rights.tick();
     broadcasts.tick();
     table.setConnected(id, peer.connectedForMs(now()) > 0);

@@ -54,6 +54,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
   private final PeerTable table;
   private final Listeners listeners;
   private final Runner<Consumer<PeersCore>> runner;
+  private final StandbyDigests standby;
   private int syncs;
   private int relayedSyncs;
 
@@ -66,6 +67,8 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     this.table = table;
     this.listeners = listeners;
     this.runner = runner;
+    this.standby =
+        new StandbyDigests(scope.objects().table(), task -> runner.tell(peers -> task.run()));
     table.owner = runner;
   }
 
@@ -144,6 +147,11 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     if (known != null && known.uplink() != null) {
       remove(node);
     }
+  }
+
+  /** Prepares to take over the children of the peers. */
+  void standBy() {
+    standby.tick(scope.directory().view().sites(), scope.clock().steadyMillis());
   }
 
   /** Runs an action after a delay. A later call for the same timer replaces it. */
