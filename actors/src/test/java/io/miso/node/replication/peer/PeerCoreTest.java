@@ -526,6 +526,7 @@ final class PeerCoreTest {
 
   @Test
   void updateThatWaitedForAStream_isAsOldAsItIs() throws Exception {
+    copies.put(COUNTER, counted(1), true);
     peer.enqueue(Map.of(COUNTER, Deltas.of(counted(1), 100)), 300);
     assertThat(peer.status(40_100).getTraffic(0).getOldestUnacknowledgedMs()).isEqualTo(40_000);
     RecordedStream wire = attach(50_000);

@@ -30,8 +30,12 @@ public final class LogReview {
   /** No node drops a tombstone that is this young, even if messages take their longest. */
   private final long recentMs;
 
+  /** A node keeps a tombstone for at least twice this long. */
+  private final long keptMs;
+
   public LogReview(Replicas replicas, Duration tombstoneRetention) {
     this.replicas = replicas;
+    this.keptMs = tombstoneRetention.toMillis() / 4;
     this.recentMs = Math.min(MAX_RECENT_MS, tombstoneRetention.toMillis() / 8);
   }
 
@@ -51,6 +55,11 @@ public final class LogReview {
       }
     }
     return outdated;
+  }
+
+  /** Returns true if this node may have deleted a replica and dropped its tombstone within this time. */
+  boolean mayHaveCollected(long elapsedMs) {
+    return elapsedMs >= keptMs;
   }
 
   boolean isAbsent(CrdtKey key) {

@@ -113,7 +113,8 @@ public final class Outbox {
     this.log = new LogShipper(this, waits, review);
     this.undelivered = new Undelivered(log::oldestChanges);
     this.pending = new Pending(bounds.pendingBytes());
-    this.packing = new Packing(bounds, pending, transfers, inFlight, waits, undelivered, log);
+    this.packing =
+        new Packing(bounds, pending, transfers, inFlight, waits, undelivered, log, review);
   }
 
   /** Returns the queue of log entries, which carries ordinary deltas and bulk transfers. */

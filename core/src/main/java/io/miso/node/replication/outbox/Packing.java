@@ -38,6 +38,7 @@ public final class Packing {
 
   private boolean isLogsTurn;
   private final LogShipper log;
+  private final LogReview review;
   private final Outbox.Bounds bounds;
   private final Pending pending;
   private final Transfers transfers;
@@ -52,7 +53,9 @@ public final class Packing {
       InFlight inFlight,
       AcknowledgementWaiters waits,
       Undelivered undelivered,
-      LogShipper log) {
+      LogShipper log,
+      LogReview review) {
+    this.review = review;
     this.log = log;
     this.bounds = bounds;
     this.pending = pending;
@@ -138,7 +141,7 @@ public final class Packing {
       if (items.containsKey(key)) {
         continue;
       }
-      Item item = item(key, entry.getValue(), snapshots);
+      Item item = item(key, entry.getValue(), snapshots, nowMs);
       if (item == null) {
         done.add(key);
         waits.untold(key, snapshots.apply(key) == null);
@@ -148,7 +151,7 @@ public final class Packing {
           done.add(key);
         }
       } else {
-        List<Item> together = together(item, snapshots);
+        List<Item> together = together(item, snapshots, nowMs);
         long more = weight(together);
         if (!items.isEmpty() && weight + more > bounds.batchBytes()) {
           break;
@@ -167,11 +170,12 @@ public final class Packing {
   /**
    * Returns the item and those changed together with it, or only the item if they exceed one batch.
    */
-  private List<Item> together(Item first, Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots) {
+  private List<Item> together(
+      Item first, Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots, long nowMs) {
     List<Item> together = new ArrayList<>();
     together.add(first);
     for (CrdtKey key : pending.boundTo(first.key())) {
-      Item item = item(key, pending.get(key), snapshots);
+      Item item = item(key, pending.get(key), snapshots, nowMs);
       if (item != null && !isLarge(item)) {
         together.add(item);
       }
@@ -183,11 +187,16 @@ public final class Packing {
     return items.stream().mapToLong(Item::weight).sum();
   }
 
-  private static @Nullable Item item(
+  private @Nullable Item item(
       CrdtKey key,
       Optional<Pending.Changes> delta,
-      Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots) {
+      Function<CrdtKey, Outbox.@Nullable Snapshot> snapshots,
+      long nowMs) {
     Outbox.Snapshot latest = snapshots.apply(key);
+    // The peer may have confirmed a deletion through another node, while the delta waited here.
+    if (latest == null && review.mayHaveCollected(undelivered.waitedMs(key, nowMs))) {
+      return null;
+    }
     Outbox.Snapshot snapshot = latest == null || latest.state().isEmpty() ? null : latest;
     // A delta from before a deletion must not arrive after the peer has dropped the tombstone.
     if (delta.isPresent()

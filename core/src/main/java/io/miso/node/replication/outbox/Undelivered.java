@@ -83,6 +83,12 @@ public final class Undelivered {
     inFlight.computeIfAbsent(sequence, s -> new HashMap<>()).put(key, takeWaiting(key));
   }
 
+  /** Returns for how long the queued changes of a CRDT have waited; 0 if that is unknown. */
+  long waitedMs(CrdtKey key, long nowMs) {
+    Change change = waiting.get(key);
+    return change == null || !change.isLocal() ? 0 : nowMs - change.sinceMs();
+  }
+
   /** Notes that there is nothing to send for a CRDT after all. */
   void settled(CrdtKey key) {
     waiting.remove(key);

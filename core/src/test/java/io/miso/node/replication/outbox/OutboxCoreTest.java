@@ -456,6 +456,14 @@ final class OutboxCoreTest {
   }
 
   @Test
+  void delta_isNotSent_ifItsReplicaWasDeletedAndDroppedWhileItWaited() {
+    outbox.add(A, delta(1, 0, 1));
+
+    assertThat(outbox.next(OutboxCoreTest::nothingHeld, 40_000)).isEmpty();
+    assertThat(outbox.unacknowledged()).isZero();
+  }
+
+  @Test
   void wait_endsInVain_whenTheStreamBreaks() {
     ship(A, 1);
     outbox.add(B, Deltas.of(counted(1)));
