@@ -273,6 +273,11 @@ final class FullPeerCoreTest {
     }
 
     @Override
+    public void updateDigests(List<String> functions) {
+      throw new AssertionError("the digests of few replicas are never stale");
+    }
+
+    @Override
     public int receivers(String function) {
       return 1;
     }

@@ -511,6 +511,11 @@ final class LogReplicationCoreTest {
     }
 
     @Override
+    public void updateDigests(List<String> functions) {
+      throw new AssertionError("the digests of few replicas are never stale");
+    }
+
+    @Override
     public int receivers(String function) {
       return receivers;
     }

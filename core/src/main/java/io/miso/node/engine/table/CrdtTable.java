@@ -307,6 +307,12 @@ public final class CrdtTable {
     }
   }
 
+  /** Returns true if {@link #digests} would take long. */
+  public boolean areDigestsStale(String function) {
+    FunctionReplicas replicas = functions.get(function);
+    return replicas != null && replicas.digests.isStale();
+  }
+
   /** Returns the result of the latest {@link #digests}. */
   public FunctionDigests lastDigests(String function) {
     FunctionReplicas replicas = functions.get(function);

@@ -35,7 +35,6 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +58,23 @@ public final class AntiEntropy {
   /** Comparing a function with fewer replicas than this many minimal bulk transfers takes no noticeable time. */
   private static final int MIN_FILL_FACTOR = 16;
 
+  /** Beyond this, a frame that waits for the digests replaces the oldest one. The next round makes up for that. */
+  private static final int MAX_DEFERRED_FRAMES = 8;
+
+  /** The keys of the work that may wait for the digests, apart from frames. */
+  private enum Task {
+    ROUND,
+    IDLE_CHECK,
+    OFFERS,
+    UPKEEP
+  }
+
   private final NodeSettings.Replication settings;
   private final NodeId ownId;
   private final Outbox outbox;
   private final PeerTraffic traffic;
   private final Copies copies;
+  private final DigestUpdates updates;
   private final RandomGenerator random;
   private final Consumer<PeerFrame> peer;
   private final Acknowledgements acknowledged;
@@ -104,6 +115,10 @@ public final class AntiEntropy {
   private long urgentUntilMs = Long.MIN_VALUE;
   private long postponedUntilMs = Long.MIN_VALUE;
   private long nextOffersMs;
+  private long framesTaken;
+
+  /** Grows when the stream ends or the compared functions change. Deferred frames of an earlier epoch are outdated. */
+  private long epoch;
 
   /** The number of known and withheld entries after the last {@link #forgetDropped}. */
   private int remembered;
@@ -125,6 +140,7 @@ public final class AntiEntropy {
       Outbox outbox,
       PeerTraffic traffic,
       Copies copies,
+      DigestUpdates updates,
       RandomGenerator random,
       Consumer<PeerFrame> peer,
       Acknowledgements acknowledged) {
@@ -134,6 +150,7 @@ public final class AntiEntropy {
     this.outbox = outbox;
     this.traffic = traffic;
     this.copies = copies;
+    this.updates = updates;
     this.withheld = new Withheld(settings.repairInterval());
     this.offers = new Offers(outbox, copies, sharing, withheld);
     this.reconciliation =
@@ -303,6 +320,7 @@ public final class AntiEntropy {
 
   /** Forgets which functions the peer wants, until its next membership record arrives. */
   public void streamLost() {
+    epoch++;
     withheld.clear().forEach(outbox.known()::forget);
     reconciliation.mayFindMore();
     sharing.peerUnknown();
@@ -368,6 +386,9 @@ public final class AntiEntropy {
   }
 
   private void changed(Set<String> before, long now) {
+    if (!before.equals(sharing.compared())) {
+      epoch++;
+    }
     if (!before.containsAll(sharing.compared())) {
       if (!fillsEverything()) {
         startRound(now);
@@ -380,7 +401,11 @@ public final class AntiEntropy {
         .forEach(function -> differing.forEachSettled(
             function, copy -> outbox.known().same(copy.key(), copy.version())));
     forgetUnshared();
-    offers.offer();
+    offer(now);
+  }
+
+  private void offer(long now) {
+    updates.run(Task.OFFERS, sharing.offered(), now, later -> offers.offer());
   }
 
   private void forgetUnshared() {
@@ -469,10 +494,10 @@ public final class AntiEntropy {
     long extraMs = churn.extraIntervals() * interval;
     boolean isDue = now >= nextRoundMs + (followsUp ? 0 : extraMs);
     if (!isPostponed && (goesOn || isDue || nextRoundMs - now > 2 * interval)) {
-      if (goesOn || !isIdle(now)) {
+      if (goesOn || followsUp || idleRounds == null) {
         startRound(now);
       } else {
-        schedule(now);
+        startRoundUnlessIdle(idleRounds, now);
       }
     }
     if (outbox.waiting() >= maxEvicted) {
@@ -492,15 +517,27 @@ public final class AntiEntropy {
         now < postponedUntilMs && now - nextOffersMs < MAX_POSTPONED_ROUNDS * interval;
     if (!offersWait && (now >= nextOffersMs + extraMs || nextOffersMs - now > interval)) {
       nextOffersMs = now + interval;
-      offers.offer();
-      leftovers.bring(broughtTo());
-      leftovers.acknowledge(union(sharing.compared(), union(sharing.offered(), broughtTo())));
-      forgetDropped();
+      updates.run(Task.UPKEEP, shared(), now, later -> {
+        offers.offer();
+        leftovers.bring(broughtTo());
+        leftovers.acknowledge(shared());
+        forgetDropped();
+      });
     }
   }
 
-  private boolean isIdle(long now) {
-    return idleRounds != null && !followsUp && idleRounds.skips(table().fingerprint(0, -1), now);
+  /** Returns the functions of which the peer gets anything. */
+  private Set<String> shared() {
+    return union(sharing.compared(), union(sharing.offered(), broughtTo()));
+  }
+
+  private void startRoundUnlessIdle(IdleRounds idle, long now) {
+    schedule(now);
+    updates.run(Task.IDLE_CHECK, sharing.compared(), now, later -> {
+      if (!idle.skips(table().fingerprint(0, -1), later)) {
+        sendStart(later);
+      }
+    });
   }
 
   /** With many evicted replicas, a round examines only some of the ranges that differ, so finding nothing proves nothing. */
@@ -527,11 +564,7 @@ public final class AntiEntropy {
 
   /** Forgets the entries of dropped and evicted replicas, which would otherwise leak. */
   private void forgetDropped() {
-    long held = Stream.of(sharing.compared(), sharing.offered(), broughtTo())
-        .flatMap(Set::stream)
-        .distinct()
-        .mapToLong(copies::here)
-        .sum();
+    long held = shared().stream().mapToLong(copies::here).sum();
     if (outbox.known().size() + differing.countSettled() > held) {
       outbox.known().forgetIf(key -> !copies.isHere(key));
     }
@@ -604,10 +637,22 @@ public final class AntiEntropy {
   }
 
   public void take(Digests frame, long now) {
-    if (Reconciliation.isStart(frame)) {
-      if (fillsEverything() && frame.getRanges(0).getFingerprint().getCount() == 0) {
-        return;
+    long arrivedIn = epoch;
+    boolean isStart = Reconciliation.isStart(frame);
+    if (isStart && fillsEverything() && frame.getRanges(0).getFingerprint().getCount() == 0) {
+      return;
+    }
+    Set<String> needed = new TreeSet<>(sharing.compared());
+    needed.removeIf(function -> !isStart && firstSnapshot(function, now) != null);
+    updates.run(framesTaken++ % MAX_DEFERRED_FRAMES, needed, now, later -> {
+      if (epoch == arrivedIn) {
+        respond(frame, later);
       }
+    });
+  }
+
+  private void respond(Digests frame, long now) {
+    if (Reconciliation.isStart(frame)) {
       beginRound(now);
       schedule(now);
     }
@@ -640,7 +685,7 @@ public final class AntiEntropy {
     if (sharing.isPeerKnown()) {
       startRound(now);
       followUp(now);
-      offers.offer();
+      offer(now);
     }
   }
 
@@ -691,6 +736,10 @@ public final class AntiEntropy {
 
   private void startRound(long now) {
     schedule(now);
+    updates.run(Task.ROUND, sharing.compared(), now, this::sendStart);
+  }
+
+  private void sendStart(long now) {
     if (!sharing.compared().isEmpty()) {
       prepare(now);
       beginRound(now);
@@ -738,15 +787,20 @@ public final class AntiEntropy {
     return new DigestTable(compared);
   }
 
-  /** Under load a round keeps its first snapshot, which to the peer looks like delayed frames. Evicted replicas have no snapshot. */
   private FunctionDigests digests(String function) {
-    if (nowMs - roundBeganMs < settings.repairInterval().toMillis() / 2 && churn.isHigh(function)) {
+    FunctionDigests first = firstSnapshot(function, nowMs);
+    return first == null ? copies.digests(function) : first;
+  }
+
+  /** Under load a round keeps its first snapshot, which to the peer looks like delayed frames. Returns null otherwise, and if replicas are evicted. */
+  private @Nullable FunctionDigests firstSnapshot(String function, long now) {
+    if (now - roundBeganMs < settings.repairInterval().toMillis() / 2 && churn.isHigh(function)) {
       FunctionDigests last = copies.lastDigests(function);
       if (last.evicted().count() == 0) {
         return last;
       }
     }
-    return copies.digests(function);
+    return null;
   }
 
   /**

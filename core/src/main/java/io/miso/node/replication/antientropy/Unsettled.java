@@ -151,10 +151,16 @@ final class Unsettled {
     if (copies.looked.isEmpty()) {
       copies.open = now;
     } else if (copies.looked != now) {
-      now.forEachNew(copies.looked, entry -> {
-        copies.open = copies.open.plus(entry);
-        copies.apart++;
-      });
+      List<DigestEntry> changed = new ArrayList<>();
+      now.forEachNew(copies.looked, changed::add);
+      if (changed.size() > FEW && changed.size() == now.count()) {
+        // The digests were rebuilt.
+        copies.open = now;
+        copies.apart = 0;
+      } else {
+        changed.forEach(entry -> copies.open = copies.open.plus(entry));
+        copies.apart += changed.size();
+      }
     }
     copies.looked = now;
   }

@@ -63,6 +63,9 @@ public final class DigestIndex {
   /** If more than this many replicas and half of all have changed, building the trie anew is cheaper than updating it. */
   private static final int FEW = 10_000;
 
+  /** Applying up to this many changes takes a few milliseconds. */
+  static final int MAX_QUICK_CHANGES = 5_000;
+
   /** The replicas of the function that are in memory. */
   public interface Sources {
     @Nullable
@@ -84,6 +87,11 @@ public final class DigestIndex {
   private volatile long taken;
 
   private FunctionDigests latest = FunctionDigests.empty();
+
+  /** The value of {@link #latest} after the last complete update. */
+  private volatile FunctionDigests published = latest;
+
+  private volatile boolean isInLongUpdate;
 
   /** The part of {@link #latest} that earlier releases can decode; null while that is all of it. */
   private @Nullable FunctionDigests withoutCells;
@@ -120,6 +128,22 @@ public final class DigestIndex {
    * Concurrent callers share the work of one update.
    */
   public synchronized FunctionDigests look() {
+    isInLongUpdate = isStale();
+    try {
+      applyChanges();
+      published = latest;
+      return latest;
+    } finally {
+      isInLongUpdate = false;
+    }
+  }
+
+  /** Returns true if {@link #look} would take long, or would wait for a call that does. */
+  public boolean isStale() {
+    return (looked ? noted.get() : copies.size()) > MAX_QUICK_CHANGES || isInLongUpdate;
+  }
+
+  private void applyChanges() {
     // Ignore keys noted meanwhile, or a constantly changing replica would prolong this for ever.
     FunctionDigests before = latest;
     int many = noted.get();
@@ -132,7 +156,6 @@ public final class DigestIndex {
     if (evicted != null && !evicted.ranges().isEmpty()) {
       addEvicted(evicted, before);
     }
-    return latest;
   }
 
   /** Like {@link #look}, without the cell-based types. */
@@ -204,14 +227,14 @@ public final class DigestIndex {
     byPrefix.release(prefixes);
   }
 
-  /** Returns the result of the latest {@link #look}, without updating it. */
-  public synchronized FunctionDigests last() {
-    return latest;
+  /** Returns the result of the latest {@link #look}, without updating it or waiting for an update. */
+  public FunctionDigests last() {
+    return published;
   }
 
   /** Returns the result of the latest {@link #look} if nothing has changed since, and otherwise null. */
   public @Nullable FunctionDigests ifCurrent() {
-    if (!looked || noted.get() > 0) {
+    if (!looked || noted.get() > 0 || isInLongUpdate) {
       return null;
     }
     synchronized (this) {
@@ -239,6 +262,7 @@ public final class DigestIndex {
             latest.leftovers(),
             new EvictedDigests(source.ranges(), without(inMemory, source)));
       }
+      published = latest;
     });
   }
 

@@ -99,6 +99,11 @@ public interface Copies extends LogReview.Replicas {
   /** Returns the digests of the function's replicas, for anti-entropy. */
   FunctionDigests digests(String function);
 
+  /** Returns true if {@link #digests} would take long, because many replicas have changed. */
+  default boolean areDigestsStale(String function) {
+    return false;
+  }
+
   /** Returns what any caller of {@link #digests} got last, which costs nothing. */
   default FunctionDigests lastDigests(String function) {
     return digests(function);

@@ -138,6 +138,11 @@ sealed class TableCopies implements Copies permits CopiesWithoutCells, UplinkCop
   }
 
   @Override
+  public boolean areDigestsStale(String function) {
+    return table.areDigestsStale(function);
+  }
+
+  @Override
   public FunctionDigests lastDigests(String function) {
     return table.lastDigests(function);
   }

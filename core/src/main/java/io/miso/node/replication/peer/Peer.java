@@ -18,6 +18,7 @@ import io.miso.node.function.RowExchange;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.antientropy.AntiEntropy;
+import io.miso.node.replication.antientropy.DigestUpdates;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
@@ -42,10 +43,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -66,6 +69,9 @@ public final class Peer {
 
     /** Schedules a prompt call of {@link Peer#flushFetches}. Thread-safe. */
     default void wakeForFetches() {}
+
+    /** Updates the functions' digests on another thread, and then calls {@link Peer#digestsUpdated}. */
+    void updateDigests(List<String> functions);
 
     /** Returns the number of peers that receive a function's deltas. */
     int receivers(String function);
@@ -141,6 +147,7 @@ public final class Peer {
   private final IncomingBulk incomingBulk = new IncomingBulk();
   private final Pacing pace;
   private final StreamInUse stream;
+  private final DigestUpdates digestUpdates;
   private final AntiEntropy antiEntropy;
   private final PeerFetches fetches;
   private final RightsExchange rights = new RightsExchange();
@@ -186,8 +193,17 @@ public final class Peer {
     traffic.ownRow(ownRow);
     SplittableRandom jitter =
         new SplittableRandom(identity.id().low() + 31L * ownRow.getNodeId().hashCode());
+    this.digestUpdates = new DigestUpdates(copies, effects::updateDigests);
     this.antiEntropy = new AntiEntropy(
-        replication, ownRow, outbox, traffic, copies, jitter, this::send, effects::acknowledged);
+        replication,
+        ownRow,
+        outbox,
+        traffic,
+        copies,
+        digestUpdates,
+        jitter,
+        this::send,
+        effects::acknowledged);
     this.fetches =
         new PeerFetches(settings.restore(), identity, ownRow, copies, traffic, new FetchLink());
     if (uplink != null) {
@@ -660,6 +676,21 @@ public final class Peer {
         return;
       }
     }
+    proceed(nowMs);
+  }
+
+  /** Resumes the work that waited for {@link Effects#updateDigests}. */
+  void digestsUpdated(long nowMs) {
+    digestUpdates.updated(nowMs);
+    proceed(nowMs);
+  }
+
+  /** Runs work once reading the function's digests no longer delays the deltas. */
+  void withDigests(String function, long nowMs, LongConsumer work) {
+    digestUpdates.run(work, Set.of(function), nowMs, work);
+  }
+
+  private void proceed(long nowMs) {
     antiEntropy.tellAcknowledged();
     fetches.progressed();
     ship(nowMs);

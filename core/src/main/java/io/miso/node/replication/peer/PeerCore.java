@@ -164,10 +164,11 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void on(PeerCore core) {
       NodeInfo info = core.peer.identity().info();
-      core.stopOnCancel(
-          core.peer.syncTombstones(
-              function, had -> reply.accept(new SyncAnswer(info, had, false)), core.now()),
-          cancelled);
+      Consumer<Boolean> over = had -> reply.accept(new SyncAnswer(info, had, false));
+      core.peer.withDigests(
+          function,
+          core.now(),
+          nowMs -> core.stopOnCancel(core.peer.syncTombstones(function, over, nowMs), cancelled));
     }
   }
 
@@ -659,6 +660,17 @@ public final class PeerCore implements Core<PeerCore.Command> {
     @Override
     public void wakeForFetches() {
       runner.tell(core -> core.peer.flushFetches(core.now()));
+    }
+
+    /** If the update fails, the actor meets the same failure when it reads the digests. */
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
+    public void updateDigests(List<String> functions) {
+      Engine engine = scope.objects();
+      engine
+          .scan(() -> functions.stream().map(engine.table()::digests).toList())
+          .whenComplete(
+              (digests, failure) -> runner.tell(core -> core.peer.digestsUpdated(core.now())));
     }
 
     @Override

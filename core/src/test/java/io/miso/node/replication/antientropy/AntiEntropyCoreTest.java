@@ -23,8 +23,10 @@ import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.Outboxes;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.settings.NodeSettings;
+import java.time.Duration;
 import java.util.AbstractList;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -45,6 +47,71 @@ final class AntiEntropyCoreTest {
   private final Side mine = new Side(1);
   private final Side theirs = new Side(2);
   private long nowMs;
+  private int staleReads;
+
+  @Test
+  void staleDigests_areUpdatedOnceOnAnotherThread_andTheRoundThenRuns() {
+    fill(true, mine, theirs);
+    connect(true);
+    mine.put(77, 2, true);
+    theirs.put(77, 2, true);
+    mine.isStale = true;
+    theirs.isStale = true;
+
+    round();
+    round();
+
+    assertThat(staleReads).isZero();
+    assertThat(mine.startedUpdates).containsExactly(List.of("f"));
+    assertThat(mine.rounds()).isEqualTo(1);
+
+    mine.isStale = false;
+    mine.updates.updated(nowMs);
+    exchange();
+
+    assertThat(staleReads).isZero();
+    assertThat(mine.rounds()).isEqualTo(2);
+    assertThat(theirs.outbox.known().has(key(77), 2)).isFalse();
+
+    theirs.updates.updated(nowMs);
+    exchange();
+
+    assertThat(theirs.outbox.known().has(key(77), 2)).isTrue();
+    assertThat(mine.outbox.known().has(key(77), 2)).isTrue();
+  }
+
+  @Test
+  void deferredFrameOfAnEndedStream_provesNothing() {
+    fill(true, mine, theirs);
+    connect(true);
+    theirs.isStale = true;
+    round();
+
+    theirs.antiEntropy.streamLost();
+    theirs.antiEntropy.peerRow(KnownRows.row(TestNodes.id(1), 3, "f", true), nowMs);
+    theirs.updates.updated(nowMs);
+
+    assertThat(theirs.knows(77)).isFalse();
+    assertThat(theirs.sent)
+        .singleElement()
+        .matches(frame -> Reconciliation.isStart(frame.getDigests()));
+  }
+
+  @Test
+  void idleUplink_startsNoRound_ifOnlyOtherObjectsMadeTheDigestsStale() {
+    mine.antiEntropy.skipIdleRounds(Duration.ofHours(1));
+    fill(true, mine, theirs);
+    connect(true);
+    round();
+    long rounds = mine.rounds();
+    mine.isStale = true;
+
+    round();
+    assertThat(staleReads).isZero();
+    mine.updates.updated(nowMs);
+
+    assertThat(mine.rounds()).isEqualTo(rounds);
+  }
 
   @Test
   void roundOfUnchangedCopies_looksAtNone() {
@@ -298,6 +365,9 @@ final class AntiEntropyCoreTest {
     private long changes;
     private boolean readable;
     private boolean expires;
+    private boolean isStale;
+    private final List<List<String>> startedUpdates = new ArrayList<>();
+    private final DigestUpdates updates = new DigestUpdates(this, startedUpdates::add);
     private final PeerTraffic traffic = new PeerTraffic(9, new PeerTraffic.PeerEvents());
     private final Outbox outbox;
     private final AntiEntropy antiEntropy;
@@ -312,6 +382,7 @@ final class AntiEntropyCoreTest {
           outbox,
           traffic,
           this,
+          updates,
           new SplittableRandom(node),
           sent::add,
           (key, version, asOfMs) -> {});
@@ -340,7 +411,18 @@ final class AntiEntropyCoreTest {
 
     @Override
     public FunctionDigests digests(String function) {
+      staleReads += isStale ? 1 : 0;
       return digests;
+    }
+
+    @Override
+    public FunctionDigests lastDigests(String function) {
+      return digests;
+    }
+
+    @Override
+    public boolean areDigestsStale(String function) {
+      return isStale;
     }
 
     @Override

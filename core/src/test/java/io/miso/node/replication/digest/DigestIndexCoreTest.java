@@ -20,12 +20,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -116,6 +118,42 @@ final class DigestIndexCoreTest {
 
     assertThat(first.get()).isNull();
     assertThat(copies.looks).isZero();
+  }
+
+  @Test
+  void longUpdate_makesTheIndexStale_andBlocksNoReaderOfTheLastDigests() {
+    List<FunctionDigests> seen = new ArrayList<>();
+    List<DigestIndex> index = new ArrayList<>();
+    index.add(new DigestIndex(new DigestIndex.Sources() {
+      @Override
+      public DigestIndex.@Nullable Source get(CrdtKey key) {
+        return null;
+      }
+
+      @Override
+      public int size() {
+        return DigestIndex.MAX_QUICK_CHANGES + 1;
+      }
+
+      @Override
+      public void forEach(Consumer<DigestIndex.Source> action) {
+        seen.add(CompletableFuture.supplyAsync(() -> {
+              assertThat(index.get(0).isStale()).isTrue();
+              assertThat(index.get(0).ifCurrent()).isNull();
+              return index.get(0).last();
+            })
+            .orTimeout(1, TimeUnit.MINUTES)
+            .join());
+      }
+    }));
+    FunctionDigests before = index.get(0).last();
+    assertThat(index.get(0).isStale()).isTrue();
+
+    FunctionDigests after = index.get(0).look();
+
+    assertThat(seen).singleElement().isSameAs(before);
+    assertThat(index.get(0).last()).isSameAs(after);
+    assertThat(index.get(0).isStale()).isFalse();
   }
 
   private static WeakReference<CrdtKey> noted(DigestIndex index, CrdtKey key) {
