@@ -65,12 +65,8 @@ final class Absences {
    * Accounts for time during which this node was up.
    *
    * @param known all other known nodes
+   * @param unexpected those of them whose absence no partition explains, so that it also counts while this node is alone
    */
-  void passed(long elapsedMs, Set<NodeId> known) {
-    passed(elapsedMs, known, Set.of());
-  }
-
-  /** @param unexpected those of the known nodes whose absence no partition explains, so that it also counts while this node is alone */
   void passed(long elapsedMs, Set<NodeId> known, Set<NodeId> unexpected) {
     absentMs.keySet().retainAll(known);
     (alone ? unexpected : known)

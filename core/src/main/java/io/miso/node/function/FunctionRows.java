@@ -6,13 +6,11 @@ import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.site.SiteNames;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +55,7 @@ public final class FunctionRows {
   private final Effects effects;
   private final Absences absences;
   private final Keepers keepers;
+  private final SiteRecords sites;
   private final Topology topology;
   private final Set<NodeId> reportedUnmet = new HashSet<>();
   private FunctionView view;
@@ -87,6 +86,7 @@ public final class FunctionRows {
     this.topology = topology;
     this.passedMs = nowMs;
     this.keepers = new Keepers(self, settings.functions().minCopies());
+    this.sites = new SiteRecords(() -> view, settings.peers().forgetAfter(), this::siteWritten);
     own.describe(settings);
     ownChanged(nowMs);
   }
@@ -133,27 +133,9 @@ public final class FunctionRows {
     chooseKept(nowMs);
   }
 
-  /**
-   * Stores what an uplink has shown of a neighbouring site, unless that is known. The record's version is ignored. If it is marked as
-   * removed, the site has been refused.
-   */
+  /** See {@link SiteRecords#set}. */
   void setSite(SiteRecord latest, long nowMs) {
-    NeighbourSite known = view.sites().get(latest.getKey());
-    SiteRecord before = known == null ? SiteRecord.getDefaultInstance() : known.record();
-    if (latest.getIsRemoved()) {
-      if (UplinkRows.hasYetToReturn(before)) {
-        write(SiteRemoval.of(before, latest.getOutline())
-            .setOutline(before.getOutline().toBuilder().clearMembers()));
-      }
-      return;
-    }
-    SiteRecord.Builder record =
-        latest.toBuilder().setVersion(before.getVersion()).addAllExpelled(before.getExpelledList());
-    if (UplinkRows.hasMember(latest.getOutline(), before.getGateway())) {
-      record.setGateway(before.getGateway());
-    }
-    if (!record.build().equals(before)) {
-      write(record);
+    if (sites.set(latest)) {
       chooseKept(nowMs);
     }
   }
@@ -172,29 +154,9 @@ public final class FunctionRows {
     }
   }
 
-  private void write(SiteRecord.Builder changed) {
-    SiteRecord record = changed.setVersion(changed.getVersion() + 1).build();
+  private void siteWritten(SiteRecord record) {
     know(view.merge(FunctionTable.newBuilder().addSites(record).build()));
     effects.publishSite().accept(record);
-  }
-
-  /** Removes the child sites that have been offline for too long. Their nodes can return only under new ids. */
-  private void removeSites(Set<NodeId> absent) {
-    for (NeighbourSite child : view.sites().children()) {
-      if (absent.contains(child.absenceId())) {
-        LOG.warn(
-            "site '{}' has been offline for {} (miso.peers.forget-after); removing it",
-            child.key(),
-            settings.peers().forgetAfter());
-        write(SiteRemoval.of(child.record(), child.record().getOutline()));
-      }
-    }
-  }
-
-  /** Returns the parent if no node is configured to dial it. The site has been detached, or its last gateway is being replaced. */
-  private @Nullable NeighbourSite undialledParent() {
-    NeighbourSite parent = view.sites().get(SiteNames.PARENT);
-    return parent == null || parent.record().getIsRemoved() || view.hasParent() ? null : parent;
   }
 
   /** Warns once about each node that this one knows only from the parent, and returns those to remove. */
@@ -231,21 +193,11 @@ public final class FunctionRows {
         absences.alive(site.absenceId());
       }
     }
-    NeighbourSite undialled = undialledParent();
-    absences.passed(
-        Math.min(Math.max(0, nowMs - passedMs), mostMs),
-        watched,
-        undialled == null ? Set.of() : Set.of(undialled.absenceId()));
+    absences.passed(Math.min(Math.max(0, nowMs - passedMs), mostMs), watched, sites.unexpected());
     passedMs = nowMs;
     long forgetMs = settings.peers().forgetAfter().toMillis();
     Set<NodeId> toForget = absences.forAtLeast(forgetMs);
-    removeSites(toForget);
-    if (undialled != null && toForget.contains(undialled.absenceId())) {
-      LOG.warn(
-          "no node of this site has had an uplink for {} (miso.peers.forget-after); no longer keeping tombstones for the parent site",
-          settings.peers().forgetAfter());
-      write(undialled.record().toBuilder().setIsRemoved(true));
-    }
+    sites.remove(toForget);
     toForget.retainAll(others());
     toForget.addAll(checkUnmet(nowMs));
     GoneMarks.Part here = partHere(forgetMs);

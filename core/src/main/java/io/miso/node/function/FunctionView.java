@@ -6,6 +6,7 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.site.SiteNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -197,6 +198,11 @@ public final class FunctionView {
   /** Returns true if a node of this site is configured to dial a parent site. */
   public boolean hasParent() {
     return hasParent;
+  }
+
+  /** Returns true if a node of this site has ever had an uplink to a parent. */
+  public boolean hasReachedParent() {
+    return sites.get(SiteNames.PARENT) != null;
   }
 
   /** Returns the neighbouring sites that may have replicas of an object, online or not. A parent that was never reached is not among them. */

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.SiteMember;
 import io.miso.grpc.replication.v1.SiteOutline;
 import io.miso.grpc.replication.v1.SiteRecord;
-import io.miso.node.site.SiteNames;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,7 +31,7 @@ public final class SiteRemoval {
     boolean isWithSite = view.rows().size() <= 1
         && view.certainMarks().stream()
             .anyMatch(mark -> mark.getNodeId().equals(view.self().toBytes()));
-    if (!isWithSite || view.sites().get(SiteNames.PARENT) == null) {
+    if (!isWithSite || !view.hasReachedParent()) {
       return List.of();
     }
     return view.sites().all().stream()

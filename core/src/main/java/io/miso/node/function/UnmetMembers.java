@@ -9,7 +9,6 @@ import io.miso.grpc.replication.v1.SiteMember;
 import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
-import io.miso.node.site.SiteNames;
 import io.miso.surroundings.HostName;
 import java.time.Duration;
 import java.util.Comparator;
@@ -69,7 +68,7 @@ public final class UnmetMembers {
             .setUnmetSinceMs(
                 member.getUnmetSinceMs() == 0 ? Math.max(1, nowMs) : member.getUnmetSinceMs())
             .addAllFunctions(functions)));
-    if (view.sites().get(SiteNames.PARENT) == null) {
+    if (!view.hasReachedParent()) {
       parent.getSummary().getKnownRemovedList().stream()
           .limit(UplinkRows.MAX_REMOVED)
           .forEach(node -> table.addGone(removalMark(node, sender, nowMs)));

@@ -4,7 +4,6 @@ import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.NeighbourSite;
 import io.miso.node.identity.NodeId;
-import io.miso.node.site.SiteNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +38,7 @@ final class ParentReadiness {
     if (known != null
         && known.record().getIsRemoved()
         && view.hasParent()
-        && view.sites().get(SiteNames.PARENT) == null) {
+        && !view.hasReachedParent()) {
       // The child would start over, find none of its data here, and export all of it.
       return Optional.of(new Obstacle("the parent node has not reached its own parent yet", false));
     }

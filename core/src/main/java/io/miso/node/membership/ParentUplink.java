@@ -72,7 +72,7 @@ final class ParentUplink implements StreamLink.Receiver {
         link.abandon(new TimeoutException("no response"));
       }
     });
-    boolean isNew = scope.node().directory().view().sites().get(SiteNames.PARENT) == null;
+    boolean isNew = !scope.node().directory().view().hasReachedParent();
     link.bind(scope
         .node()
         .transport()
@@ -140,8 +140,8 @@ final class ParentUplink implements StreamLink.Receiver {
 
   private void warnOfRefusedPrefixes(Grant grant) {
     List<String> refused = scope.node().settings().site().prefixes().list().stream()
-        .filter(prefix ->
-            grant.readable().intersection(new Prefixes(List.of(prefix))).list().isEmpty())
+        .filter(
+            prefix -> grant.readable().intersection(Prefixes.of(prefix)).list().isEmpty())
         .toList();
     if (!refused.isEmpty()) {
       LOG.warn(

@@ -17,7 +17,7 @@ public record Prefixes(List<String> list) {
 
   public static final int MAX_LENGTH = 256;
 
-  public static final Prefixes ALL = new Prefixes(List.of(""));
+  public static final Prefixes ALL = of("");
   public static final Prefixes NONE = new Prefixes(List.of());
 
   public Prefixes {
@@ -28,6 +28,10 @@ public record Prefixes(List<String> list) {
       }
     }
     list = List.copyOf(minimal);
+  }
+
+  public static Prefixes of(String prefix) {
+    return new Prefixes(List.of(prefix));
   }
 
   /**

@@ -19,7 +19,7 @@ final class AbsencesCoreTest {
   void timeAddsUp_forWhomNothingIsHeardOf() {
     for (int i = 0; i < 3; i++) {
       absences.alive(OTHER);
-      absences.passed(10, Set.of(ONE, OTHER));
+      absences.passed(10, Set.of(ONE, OTHER), Set.of());
     }
 
     assertThat(absences.forAtLeast(30)).containsExactly(ONE);
@@ -31,19 +31,19 @@ final class AbsencesCoreTest {
   @Test
   void nodeThatIsHeard_orHasANewRow_isAbsentNoMore() {
     absences.alive(OTHER);
-    absences.passed(10, Set.of(ONE, OTHER));
+    absences.passed(10, Set.of(ONE, OTHER), Set.of());
 
     absences.renewed(ONE);
     assertThat(absences.forAtLeast(1)).isEmpty();
     absences.alive(OTHER);
-    absences.passed(10, Set.of(ONE, OTHER));
+    absences.passed(10, Set.of(ONE, OTHER), Set.of());
     assertThat(absences.forAtLeast(1)).isEmpty();
   }
 
   @Test
   void nobodyIsAbsent_forANodeThatIsCutOffItself() {
-    absences.passed(10, Set.of(ONE, OTHER));
-    absences.passed(10, Set.of(ONE, OTHER));
+    absences.passed(10, Set.of(ONE, OTHER), Set.of());
+    absences.passed(10, Set.of(ONE, OTHER), Set.of());
 
     assertThat(absences.forAtLeast(1)).isEmpty();
   }
@@ -53,13 +53,13 @@ final class AbsencesCoreTest {
     long hourMs = Duration.ofHours(1).toMillis();
     for (int hour = 0; hour < 3; hour++) {
       absences.alive(OTHER);
-      absences.passed(hourMs, Set.of(ONE, OTHER));
+      absences.passed(hourMs, Set.of(ONE, OTHER), Set.of());
     }
     assertThat(absences.hours()).containsExactly(Map.entry(ONE, 3));
 
     Absences next = new Absences(absences.hours(), () -> {});
     next.alive(OTHER);
-    next.passed(hourMs, Set.of(ONE, OTHER));
+    next.passed(hourMs, Set.of(ONE, OTHER), Set.of());
 
     assertThat(next.forAtLeast(4 * hourMs)).containsExactly(ONE);
   }
@@ -67,9 +67,9 @@ final class AbsencesCoreTest {
   @Test
   void nodeThatIsNotKnownAnyMore_leavesNothingBehind() {
     absences.alive(OTHER);
-    absences.passed(10, Set.of(ONE, OTHER));
+    absences.passed(10, Set.of(ONE, OTHER), Set.of());
     absences.alive(OTHER);
-    absences.passed(10, Set.of(OTHER));
+    absences.passed(10, Set.of(OTHER), Set.of());
 
     assertThat(absences.forAtLeast(1)).isEmpty();
   }

@@ -85,13 +85,9 @@ final class EvictedByPrefix {
     }
     for (String prefix : prefixes.list()) {
       if (requested.stream().noneMatch(other -> other.list().contains(prefix))) {
-        remove(alone(prefix));
+        remove(Prefixes.of(prefix));
       }
     }
-  }
-
-  private static Prefixes alone(String prefix) {
-    return new Prefixes(List.of(prefix));
   }
 
   private Part obtain(Prefixes prefixes) {
@@ -129,7 +125,7 @@ final class EvictedByPrefix {
       return known.ranges;
     }
     List<Part> singles =
-        prefixes.list().stream().map(prefix -> obtain(alone(prefix))).toList();
+        prefixes.list().stream().map(prefix -> obtain(Prefixes.of(prefix))).toList();
     for (Part single : singles) {
       single.isCounted |= all.count() == 0;
       if (!single.isCounted) {

@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -79,8 +78,8 @@ final class StandbyDigests {
   private void countUntilPageIsRead() {
     while (!pending.isEmpty()) {
       Count next = pending.element();
-      WithinPrefixes view = views.computeIfAbsent(
-          next.prefix(), prefix -> table.within(new Prefixes(List.of(prefix))));
+      WithinPrefixes view =
+          views.computeIfAbsent(next.prefix(), prefix -> table.within(Prefixes.of(prefix)));
       if (!view.countPage(next.function())) {
         actor.execute(this::countPage);
         return;

@@ -77,7 +77,7 @@ record SyncPlan(
     List<String> keys = new ArrayList<>();
     view.holdingSites(object).forEach(site -> keys.add(site.key()));
     if (view.hasParent()
-        && view.sites().get(SiteNames.PARENT) == null
+        && !view.hasReachedParent()
         && settings.prefixes().matches(object.objectId())) {
       keys.add(SiteNames.PARENT);
     }
