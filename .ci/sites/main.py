@@ -15,6 +15,7 @@ CATALOG_CRDTS = 100_000
 OWN_CRDTS = 10_000
 REPLICATION_INTERVAL = 0.2
 MAX_LAG = 3 * REPLICATION_INTERVAL + 2 * 2 * DELAY_SECONDS
+LAG_SAMPLES = 120  # long enough to include the first anti-entropy round after loading
 MAX_INTERRUPTION = 10
 MAX_IDLE_BYTES_PER_DAY = 1_000_000
 
@@ -29,7 +30,7 @@ def check_lag(what: str, pairs: list[tuple[Node, Node]], limit: float) -> None:
     for writer, reader in pairs:
         reader.seconds_until_count(SHARED, writer.add(SHARED))
     lags = []
-    for writer, reader in pairs * 5:
+    for writer, reader in pairs * (LAG_SAMPLES // len(pairs)):
         time.sleep(0.5)
         lags.append(reader.seconds_until_count(SHARED, writer.add(SHARED)))
     print(f"{what}, median of {len(lags)}: {statistics.median(lags):.2f} s")
@@ -177,6 +178,9 @@ def seed(network: Network) -> None:
         nodes.append(Node(name, WORK, {"MISO_SEEDS": f"{address}:5001"}))
     one, other = nodes[1:]
     start_using([one, other])
+    one.fill("catalog/", CATALOG_CRDTS)
+    for node in nodes:
+        node.await_crdts(CATALOG_CRDTS)
     check_lag("peer to peer through their seed", [(one, other), (other, one)], 1)
     report = one.do(SHARED, "PNCounter/count/add", delivery={})["delivery"]
     assert sorted(node["name"] for node in report["acknowledged"]) == ["edge2", "hub"], report
@@ -189,7 +193,11 @@ def idle(network: Network) -> None:
     sites = Fleet(network, "idle", hubs=1)
     (shop,) = sites.add_site("kiosk")
     start_using([*sites.hubs, shop])
-    time.sleep(90)  # until anti-entropy has found both ends equal
+    sites.hubs[0].fill("catalog/", CATALOG_CRDTS)
+    shop.fill("kiosk/", OWN_CRDTS)
+    for node in (*sites.hubs, shop):
+        node.await_crdts(CATALOG_CRDTS + OWN_CRDTS)
+    time.sleep(150)  # until anti-entropy has found both ends equal
     link = sites.links[shop.name]
     before, seconds = link.bytes, 500
     time.sleep(seconds)
