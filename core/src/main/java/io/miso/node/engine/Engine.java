@@ -105,6 +105,7 @@ public final class Engine {
   private final EngineScope scope;
   private final CrdtTable table;
   private final Workers workers;
+  private final Mailbox<Runnable> digester;
   private final Shard[] shards;
   private final Set<CompletableFuture<?>> scans = ConcurrentHashMap.newKeySet();
   private volatile boolean scannerStopped;
@@ -121,6 +122,7 @@ public final class Engine {
         host.startWorker("loader", runner -> Runnable::run),
         host.startWorker("bulk-loader", runner -> Runnable::run),
         host.startWorker("scanner", runner -> startHousekeeping(runner, uses)));
+    this.digester = host.startWorker("digester", runner -> Runnable::run);
     this.shards = new Shard[host.loops()];
     Arrays.setAll(shards, index -> new Shard(index, scope, uses, host, workers));
   }
@@ -339,6 +341,14 @@ public final class Engine {
       core.release();
     }));
     return reply;
+  }
+
+  /** Updates the digests of functions on a worker, and then runs an action, which must only send a message. */
+  public void updateDigests(List<String> functions, Runnable then) {
+    digester.tell(() -> {
+      functions.forEach(table::digests);
+      then.run();
+    });
   }
 
   /** Runs work that may read the disk on a worker. */

@@ -117,7 +117,7 @@ public final class AntiEntropy {
   private long nextOffersMs;
   private long framesTaken;
 
-  /** Grows when the stream ends or the compared functions change. Deferred frames of an earlier epoch are outdated. */
+  /** Grows when the stream ends, the compared functions change or the peer becomes full. Deferred frames of an earlier epoch are outdated. */
   private long epoch;
 
   /** The number of known and withheld entries after the last {@link #forgetDropped}. */
@@ -493,7 +493,9 @@ public final class AntiEntropy {
         now < postponedUntilMs && now - nextRoundMs < MAX_POSTPONED_ROUNDS * interval;
     long extraMs = churn.extraIntervals() * interval;
     boolean isDue = now >= nextRoundMs + (followsUp ? 0 : extraMs);
-    if (!isPostponed && (goesOn || isDue || nextRoundMs - now > 2 * interval)) {
+    if (!isPostponed
+        && !updates.isDeferred(Task.ROUND)
+        && (goesOn || isDue || nextRoundMs - now > 2 * interval)) {
       if (goesOn || followsUp || idleRounds == null) {
         startRound(now);
       } else {
@@ -642,6 +644,9 @@ public final class AntiEntropy {
     if (isStart && fillsEverything() && frame.getRanges(0).getFingerprint().getCount() == 0) {
       return;
     }
+    if (isStart) {
+      schedule(now);
+    }
     Set<String> needed = new TreeSet<>(sharing.compared());
     needed.removeIf(function -> !isStart && firstSnapshot(function, now) != null);
     updates.run(framesTaken++ % MAX_DEFERRED_FRAMES, needed, now, later -> {
@@ -654,7 +659,6 @@ public final class AntiEntropy {
   private void respond(Digests frame, long now) {
     if (Reconciliation.isStart(frame)) {
       beginRound(now);
-      schedule(now);
     }
     prepare(now);
     reconciliation
@@ -674,6 +678,7 @@ public final class AntiEntropy {
       return;
     }
     if (isFull) {
+      epoch++;
       withheld.begin();
       outbox.known().coverage().endIf(function -> true);
       outbox.dropWhole(
@@ -736,7 +741,13 @@ public final class AntiEntropy {
 
   private void startRound(long now) {
     schedule(now);
-    updates.run(Task.ROUND, sharing.compared(), now, this::sendStart);
+    updates.run(Task.ROUND, sharing.compared(), now, later -> {
+      sendStart(later);
+      if (followsUp) {
+        // It was requested while this round was deferred, and counts from the round.
+        followUp(later);
+      }
+    });
   }
 
   private void sendStart(long now) {

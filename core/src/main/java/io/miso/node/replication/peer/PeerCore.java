@@ -662,15 +662,12 @@ public final class PeerCore implements Core<PeerCore.Command> {
       runner.tell(core -> core.peer.flushFetches(core.now()));
     }
 
-    /** If the update fails, the actor meets the same failure when it reads the digests. */
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // sending a message does not fail
     public void updateDigests(List<String> functions) {
-      Engine engine = scope.objects();
-      engine
-          .scan(() -> functions.stream().map(engine.table()::digests).toList())
-          .whenComplete(
-              (digests, failure) -> runner.tell(core -> core.peer.digestsUpdated(core.now())));
+      scope
+          .objects()
+          .updateDigests(
+              functions, () -> runner.tell(core -> core.peer.digestsUpdated(core.now())));
     }
 
     @Override

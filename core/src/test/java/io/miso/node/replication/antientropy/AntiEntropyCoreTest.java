@@ -74,10 +74,30 @@ final class AntiEntropyCoreTest {
     assertThat(theirs.outbox.known().has(key(77), 2)).isFalse();
 
     theirs.updates.updated(nowMs);
+    assertThat(theirs.startedUpdates).hasSize(2);
+    assertThat(staleReads).isZero();
+    // Under constant load the digests are never fresh.
+    theirs.updates.updated(nowMs);
     exchange();
 
     assertThat(theirs.outbox.known().has(key(77), 2)).isTrue();
     assertThat(mine.outbox.known().has(key(77), 2)).isTrue();
+  }
+
+  @Test
+  void deferredRepair_keepsItsFollowUpRound() {
+    fill(true, mine, theirs);
+    connect(true);
+    mine.isStale = true;
+    mine.antiEntropy.repairNow(nowMs);
+    mine.antiEntropy.tick(nowMs + 2_000);
+    mine.isStale = false;
+    mine.updates.updated(nowMs + 3_000);
+
+    mine.antiEntropy.tick(nowMs + 3_500);
+    assertThat(mine.rounds()).isEqualTo(2);
+    mine.antiEntropy.tick(nowMs + 4_000);
+    assertThat(mine.rounds()).isEqualTo(3);
   }
 
   @Test
@@ -89,6 +109,7 @@ final class AntiEntropyCoreTest {
 
     theirs.antiEntropy.streamLost();
     theirs.antiEntropy.peerRow(KnownRows.row(TestNodes.id(1), 3, "f", true), nowMs);
+    theirs.isStale = false;
     theirs.updates.updated(nowMs);
 
     assertThat(theirs.knows(77)).isFalse();
@@ -108,6 +129,7 @@ final class AntiEntropyCoreTest {
 
     round();
     assertThat(staleReads).isZero();
+    mine.isStale = false;
     mine.updates.updated(nowMs);
 
     assertThat(mine.rounds()).isEqualTo(rounds);
