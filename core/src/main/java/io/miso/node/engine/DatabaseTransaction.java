@@ -104,6 +104,11 @@ public final class DatabaseTransaction {
     return shard.scope.replication().hasHolders(key.function());
   }
 
+  /** Throws if the node's certificate makes the object read-only. */
+  public void requireWritable(ObjectKey key) {
+    require(shard.scope.readOnly().refusal(key).orElse(null));
+  }
+
   /** Returns the maximum size of a value in bytes, for callers that must check it before they allocate. */
   public long maxValueBytes() {
     return shard.scope.settings().limits().valueBytes();

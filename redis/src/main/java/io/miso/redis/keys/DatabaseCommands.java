@@ -95,6 +95,8 @@ final class DatabaseCommands {
     if (!call.isNested()
         && (size > MAX_ATOMIC_FLUSH
             || filled.stream().anyMatch(db -> db.figures().evicted() > 0))) {
+      // The steps are not atomic, so a refusal has to come before the first.
+      filled.forEach(Database::requireWritable);
       List<ObjectKey> objects = filled.stream().map(Database::object).toList();
       return call.defer(() -> deleteInSteps(objects));
     }

@@ -78,6 +78,11 @@ public final class Database {
     return transaction.hasPeers(object);
   }
 
+  /** Fails the command if the database is read-only in this site. */
+  public void requireWritable() {
+    transaction.requireWritable(object);
+  }
+
   /** Returns the maximum size of a string, field value or element in bytes. */
   public int maxValueBytes() {
     return (int) Math.min(transaction.maxValueBytes(), MAX_STRING_BYTES);

@@ -3,13 +3,12 @@ package io.miso.redis.server;
 import io.miso.node.engine.DatabaseTransaction;
 import io.miso.node.engine.NotReadyException;
 import io.miso.node.engine.TransactionRefusedException;
-import io.miso.node.operation.Outcome.Refused;
 import io.miso.redis.command.Command;
 import io.miso.redis.command.DiscardedException;
 import io.miso.redis.context.CommandListener;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
-import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -84,7 +83,7 @@ final class Execution {
       current.retryWhenReady(() -> retry(current));
       return;
     } catch (TransactionRefusedException e) {
-      finish(refusal(e.refused()));
+      finish(Refusals.reply(e.refused(), server.context.node().isFull()));
       return;
     } catch (DiscardedException e) {
       finish(e.reply());
@@ -209,6 +208,11 @@ final class Execution {
     if (failure.getCause() instanceof RedisException error) {
       return error.reply();
     }
+    Optional<Reply> refusal =
+        Refusals.reply(failure.getCause(), server.context.node().isFull());
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
     LOG.error("the Redis command {} failed", command().name(), failure);
     return INTERNAL_ERROR;
   }
@@ -260,17 +264,5 @@ final class Execution {
     if (isBlocked()) {
       server.statistics.blockedClients.add(-1);
     }
-  }
-
-  private Reply refusal(Refused refused) {
-    String code = switch (refused.reason()) {
-      case BUSY, LATE, UNAVAILABLE -> "TRYAGAIN ";
-      case LIMIT -> server.context.node().isFull() ? "OOM " : "ERR ";
-      case NOT_ALLOWED -> "NOPERM ";
-      case WRONG_TYPE -> "WRONGTYPE ";
-      case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL -> "ERR ";
-    };
-    byte[] message = refused.message().getBytes(StandardCharsets.UTF_8);
-    return new Reply.Failure(code + new String(message, StandardCharsets.ISO_8859_1));
   }
 }

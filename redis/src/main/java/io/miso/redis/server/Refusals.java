@@ -1,0 +1,52 @@
+package io.miso.redis.server;
+
+import io.miso.node.operation.BusyException;
+import io.miso.node.operation.LimitException;
+import io.miso.node.operation.Outcome.Reason;
+import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnsavedException;
+import io.miso.node.security.NotAllowedException;
+import io.miso.redis.resp.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the node's refusals into Redis errors. */
+final class Refusals {
+  private Refusals() {}
+
+  static Reply reply(Refused refused, boolean isHeapFull) {
+    return reply(refused.reason(), refused.message(), isHeapFull);
+  }
+
+  /** Returns the error for a failure of deferred work, or empty if the failure is not a refusal. */
+  static Optional<Reply> reply(@Nullable Throwable failure, boolean isHeapFull) {
+    Reason reason;
+    if (failure instanceof NotAllowedException) {
+      reason = Reason.NOT_ALLOWED;
+    } else if (failure instanceof BusyException || failure instanceof UnavailableException) {
+      reason = Reason.UNAVAILABLE;
+    } else if (failure instanceof LimitException) {
+      reason = Reason.LIMIT;
+    } else if (failure instanceof UnsavedException) {
+      // TRYAGAIN would claim that nothing has changed.
+      reason = Reason.INTERNAL;
+    } else {
+      return Optional.empty();
+    }
+    return Optional.of(reply(reason, String.valueOf(failure.getMessage()), isHeapFull));
+  }
+
+  private static Reply reply(Reason reason, String message, boolean isHeapFull) {
+    String code = switch (reason) {
+      case BUSY, LATE, UNAVAILABLE -> "TRYAGAIN ";
+      case LIMIT -> isHeapFull ? "OOM " : "ERR ";
+      case NOT_ALLOWED -> "NOPERM ";
+      case WRONG_TYPE -> "WRONGTYPE ";
+      case INVALID, OUT_OF_RANGE, RIGHTS, INTERNAL -> "ERR ";
+    };
+    byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
+    return new Reply.Failure(code + new String(bytes, StandardCharsets.ISO_8859_1));
+  }
+}

@@ -1,0 +1,27 @@
+package io.miso.redis.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.node.operation.UnavailableException;
+import io.miso.node.operation.UnsavedException;
+import io.miso.node.security.NotAllowedException;
+import io.miso.redis.resp.Reply;
+import org.junit.jupiter.api.Test;
+
+class RefusalsTest {
+
+  @Test
+  void refusalOfDeferredWork_keepsItsMessage() {
+    assertThat(Refusals.reply(new UnavailableException("disk full"), false))
+        .contains(new Reply.Failure("TRYAGAIN disk full"));
+    assertThat(Refusals.reply(new UnsavedException("partly deleted"), true))
+        .contains(new Reply.Failure("ERR partly deleted"));
+    assertThat(Refusals.reply(new NotAllowedException("read-only"), false))
+        .contains(new Reply.Failure("NOPERM read-only"));
+  }
+
+  @Test
+  void otherFailure_isNoRefusal() {
+    assertThat(Refusals.reply(new IllegalStateException("bug"), false)).isEmpty();
+  }
+}
