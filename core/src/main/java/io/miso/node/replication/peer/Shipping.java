@@ -77,6 +77,13 @@ final class Shipping {
 
   private final Set<String> functionsSent = new HashSet<>();
   private int answersUnderWay;
+  private long lastSequence = Long.MIN_VALUE;
+
+  /** The batch whose refusal is being handled; {@link Long#MAX_VALUE} at other times. */
+  private long refusedSequence = Long.MAX_VALUE;
+
+  /** The answers whose transfers start again after that refusal. */
+  private final List<Runnable> retries = new ArrayList<>();
 
   /**
    * @param unwanted tests whether the peer does not want a function's updates; it then gets only
@@ -135,6 +142,7 @@ final class Shipping {
           batch.getEncodedList().stream().mapToLong(LogCodec::plainBytes).sum());
       if (bytes <= mostBytes) {
         count(shipment, batch);
+        lastSequence = shipment.sequence();
         return Optional.of(Frames.batch(batch));
       }
       LOG.error(
@@ -163,6 +171,7 @@ final class Shipping {
   void refused(BatchRefusal batch, Withheld withheld, long nowMs) {
     Set<Long> lacking = new HashSet<>(batch.getLackingList());
     Set<Long> growing = new HashSet<>(batch.getGrowingList());
+    refusedSequence = batch.getSequence();
     outbox.acknowledge(batch.getSequence(), !batch.getUnsaved(), key -> {
       long hash = KeyHash.of(key);
       if (lacking.contains(hash)) {
@@ -172,6 +181,10 @@ final class Shipping {
       }
       return lacking.contains(hash) || growing.contains(hash);
     });
+    refusedSequence = Long.MAX_VALUE;
+    List<Runnable> due = List.copyOf(retries);
+    retries.clear();
+    due.forEach(Runnable::run);
     countDelivered(nowMs);
   }
 
@@ -213,7 +226,6 @@ final class Shipping {
       peer.accept(incomplete(reply.answer()));
     } else {
       answersUnderWay++;
-      reply.left().forEach(outbox::addFull);
       asked.addAll(reply.left());
       Consumer<Boolean> respond = brought -> {
         answersUnderWay--;
@@ -221,13 +233,39 @@ final class Shipping {
         peer.accept(brought ? Frames.restoreAnswer(reply.answer()) : incomplete(reply.answer()));
       };
       if (mayLack.isEmpty()) {
-        outbox.whenAcknowledged(reply.left()::contains, respond);
+        transfer(
+            reply,
+            over -> outbox.whenAcknowledged(reply.left()::contains, over),
+            lastSequence,
+            respond);
       } else {
         askedObjects.add(object);
-        evicted.start(
-            object, mayLack.get(), respond.andThen(brought -> askedObjects.remove(object)));
+        transfer(
+            reply,
+            over -> evicted.start(object, mayLack.get(), over),
+            lastSequence,
+            respond.andThen(brought -> askedObjects.remove(object)));
       }
     }
+  }
+
+  /**
+   * Queues the large states of a reply, and waits for them. A full peer accepts the states that it has requested, so the transfer starts again if the peer
+   * refuses a batch from before its request.
+   */
+  private void transfer(
+      FetchReply reply,
+      Consumer<Consumer<Boolean>> await,
+      long lastBeforeRequest,
+      Consumer<Boolean> done) {
+    reply.left().forEach(outbox::addFull);
+    await.accept(brought -> {
+      if (!brought && refusedSequence <= lastBeforeRequest) {
+        retries.add(() -> transfer(reply, await, lastBeforeRequest, done));
+      } else {
+        done.accept(brought);
+      }
+    });
   }
 
   private static PeerFrame incomplete(RestoreAnswer answer) {

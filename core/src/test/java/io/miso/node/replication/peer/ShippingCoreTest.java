@@ -13,6 +13,7 @@ import io.miso.grpc.node.v1.FunctionTraffic;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.StateTraffic;
 import io.miso.grpc.replication.v1.Batch;
+import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RestoreRequest;
@@ -22,14 +23,17 @@ import io.miso.node.TestNodes;
 import io.miso.node.codec.SummaryCodec;
 import io.miso.node.function.KnownRows;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
+import io.miso.node.replication.exchange.Withheld;
 import io.miso.node.replication.outbox.Deltas;
 import io.miso.node.replication.outbox.Outbox;
 import io.miso.node.replication.outbox.Outboxes;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.stream.PeerIdentity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -231,6 +235,34 @@ final class ShippingCoreTest {
     outbox.drop(LARGE::equals);
 
     assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(false);
+  }
+
+  @Test
+  void refusalOfABatchFromBeforeTheRequest_doesNotEndTheAnswer() throws Exception {
+    copies.put(LARGE, elements(1_000), true);
+    outbox.add(LARGE, Deltas.of(elements(1)));
+    long earlier = shipping.next(0).orElseThrow().getBatch().getSequence();
+    ask();
+
+    shipping.refused(
+        BatchRefusal.newBuilder()
+            .setSequence(earlier)
+            .addLacking(KeyHash.of(LARGE))
+            .build(),
+        new Withheld(Duration.ofSeconds(10)),
+        0);
+
+    assertThat(answers).isEmpty();
+    assertThat(shipping.next(0).orElseThrow().hasSummaryRequest()).isTrue();
+    shipping.answered(
+        SummaryAnswer.newBuilder()
+            .setAddress(Frames.address(OBJECT, LARGE.name()))
+            .setType(LARGE.type().number())
+            .setSame(true)
+            .setNumber(1)
+            .build(),
+        0);
+    assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(true);
   }
 
   @Test
