@@ -134,8 +134,10 @@ final class Checks {
         world.report().dropped++;
         life.dropped(key, last.state());
         if (last.isLive()) {
+          // The other nodes may have purged expired content already.
           Violation.unless(
-              contains(world.heldJustNow(key, confirmedWithinMs()), last.state()),
+              !last.asOf(life.timeMs()).isLive()
+                  || contains(world.heldJustNow(key, confirmedWithinMs()), last.state()),
               "{} drops {}, and nobody else has all of it",
               life,
               key);
@@ -273,6 +275,10 @@ final class Checks {
     Violation.unless(bytes <= NodeLife.MAX_FRAME_BYTES, "{} sends {} bytes at once", from, bytes);
     for (CrdtAddress address : Frames.spelledOut(frame.getFetchRequest().getAddressesList())) {
       asked.add(new Question(from.identity(), to.identity(), address));
+    }
+    if (frame.hasRightsRequest() && !from.place().heap().isFull()) {
+      asked.add(
+          new Question(from.identity(), to.identity(), frame.getRightsRequest().getAddress()));
     }
     if (frame.hasRightsRequest() || frame.hasRightsInvitation()) {
       world.report().rightsFrames++;

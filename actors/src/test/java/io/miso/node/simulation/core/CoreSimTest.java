@@ -360,13 +360,22 @@ final class CoreSimTest {
   @ParameterizedTest
   @ValueSource(strings = {"always", "reads", "never"})
   void inEveryRestoreMode_nothingIsLost(String mode) {
-    NodeSettings settings = TestNodes.settings(
-        "functions { lease = 4 s, check-interval = 1 s, drop-after = 5 s }, restore.mode = "
-            + mode);
+    NodeSettings settings = inRestoreMode(mode);
     runs(
         CASES_OF_DEPARTURES,
         seed -> run(seed, settings, CoreVariant.SOUND),
         report -> assertThat(report.restoresChecked).as("restores checked").isPositive());
+  }
+
+  @Test
+  void fullNode_passesOnNoRequestForRights_ofACounterThatItLacks() {
+    assertThat(run(377, inRestoreMode("never"), CoreVariant.SOUND).rightsFrames).isPositive();
+  }
+
+  private static NodeSettings inRestoreMode(String mode) {
+    return TestNodes.settings(
+        "functions { lease = 4 s, check-interval = 1 s, drop-after = 5 s }, restore.mode = "
+            + mode);
   }
 
   @Test

@@ -58,6 +58,10 @@ final class FetchChecks {
   /** Leaves out the CRDTs that are deleted or expire, because the asker may rightly have less of them. */
   private static Map<CrdtKey, Crdt<?>> saved(NodeLife life, String function) {
     Map<CrdtKey, Crdt<?>> states = new LinkedHashMap<>();
+    if (life.isOver()) {
+      // Its successor may have rewritten the disk.
+      return states;
+    }
     for (CrdtHandle replica : life.table().ofFunction(function)) {
       Crdt<?> state = replica.durable().state();
       if (Workload.onlyGrows(replica.key()) && state.isLive() && !state.expires()) {

@@ -244,7 +244,10 @@ final class PeerRights {
   }
 
   private void passOn(Call call, NodeId target, Consumer<PeerRights> action) {
-    if (relayed + call.weight() <= MAX_RELAYED
+    // The response would create a replica, and a full node takes no new CRDT.
+    boolean hasRoom = !scope.heap().isFull() || copies.isHere(call.key());
+    if (hasRoom
+        && relayed + call.weight() <= MAX_RELAYED
         && routes.passOn(peer.identity(), target, call.key(), action)) {
       relayed += call.weight();
     } else {
