@@ -233,8 +233,16 @@ final class ObjectCore {
   void join(List<Incoming> states, JoinReport report, Runnable joined) {
     Consumer<List<LargeJoin>> joinAll = prepared -> {
       boolean all = true;
+      List<Incoming> expired = new ArrayList<>(0);
       for (Incoming state : states) {
         all &= joinNow(state, prepared, report);
+        if (state.state().expires() && isAbsent(find(state.key()))) {
+          expired.add(state);
+        }
+      }
+      // An expired state creates no replica, but a later state may have renewed it.
+      for (Incoming state : expired) {
+        all &= isAbsent(find(state.key())) || joinNow(state, prepared, report);
       }
       if (all) {
         joined.run();
@@ -296,7 +304,7 @@ final class ObjectCore {
   private boolean joinIntact(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
     CrdtKey crdt = theirs.key();
     Replica known = find(crdt);
-    if ((known == null || known.state() == LifeCycle.ABSENT) && isObsolete(theirs)) {
+    if (isAbsent(known) && isObsolete(theirs)) {
       return true;
     }
     Replica replica = known == null ? obtain(crdt, isFetched(crdt.name())) : known;
@@ -322,6 +330,10 @@ final class ObjectCore {
     } finally {
       settle(replica);
     }
+  }
+
+  private static boolean isAbsent(@Nullable Replica replica) {
+    return replica == null || replica.state() == LifeCycle.ABSENT;
   }
 
   /** Returns true if the state is a tombstone that this node has dropped already, or has expired completely. */

@@ -345,6 +345,23 @@ final class ExpiryCoreTest {
   }
 
   @Test
+  void expiredDelta_isKept_ifItsRenewalFollowsInTheSameBatch() {
+    update(addWithTtl(5, MINUTE));
+    time.passes(MINUTE / 2);
+    update(new Update.Expire(10 * MINUTE, true));
+    time.passes(MINUTE);
+    CrdtKey copy = new CrdtKey(OBJECT, "copy", CrdtType.PNCOUNTER);
+    List<Incoming> deltas =
+        replication.published.stream().map(delta -> new Incoming(copy, delta)).toList();
+    assertThat(deltas).hasSize(2);
+
+    objects.way().join(deltas, () -> {});
+
+    assertThat(((PNCounter) objects.table().get(copy).published().at(time.nowMs)).value())
+        .isEqualTo(5);
+  }
+
+  @Test
   void reusedName_doesNotGrow() {
     replication.holders = new Holders(true, List.of(TestNodes.id(2)), List.of(TestNodes.id(2)));
     for (int i = 0; i < 20; i++) {

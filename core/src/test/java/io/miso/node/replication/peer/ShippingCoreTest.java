@@ -185,16 +185,8 @@ final class ShippingCoreTest {
     copies.put(LARGE, elements(1_000), true);
     ask();
     assertThat(answers).isEmpty();
-    assertThat(shipping.next(0).orElseThrow().hasSummaryRequest()).isTrue();
 
-    shipping.answered(
-        SummaryAnswer.newBuilder()
-            .setAddress(Frames.address(OBJECT, LARGE.name()))
-            .setType(LARGE.type().number())
-            .setSame(true)
-            .setNumber(1)
-            .build(),
-        0);
+    peerConfirmsLargeState();
 
     assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(true);
   }
@@ -253,6 +245,11 @@ final class ShippingCoreTest {
         0);
 
     assertThat(answers).isEmpty();
+    peerConfirmsLargeState();
+    assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(true);
+  }
+
+  private void peerConfirmsLargeState() throws Exception {
     assertThat(shipping.next(0).orElseThrow().hasSummaryRequest()).isTrue();
     shipping.answered(
         SummaryAnswer.newBuilder()
@@ -262,7 +259,6 @@ final class ShippingCoreTest {
             .setNumber(1)
             .build(),
         0);
-    assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(true);
   }
 
   @Test
