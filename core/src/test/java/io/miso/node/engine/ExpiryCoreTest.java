@@ -357,8 +357,8 @@ final class ExpiryCoreTest {
 
     objects.way().join(deltas, () -> {});
 
-    assertThat(((PNCounter) objects.table().get(copy).published().at(time.nowMs)).value())
-        .isEqualTo(5);
+    Crdt<?> joined = requireNonNull(objects.table().get(copy)).published().at(time.nowMs);
+    assertThat(((PNCounter) joined).value()).isEqualTo(5);
   }
 
   @Test
