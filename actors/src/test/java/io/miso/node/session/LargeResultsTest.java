@@ -181,7 +181,10 @@ final class LargeResultsTest {
       client.watch(Watch.newBuilder()
           .setWatch(1)
           .setCrdt(CrdtName.newBuilder().setName("set").setType(CrdtType.OR_SET)));
-      assertThat(client.next().getChanges().getChanges(0).getValue().hasRefusal())
+      var changes = client.next().getChanges();
+      assertThat(changes.getChanges(0).getValue().hasRefusal()).isTrue();
+      // The end of the initial state may come in a frame of its own.
+      assertThat(changes.getComplete() || client.next().getChanges().getComplete())
           .isTrue();
       client.perform(0, 1, add(5));
       assertThat(client.results().getCountsList()).containsExactly(5L);
