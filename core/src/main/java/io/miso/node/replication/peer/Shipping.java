@@ -6,7 +6,6 @@ import io.miso.grpc.replication.v1.BatchRefusal;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.PeerFrame;
-import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.node.codec.MalformedStateException;
@@ -30,9 +29,7 @@ import io.miso.node.replication.outbox.Packing.Outgoing.Shipment;
 import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.Undelivered;
 import io.miso.node.replication.stream.PeerIdentity;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -54,36 +51,16 @@ final class Shipping {
   /** Tag and length around a batch. */
   private static final int FRAME_OVERHEAD = 16;
 
-  /**
-   * The maximum number of responses that wait for large states. A peer that keeps requesting
-   * without receiving gets incomplete responses.
-   */
-  static final int MOST_ANSWERS = 100;
-
   private PeerIdentity to;
-  private long mostBytes;
+  private long maxBytes;
   private boolean isShort;
   private final Outbox outbox;
   private final Copies copies;
-  private final EvictedTransfers evicted;
+  private final FetchAnswers answers;
   private final PeerTraffic traffic;
   private final Predicate<String> unwanted;
-
-  /** Large states that the peer asked for. */
-  private final Set<CrdtKey> asked = new HashSet<>();
-
-  /** The objects whose evicted replicas the peer asked for, once per request. */
-  private final List<ObjectKey> askedObjects = new ArrayList<>();
-
   private final Set<String> functionsSent = new HashSet<>();
-  private int answersUnderWay;
   private long lastSequence = Long.MIN_VALUE;
-
-  /** The batch whose refusal is being handled; {@link Long#MAX_VALUE} at other times. */
-  private long refusedSequence = Long.MAX_VALUE;
-
-  /** The answers whose transfers start again after that refusal. */
-  private final List<Runnable> retries = new ArrayList<>();
 
   /**
    * @param unwanted tests whether the peer does not want a function's updates; it then gets only
@@ -99,7 +76,7 @@ final class Shipping {
     attached(to);
     this.outbox = outbox;
     this.copies = copies;
-    this.evicted = evicted;
+    this.answers = new FetchAnswers(outbox, evicted);
     this.traffic = traffic;
     this.unwanted = unwanted;
   }
@@ -107,7 +84,7 @@ final class Shipping {
   /** Adopts the identity and limits from the peer's latest handshake. */
   final void attached(PeerIdentity who) {
     to = who;
-    mostBytes = who.maxFrameBytes() - FRAME_OVERHEAD;
+    maxBytes = who.maxFrameBytes() - FRAME_OVERHEAD;
     isShort = who.readsShortAddresses();
   }
 
@@ -140,7 +117,7 @@ final class Shipping {
       long bytes = Math.max(
           batch.getSerializedSize(),
           batch.getEncodedList().stream().mapToLong(LogCodec::plainBytes).sum());
-      if (bytes <= mostBytes) {
+      if (bytes <= maxBytes) {
         count(shipment, batch);
         lastSequence = shipment.sequence();
         return Optional.of(Frames.batch(batch));
@@ -171,8 +148,7 @@ final class Shipping {
   void refused(BatchRefusal batch, Withheld withheld, long nowMs) {
     Set<Long> lacking = new HashSet<>(batch.getLackingList());
     Set<Long> growing = new HashSet<>(batch.getGrowingList());
-    refusedSequence = batch.getSequence();
-    outbox.acknowledge(batch.getSequence(), !batch.getUnsaved(), key -> {
+    Predicate<CrdtKey> isRefused = key -> {
       long hash = KeyHash.of(key);
       if (lacking.contains(hash)) {
         withheld.lacks(key);
@@ -180,17 +156,16 @@ final class Shipping {
         withheld.grows(key, nowMs);
       }
       return lacking.contains(hash) || growing.contains(hash);
-    });
-    refusedSequence = Long.MAX_VALUE;
-    List<Runnable> due = List.copyOf(retries);
-    retries.clear();
-    due.forEach(Runnable::run);
+    };
+    answers.handleRefusal(
+        batch.getSequence(),
+        () -> outbox.acknowledge(batch.getSequence(), !batch.getUnsaved(), isRefused));
     countDelivered(nowMs);
   }
 
   /** Whether a large state is on its way because the peer asked for it. */
   boolean isAsked(CrdtKey key) {
-    return asked.contains(key) || askedObjects.contains(key.object());
+    return answers.isRequested(key);
   }
 
   /**
@@ -220,56 +195,7 @@ final class Shipping {
       String function = update.getAddress().getFunction();
       traffic.stateSent(function, Kind.FULL, false, update.getSerializedSize());
     }
-    if (reply.left().isEmpty() && mayLack.isEmpty()) {
-      peer.accept(Frames.restoreAnswer(reply.answer()));
-    } else if (answersUnderWay >= MOST_ANSWERS) {
-      peer.accept(incomplete(reply.answer()));
-    } else {
-      answersUnderWay++;
-      asked.addAll(reply.left());
-      Consumer<Boolean> respond = brought -> {
-        answersUnderWay--;
-        asked.removeAll(reply.left());
-        peer.accept(brought ? Frames.restoreAnswer(reply.answer()) : incomplete(reply.answer()));
-      };
-      if (mayLack.isEmpty()) {
-        transfer(
-            reply,
-            over -> outbox.whenAcknowledged(reply.left()::contains, over),
-            lastSequence,
-            respond);
-      } else {
-        askedObjects.add(object);
-        transfer(
-            reply,
-            over -> evicted.start(object, mayLack.get(), over),
-            lastSequence,
-            respond.andThen(brought -> askedObjects.remove(object)));
-      }
-    }
-  }
-
-  /**
-   * Queues the large states of a reply, and waits for them. A full peer accepts the states that it has requested, so the transfer starts again if the peer
-   * refuses a batch from before its request.
-   */
-  private void transfer(
-      FetchReply reply,
-      Consumer<Consumer<Boolean>> await,
-      long lastBeforeRequest,
-      Consumer<Boolean> done) {
-    reply.left().forEach(outbox::addFull);
-    await.accept(brought -> {
-      if (!brought && refusedSequence <= lastBeforeRequest) {
-        retries.add(() -> transfer(reply, await, lastBeforeRequest, done));
-      } else {
-        done.accept(brought);
-      }
-    });
-  }
-
-  private static PeerFrame incomplete(RestoreAnswer answer) {
-    return Frames.restoreAnswer(answer.toBuilder().setComplete(false).build());
+    answers.send(object, reply, mayLack, lastSequence, peer);
   }
 
   private void countDelivered(long nowMs) {

@@ -57,6 +57,6 @@ public final class PeerBounds {
 
   /** A sync each, the end of a function each, and answers that wait for large states. */
   static int mostWaits(NodeSettings.Limits limits) {
-    return limits.syncs() + limits.functions() + Shipping.MOST_ANSWERS;
+    return limits.syncs() + limits.functions() + FetchAnswers.MAX_WAITING;
   }
 }

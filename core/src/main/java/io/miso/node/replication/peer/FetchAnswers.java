@@ -1,0 +1,130 @@
+package io.miso.node.replication.peer;
+
+import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.RestoreAnswer;
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
+import io.miso.node.replication.exchange.Frames;
+import io.miso.node.replication.fetch.FetchReply;
+import io.miso.node.replication.outbox.Outbox;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/** Holds back the answers to one peer's initial fetches until the peer has their large states and evicted replicas. Pure. */
+final class FetchAnswers {
+  /** Beyond this many waiting answers, a peer that keeps requesting without receiving gets incomplete ones. */
+  static final int MAX_WAITING = 100;
+
+  private final class Answer {
+    private final ObjectKey object;
+    private final FetchReply reply;
+    private final Optional<LongPredicate> mayLack;
+    private final long lastBatchBeforeRequest;
+    private final Consumer<PeerFrame> peer;
+
+    private Answer(
+        ObjectKey object,
+        FetchReply reply,
+        Optional<LongPredicate> mayLack,
+        long lastBatchBeforeRequest,
+        Consumer<PeerFrame> peer) {
+      this.object = object;
+      this.reply = reply;
+      this.mayLack = mayLack;
+      this.lastBatchBeforeRequest = lastBatchBeforeRequest;
+      this.peer = peer;
+    }
+
+    private void transfer() {
+      reply.left().forEach(outbox::addFull);
+      if (mayLack.isPresent()) {
+        evicted.start(object, mayLack.get(), this::transferEnded);
+      } else {
+        outbox.whenAcknowledged(reply.left()::contains, this::transferEnded);
+      }
+    }
+
+    private void transferEnded(boolean isComplete) {
+      // A full peer accepts the states that it has requested, so a refusal from before the request
+      // is outdated.
+      if (!isComplete && refusedBatch <= lastBatchBeforeRequest) {
+        interrupted.add(this);
+        return;
+      }
+      waiting--;
+      requestedKeys.removeAll(reply.left());
+      peer.accept(isComplete ? Frames.restoreAnswer(reply.answer()) : incomplete(reply.answer()));
+      if (mayLack.isPresent()) {
+        requestedObjects.remove(object);
+      }
+    }
+  }
+
+  private final Outbox outbox;
+  private final EvictedTransfers evicted;
+  private final Set<CrdtKey> requestedKeys = new HashSet<>();
+
+  /** The objects whose evicted replicas the peer requested, once per request. */
+  private final List<ObjectKey> requestedObjects = new ArrayList<>();
+
+  private final List<Answer> interrupted = new ArrayList<>();
+  private int waiting;
+
+  /** Set only during {@link #handleRefusal}. */
+  private long refusedBatch = Long.MAX_VALUE;
+
+  FetchAnswers(Outbox outbox, EvictedTransfers evicted) {
+    this.outbox = outbox;
+    this.evicted = evicted;
+  }
+
+  /**
+   * Sends an answer, after the states that did not fit in it.
+   *
+   * @param mayLack tests the key hashes of the object's evicted replicas; empty if none are needed
+   * @param lastBatch the number of the latest batch that was sent to the peer
+   */
+  void send(
+      ObjectKey object,
+      FetchReply reply,
+      Optional<LongPredicate> mayLack,
+      long lastBatch,
+      Consumer<PeerFrame> peer) {
+    if (reply.left().isEmpty() && mayLack.isEmpty()) {
+      peer.accept(Frames.restoreAnswer(reply.answer()));
+    } else if (waiting >= MAX_WAITING) {
+      peer.accept(incomplete(reply.answer()));
+    } else {
+      waiting++;
+      requestedKeys.addAll(reply.left());
+      if (mayLack.isPresent()) {
+        requestedObjects.add(object);
+      }
+      new Answer(object, reply, mayLack, lastBatch, peer).transfer();
+    }
+  }
+
+  /** Returns true if an answer waits for the state of the CRDT. */
+  boolean isRequested(CrdtKey key) {
+    return requestedKeys.contains(key) || requestedObjects.contains(key.object());
+  }
+
+  /** Applies the refusal of a batch to the outbox, and restarts the transfers of later requests that fail as a result. */
+  void handleRefusal(long batch, Runnable apply) {
+    refusedBatch = batch;
+    apply.run();
+    refusedBatch = Long.MAX_VALUE;
+    List<Answer> due = List.copyOf(interrupted);
+    interrupted.clear();
+    due.forEach(Answer::transfer);
+  }
+
+  private static PeerFrame incomplete(RestoreAnswer answer) {
+    return Frames.restoreAnswer(answer.toBuilder().setComplete(false).build());
+  }
+}
