@@ -46,8 +46,9 @@ public final class FunctionRows {
   private static final int SIGNS_OF_LIFE = 10;
 
   /** One logger for all of function discovery, because operators do not know its classes. */
-  private static final Logger LOG =
-      LoggerFactory.getLogger("io.miso.node.discovery.FunctionDiscovery");
+  static final String LOGGER_NAME = "io.miso.node.discovery.FunctionDiscovery";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
 
   private final NodeId self;
   private final NodeSettings settings;

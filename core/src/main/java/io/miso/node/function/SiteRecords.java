@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Writes the records of the neighbouring sites, and removes the sites that have been absent for too long. Performs no I/O. */
 final class SiteRecords {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("io.miso.node.discovery.FunctionDiscovery");
+  private static final Logger LOG = LoggerFactory.getLogger(FunctionRows.LOGGER_NAME);
 
   private final Supplier<FunctionView> view;
   private final Duration forgetAfter;

@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Splits a node's membership records and removal marks into frames that a peer accepts. */
 final class TableFrames {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("io.miso.node.discovery.FunctionDiscovery");
+  private static final Logger LOG = LoggerFactory.getLogger(FunctionRows.LOGGER_NAME);
 
   /** An upper bound for the tags and lengths around one record or mark, or around the table. */
   private static final int OVERHEAD = 16;

@@ -28,7 +28,7 @@ import org.slf4j.event.Level;
 
 /** Accepts the uplinks of child sites, one per node. Their nodes are never dialled, and are not introduced to any other node. */
 final class ChildUplinks {
-  private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.discovery.NodeDiscovery");
+  private static final Logger LOG = LoggerFactory.getLogger(Notices.LOGGER_NAME);
 
   private record Child(PeerIdentity identity, String site, long process, StreamLink link) {}
 

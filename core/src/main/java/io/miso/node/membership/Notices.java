@@ -22,7 +22,9 @@ import org.slf4j.event.Level;
 /** The log messages of node discovery. They say what to do, and repetitions are suppressed. */
 public final class Notices {
   /** One logger for all of node discovery, because operators do not know its classes. */
-  private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.discovery.NodeDiscovery");
+  static final String LOGGER_NAME = "io.miso.node.discovery.NodeDiscovery";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LOGGER_NAME);
 
   /** The maximum number of messages per reason and remote host. */
   private static final int LINES_PER_HOST = 10;

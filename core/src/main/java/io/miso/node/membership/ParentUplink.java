@@ -26,7 +26,7 @@ import org.slf4j.event.Level;
 
 /** Keeps one stream to a node of the parent site. It tries the configured addresses in turn, from one that depends on the node id, so that the parent's nodes share the children. */
 final class ParentUplink implements StreamLink.Receiver {
-  private static final Logger LOG = LoggerFactory.getLogger("io.miso.node.discovery.NodeDiscovery");
+  private static final Logger LOG = LoggerFactory.getLogger(Notices.LOGGER_NAME);
 
   /** After this many failures in a row, the node dials only once per fault pause, because each attempt may cost a TLS handshake on a metered link. */
   private static final int PERSISTENT_FAILURES = 100;
