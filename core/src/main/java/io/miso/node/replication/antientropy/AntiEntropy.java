@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -639,27 +640,30 @@ public final class AntiEntropy {
   }
 
   public void take(Digests frame, long now) {
-    long arrivedIn = epoch;
-    boolean isStart = Reconciliation.isStart(frame);
-    if (isStart && fillsEverything() && frame.getRanges(0).getFingerprint().getCount() == 0) {
-      return;
-    }
-    if (isStart) {
+    if (!Reconciliation.isStart(frame)) {
+      Set<String> needed = new TreeSet<>(sharing.compared());
+      needed.removeIf(function -> firstSnapshot(function, now) != null);
+      whenUpdated(needed, now, later -> respond(frame, later));
+    } else if (!fillsEverything() || frame.getRanges(0).getFingerprint().getCount() != 0) {
       schedule(now);
-    }
-    Set<String> needed = new TreeSet<>(sharing.compared());
-    needed.removeIf(function -> !isStart && firstSnapshot(function, now) != null);
-    updates.run(framesTaken++ % MAX_DEFERRED_FRAMES, needed, now, later -> {
-      if (epoch == arrivedIn) {
+      whenUpdated(sharing.compared(), now, later -> {
+        beginRound(later);
         respond(frame, later);
+      });
+    }
+  }
+
+  /** Handles a frame once the digests of the functions are up to date, unless the frame is outdated by then. */
+  private void whenUpdated(Set<String> functions, long now, LongConsumer handle) {
+    long arrivedIn = epoch;
+    updates.run(framesTaken++ % MAX_DEFERRED_FRAMES, functions, now, later -> {
+      if (epoch == arrivedIn) {
+        handle.accept(later);
       }
     });
   }
 
   private void respond(Digests frame, long now) {
-    if (Reconciliation.isStart(frame)) {
-      beginRound(now);
-    }
     prepare(now);
     reconciliation
         .take(frame, table(), now)
