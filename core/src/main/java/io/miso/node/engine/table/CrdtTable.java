@@ -294,7 +294,8 @@ public final class CrdtTable {
   /** Opens a view of the objects whose ids have one of the prefixes. Views with equal prefixes share their digests. */
   public WithinPrefixes within(Prefixes prefixes) {
     prefixUsers.merge(prefixes, 1, Integer::sum);
-    return new WithinPrefixes(prefixes, functions::get, () -> release(prefixes));
+    return new WithinPrefixes(
+        prefixes, prefixUsers.keySet(), functions::get, () -> release(prefixes));
   }
 
   private void release(Prefixes prefixes) {

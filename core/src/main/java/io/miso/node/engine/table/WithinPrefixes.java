@@ -4,18 +4,24 @@ import io.miso.crdt.Trie;
 import io.miso.node.replication.digest.EvictedDigests;
 import io.miso.node.replication.digest.FunctionDigests;
 import io.miso.node.site.Prefixes;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The digests of the objects whose ids have certain prefixes. The first call for a function reads its evicted replicas within the prefixes from disk. */
 public final class WithinPrefixes {
   private final Prefixes prefixes;
+  private final Set<Prefixes> inUse;
   private final Function<String, @Nullable FunctionReplicas> functions;
   private final Runnable release;
 
   WithinPrefixes(
-      Prefixes prefixes, Function<String, @Nullable FunctionReplicas> functions, Runnable release) {
+      Prefixes prefixes,
+      Set<Prefixes> inUse,
+      Function<String, @Nullable FunctionReplicas> functions,
+      Runnable release) {
     this.prefixes = prefixes;
+    this.inUse = inUse;
     this.functions = functions;
     this.release = release;
   }
@@ -26,7 +32,9 @@ public final class WithinPrefixes {
     if (replicas == null) {
       return FunctionDigests.empty();
     }
-    return prefixes.isAll() ? replicas.digests.look() : replicas.digests.lookWithin(prefixes);
+    return prefixes.isAll()
+        ? replicas.digests.look()
+        : replicas.digests.lookWithin(prefixes, inUse);
   }
 
   /** See {@link CrdtTable#evictedRanges}. */

@@ -7,6 +7,7 @@ import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -191,14 +192,18 @@ public final class DigestIndex {
         before.live(), before.leftovers(), new EvictedDigests(source.rangesWithoutCells(), some));
   }
 
-  /** Like {@link #look}, for the objects whose ids have one of the prefixes. Call {@link #release} once they are no longer compared. */
-  public FunctionDigests lookWithin(Prefixes prefixes) {
+  /**
+   * Like {@link #look}, for the objects whose ids have one of the prefixes. Call {@link #release} once they are no longer compared.
+   *
+   * @param inUse a live view of all sets of prefixes for which that call is still to come
+   */
+  public FunctionDigests lookWithin(Prefixes prefixes, Set<Prefixes> inUse) {
     if (evicted != null) {
       // Reads the disk now, while no lock is held for long.
       var unused = evicted.rangesWithin(prefixes);
     }
     synchronized (this) {
-      FunctionDigests[] within = {byPrefix.of(prefixes, look())};
+      FunctionDigests[] within = {byPrefix.of(prefixes, look(), inUse)};
       if (evicted != null && !evicted.ranges().isEmpty()) {
         Evicted source = evicted;
         source.withoutMoves(() -> within[0] = withEvicted(prefixes, source));
@@ -209,7 +214,7 @@ public final class DigestIndex {
 
   private FunctionDigests withEvicted(Prefixes prefixes, Evicted source) {
     addEvicted(source, latest);
-    FunctionDigests inMemory = byPrefix.of(prefixes, latest);
+    FunctionDigests inMemory = byPrefix.of(prefixes, latest, Set.of());
     EvictedDigests.Scanner all = without(inMemory, source);
     EvictedDigests.Scanner some = (first, last, visitor) -> all.scan(
         first,

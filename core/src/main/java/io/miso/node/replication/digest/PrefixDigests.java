@@ -6,10 +6,14 @@ import io.miso.node.site.PrefixIndex;
 import io.miso.node.site.Prefixes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The digests of the replicas in memory whose object ids have certain prefixes. They share their entries with the digests of the whole function. Not thread-safe. */
@@ -38,6 +42,19 @@ final class PrefixDigests {
       DigestEntry entry = select(all.get(hash));
       return entry == null ? own.minus(hash) : own.plus(entry);
     }
+
+    /** Adds the smaller tries to the largest, which is usually that of the shared objects. */
+    private Trie<DigestEntry> merge(Stream<Trie<DigestEntry>> tries, Trie<DigestEntry> all) {
+      Iterator<Trie<DigestEntry>> largestFirst =
+          tries.sorted(Comparator.comparingInt(trie -> -trie.count())).iterator();
+      Trie<DigestEntry> merged = largestFirst.hasNext() ? largestFirst.next() : Trie.empty();
+      while (largestFirst.hasNext()) {
+        for (DigestEntry entry : largestFirst.next()) {
+          merged = update(merged, all, entry.hash());
+        }
+      }
+      return merged;
+    }
   }
 
   private final Map<Prefixes, Part> parts = new HashMap<>();
@@ -45,16 +62,50 @@ final class PrefixDigests {
   /** Null after the set of parts has changed. */
   private @Nullable PrefixIndex<Part> index;
 
-  /** Returns the digests within the prefixes, and keeps them up to date from now on. */
-  FunctionDigests of(Prefixes prefixes, FunctionDigests all) {
-    Part part = parts.get(prefixes);
-    if (part == null) {
-      part = new Part(prefixes);
-      fill(List.of(part), all);
-      parts.put(prefixes, part);
-      index = null;
+  /**
+   * Returns the digests within the prefixes, and keeps them up to date from now on.
+   *
+   * @param inUse the sets of prefixes that are going to be {@linkplain #release released}; digests may be built for them in advance
+   */
+  FunctionDigests of(Prefixes prefixes, FunctionDigests all, Set<Prefixes> inUse) {
+    if (!parts.containsKey(prefixes)) {
+      add(prefixes, all, inUse);
     }
+    Part part = Objects.requireNonNull(parts.get(prefixes));
     return new FunctionDigests(part.live, part.tombstones);
+  }
+
+  /** A failover brings many children at once. One scan for the single prefixes of them all replaces a scan for each child. */
+  private void add(Prefixes prefixes, FunctionDigests all, Set<Prefixes> inUse) {
+    List<Prefixes> singles = prefixes.list().stream().map(Prefixes::of).toList();
+    if (!parts.keySet().containsAll(singles)) {
+      Set<Prefixes> known = Set.copyOf(inUse);
+      scan(
+          known.containsAll(singles)
+              ? known.stream()
+                  .filter(each -> each.list().size() == 1 && !each.isAll())
+                  .toList()
+              : List.of(prefixes),
+          all);
+    }
+    if (!parts.containsKey(prefixes)) {
+      parts.put(prefixes, union(prefixes, singles.stream().map(parts::get).toList(), all));
+    }
+    index = null;
+  }
+
+  private void scan(List<Prefixes> wanted, FunctionDigests all) {
+    List<Part> added =
+        wanted.stream().filter(each -> !parts.containsKey(each)).map(Part::new).toList();
+    fill(added, all);
+    added.forEach(part -> parts.put(part.prefixes, part));
+  }
+
+  private static Part union(Prefixes prefixes, List<Part> singles, FunctionDigests all) {
+    Part union = new Part(prefixes);
+    union.live = union.merge(singles.stream().map(part -> part.live), all.live());
+    union.tombstones = union.merge(singles.stream().map(part -> part.tombstones), all.leftovers());
+    return union;
   }
 
   void release(Prefixes prefixes) {

@@ -102,6 +102,9 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       // The queues and all knowledge of the peer's replicas are about other types or objects.
       remove(identity.id());
     }
+    if (identity.uplink() != null) {
+      standBy();
+    }
     @Nullable Mailbox<PeerCore.Command> known = table.get(identity.id());
     Mailbox<PeerCore.Command> peer = known == null ? start(identity) : known;
     table.put(identity, peer);
@@ -149,7 +152,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     }
   }
 
-  /** Prepares to take over the children of the peers. */
+  /** Prepares for the children that are not connected to this node. */
   void standBy() {
     standby.tick(scope.directory().view().sites(), scope.clock().steadyMillis());
   }

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
@@ -19,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the evicted replicas of every child's prefixes in the background, also for the children of other nodes. After a failover, their uplinks would
- * otherwise wait while this node reads its disk. Runs on the actor of all peers.
+ * Keeps a view of each prefix of every child, also of those that are offline or connected to other nodes, and counts its evicted replicas in the background.
+ * After a failover, each uplink would otherwise wait while this node reads its disk and scans its memory. Runs on the actor of all peers.
  */
 final class StandbyDigests {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyDigests.class);
@@ -58,6 +59,8 @@ final class StandbyDigests {
       }
     });
     views.keySet().retainAll(prefixes);
+    prefixes.forEach(
+        prefix -> views.computeIfAbsent(prefix, same -> table.within(Prefixes.of(prefix))));
     pending.addAll(counts);
     countPage();
   }
@@ -78,9 +81,7 @@ final class StandbyDigests {
   private void countUntilPageIsRead() {
     while (!pending.isEmpty()) {
       Count next = pending.element();
-      WithinPrefixes view =
-          views.computeIfAbsent(next.prefix(), prefix -> table.within(Prefixes.of(prefix)));
-      if (!view.countPage(next.function())) {
+      if (!Objects.requireNonNull(views.get(next.prefix())).countPage(next.function())) {
         actor.execute(this::countPage);
         return;
       }
