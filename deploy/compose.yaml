@@ -6,7 +6,7 @@
 name: miso
 services:
   one:
-    image: ${MISO_IMAGE:-miso-node:0.3.0}
+    image: ${MISO_IMAGE:-miso-node:0.4.0}
     environment:
       MISO_NODE_NAME: one
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: config
@@ -18,7 +18,7 @@ services:
     volumes: ["one:/var/lib/miso"]
     stop_grace_period: 30s
   two:
-    image: ${MISO_IMAGE:-miso-node:0.3.0}
+    image: ${MISO_IMAGE:-miso-node:0.4.0}
     environment:
       MISO_NODE_NAME: two
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: config
