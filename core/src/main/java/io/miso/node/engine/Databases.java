@@ -73,7 +73,15 @@ public final class Databases {
 
   /** Runs an action on the loop once all committed changes are on disk. Its argument is false if the disk cannot be written. */
   public void whenDurable(Consumer<Boolean> action) {
-    shard.scope.durability().whenSafeToAnswer(isSafe -> shard.tell(() -> action.accept(isSafe)));
+    whenDurable(isDurable -> {}, action);
+  }
+
+  /** Like {@link #whenDurable(Consumer)}. The observer gets the result first, on any thread, even while the loop is occupied. */
+  public void whenDurable(Consumer<Boolean> observer, Consumer<Boolean> action) {
+    shard.scope.durability().whenSafeToAnswer(isSafe -> {
+      observer.accept(isSafe);
+      shard.tell(() -> action.accept(isSafe));
+    });
   }
 
   /** Publishes a transaction's changes, so that one commit to disk has all of them. */

@@ -12,6 +12,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,9 @@ public final class Connection implements SocketLoop.Handler {
 
   private static final Reply NOT_DURABLE = new Reply.Failure(
       "MISCONF the node cannot write to its disk, so the result of the last commands is unknown");
+
+  /** The commit that the first held bytes wait for. Its result is false if the disk cannot be written. */
+  private record DiskWait(int bytes, CompletableFuture<Boolean> result) {}
 
   private final Connections owner;
   private final SocketChannel channel;
@@ -44,7 +49,7 @@ public final class Connection implements SocketLoop.Handler {
   private long accountedBytes;
   private long receivedBytes;
   private long sentBytes;
-  private boolean awaitsDisk;
+  private @Nullable DiskWait diskWait;
   private boolean isScheduled;
   private boolean isServing;
 
@@ -189,6 +194,7 @@ public final class Connection implements SocketLoop.Handler {
     }
     isServing = true;
     try {
+      releaseDurableReplies();
       ByteBuffer received = reads ? read() : owner.noInput();
       if (mayPostpone && input.isEmpty() && acceptsRequests() && requests.parseLone(received)) {
         hasBacklog = true;
@@ -271,10 +277,9 @@ public final class Connection implements SocketLoop.Handler {
   }
 
   private void flush() throws IOException {
-    if (heldBytes > 0 && !awaitsDisk) {
-      int covered = heldBytes;
-      awaitsDisk = true;
-      owner.whenDurable(isDurable -> release(covered, isDurable));
+    if (heldBytes > 0 && diskWait == null) {
+      diskWait = new DiskWait(heldBytes, new CompletableFuture<>());
+      owner.whenDurable(diskWait.result()::complete, isDurable -> serve(false));
     }
     boolean hasMore = output.size() > heldBytes || transport.hasUnsentBytes();
     while (hasMore) {
@@ -289,20 +294,21 @@ public final class Connection implements SocketLoop.Handler {
     }
   }
 
-  private void release(int count, boolean isDurable) {
-    awaitsDisk = false;
-    if (isClosed) {
+  /** Every turn checks the commit, because the loop runs no tasks during a long script. */
+  private void releaseDurableReplies() {
+    DiskWait wait = diskWait;
+    if (wait == null || !wait.result().isDone()) {
       return;
     }
-    if (isDurable) {
-      heldBytes -= count;
+    diskWait = null;
+    if (wait.result().join()) {
+      heldBytes -= wait.bytes();
     } else {
       output.truncate(output.size() - heldBytes);
       heldBytes = 0;
       writer.write(NOT_DURABLE, 2);
       isClosing = true;
     }
-    serve(false);
   }
 
   private void planNextTurn() throws IOException {
@@ -342,7 +348,7 @@ public final class Connection implements SocketLoop.Handler {
 
   /** Closes the connection if its replies wait for the disk of an engine that has stopped. */
   void abortIfAwaitingDisk() {
-    if (awaitsDisk) {
+    if (diskWait != null) {
       abort();
     }
   }

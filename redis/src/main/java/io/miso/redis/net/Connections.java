@@ -225,8 +225,8 @@ public final class Connections implements SocketLoop.Handler {
     return isStrict && !isPolling;
   }
 
-  void whenDurable(Consumer<Boolean> action) {
-    context.node().databases().whenDurable(action);
+  void whenDurable(Consumer<Boolean> observer, Consumer<Boolean> action) {
+    context.node().databases().whenDurable(observer, action);
   }
 
   static void close(Channel channel) {

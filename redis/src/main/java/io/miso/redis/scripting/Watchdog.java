@@ -10,6 +10,9 @@ final class Watchdog implements BusyScript {
 
   private static final long MIN_PAUSE_MS = 2;
 
+  /** One poll that a garbage collection prolongs must not make the script unkillable. */
+  private static final long MAX_PAUSE_MS = 250;
+
   /** A poll visits every connection. The script gets this multiple of its duration before the next one. */
   private static final long PAUSE_FACTOR = 10;
 
@@ -35,7 +38,8 @@ final class Watchdog implements BusyScript {
   void check(long runMs) {
     if (polls.hasPolled) {
       polls.hasPolled = false;
-      polls.nextPollMs = runMs + Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (runMs - polls.elapsedMs));
+      long pauseMs = Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (runMs - polls.elapsedMs));
+      polls.nextPollMs = runMs + Math.max(MIN_PAUSE_MS, pauseMs);
     } else if (runMs >= polls.nextPollMs) {
       long thresholdMs =
           Long.parseLong(context.config().get(call.client().function(), "busy-reply-threshold"));

@@ -74,7 +74,8 @@ final class BusyScriptTest {
   void shortScriptsOfOneTransaction_shareTheirTime() {
     String script =
         "redis.call('set', 'k', 'v') local stop = os.clock() + 0.001 repeat until os.clock() > stop";
-    int count = 3000;
+    // Together they exceed the time limit, so the transaction cannot commit before it is killed.
+    int count = 6000;
     runner.sendRaw("MULTI\r\n" + ("EVAL \"" + script + "\" 0\r\n").repeat(count));
     IntStream.rangeClosed(0, count).forEach(i -> runner.next());
     other.call("GET k");
@@ -85,6 +86,20 @@ final class BusyScriptTest {
     assertThat(other.call("SCRIPT KILL")).isEqualTo("OK");
     assertThat(runner.next()).startsWith("EXECABORT").contains("Script killed");
     assertThat(other.call("GET k")).isEqualTo("nil");
+  }
+
+  @Test
+  void replyThatWaitsForTheDisk_doesNotKeepItsClientFromKillingAScript() {
+    other.call("GET k");
+    other.call("CONFIG SET lua-time-limit 10");
+    other.send("BLPOP jobs 0");
+    runner.awaitBlocked(1);
+    runner.sendRaw("RPUSH jobs one\r\nEVAL \"" + ENDLESS + "\" 0\r\n");
+
+    assertThat(other.next()).contains("one");
+    assertThat(other.call("SCRIPT KILL")).isEqualTo("OK");
+    assertThat(runner.next()).isEqualTo("1");
+    assertThat(runner.next()).startsWith("ERR Script killed by user");
   }
 
   @Test
