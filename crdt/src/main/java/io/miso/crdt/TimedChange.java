@@ -19,7 +19,7 @@ public final class TimedChange<S extends Crdt<S>> {
    *
    * @param nowMs the local time as Unix time in milliseconds
    * @param replicated false only if no peer has received any part of the CRDT
-   * @param legacyPeers true if a peer runs release 0.2; new lifetimes then follow the rules of that release
+   * @param legacyPeers true to create lifetimes by the rules of release 0.2, as stored data may have them. A node never sets it.
    */
   public record Context(long nowMs, boolean replicated, boolean legacyPeers) {
 

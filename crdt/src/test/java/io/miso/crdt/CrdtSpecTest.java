@@ -134,7 +134,7 @@ class CrdtSpecTest {
     exploreDeadlines(place, afterFirstWrite(place, false), STEPS);
   }
 
-  /** Nodes follow those rules while a peer runs release 0.2. */
+  /** Data that release 0.2 stored follows those rules. */
   @Test
   void expirySpec_rejectsTheRulesOfRelease02() {
     Place<ORSet> place = new Place<>(new Subjects.OrSet(), false);

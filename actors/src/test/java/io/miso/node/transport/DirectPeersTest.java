@@ -11,6 +11,7 @@ import io.miso.grpc.session.v1.Redirect;
 import io.miso.node.MisoNode;
 import io.miso.node.TestNodes;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.membership.Handshake;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.LimitCounts;
@@ -71,7 +72,7 @@ final class DirectPeersTest {
         new GrpcPeerTransport(Materializer.matFromSystem(NODE.system()), SETTINGS);
     transport.use(direct);
     transport.bound(1);
-    Hello.Builder hello = Hello.newBuilder()
+    Hello.Builder hello = Handshake.CAPABILITIES.toBuilder()
         .setProtocolVersion(1)
         .setCluster("another")
         .setNodeId(TestNodes.id(7).toBytes())

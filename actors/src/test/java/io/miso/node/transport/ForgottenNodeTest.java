@@ -6,11 +6,11 @@ import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
-import io.miso.grpc.replication.v1.Hello;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.MisoNode;
 import io.miso.node.RecordedLog;
 import io.miso.node.TestNodes;
+import io.miso.node.membership.Handshake;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Done;
@@ -71,7 +71,7 @@ final class ForgottenNodeTest {
 
   private static PeerFrame hello() {
     return PeerFrame.newBuilder()
-        .setHello(Hello.newBuilder()
+        .setHello(Handshake.CAPABILITIES.toBuilder()
             .setProtocolVersion(1)
             .setCluster("miso")
             .setNodeId(TestNodes.id(101).toBytes())

@@ -22,6 +22,7 @@ import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
 import io.miso.node.RecordedLog;
 import io.miso.node.TestNodes;
+import io.miso.node.membership.Handshake;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Update;
@@ -281,7 +282,7 @@ final class HostilePeerTest {
 
   /** It says to be where nobody listens. */
   private static PeerFrame hello(long id) {
-    return changed(Hello.newBuilder()
+    return changed(Handshake.CAPABILITIES.toBuilder()
         .setProtocolVersion(1)
         .setCluster("miso")
         .setNodeId(TestNodes.id(id).toBytes())

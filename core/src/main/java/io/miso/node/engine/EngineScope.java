@@ -65,17 +65,11 @@ public record EngineScope(
         table,
         births,
         clock,
-        new UpdateRules(
-            settings.limits(),
-            stamps,
-            limits,
-            () -> replication.hasOlderPeers() ? 0 : clock.millis(),
-            heap),
+        new UpdateRules(settings.limits(), stamps, limits, clock::millis, heap),
         intervals,
         new VersionRanges(),
         durability,
-        new TombstoneRule(
-            clock, retention, replication::hasOlderPeers, replication.relayedTombstones()),
+        new TombstoneRule(clock, retention, replication.relayedTombstones()),
         new Collected(clock, retention),
         replication,
         limits,
@@ -91,21 +85,6 @@ public record EngineScope(
           public Optional<Refused> writeRefusal(ObjectKey object) {
             Optional<Refused> refused = readOnly.refusal(object);
             return refused.isPresent() ? refused : durability.refusal();
-          }
-
-          @Override
-          public boolean peersSupportExpiry() {
-            return replication.allExpire();
-          }
-
-          @Override
-          public boolean peersSupportFieldExpiry() {
-            return replication.allEndFields();
-          }
-
-          @Override
-          public boolean hasLegacyExpiryPeers() {
-            return replication.hasLegacyExpiryPeers();
           }
 
           @Override

@@ -20,6 +20,21 @@ public final class Handshake {
   /** The version on an uplink, which a release without sites would take for a stream between peers. */
   static final int UPLINK_PROTOCOL_VERSION = 2;
 
+  /** Release 0.3.0 announces all of these, and withholds features from a peer that does not. This node requires them. */
+  public static final Hello CAPABILITIES = Hello.newBuilder()
+      .setGivesRights(true)
+      .setKnowsExpiry(true)
+      .setKnowsFieldEnds(true)
+      .setReadsShortAddresses(true)
+      .setKnowsWriteTimes(true)
+      .setBatchesFetches(true)
+      .setReadsEncodedStates(true)
+      .setReadsCellTypes(true)
+      .setReadsBroadcasts(true)
+      .setSpreadsRights(true)
+      .setRelays(true)
+      .build();
+
   private static final int MAX_NAME_LENGTH = NodeSettings.LONGEST_NODE_NAME;
   private static final long MIN_FRAME_BYTES = NodeSettings.Replication.LEAST_FRAME_BYTES;
 
@@ -61,7 +76,7 @@ public final class Handshake {
 
   public PeerFrame hello(Seed own, long stream) {
     return PeerFrame.newBuilder()
-        .setHello(Hello.newBuilder()
+        .setHello(CAPABILITIES.toBuilder()
             .setProtocolVersion(PROTOCOL_VERSION)
             .setCluster(settings.clusterName())
             .setNodeId(self.toBytes())
@@ -73,17 +88,6 @@ public final class Handshake {
             .setStream(stream)
             .setProcess(process)
             .setDurable(settings.storage().mode() != NodeSettings.Storage.Mode.NONE)
-            .setGivesRights(true)
-            .setKnowsExpiry(true)
-            .setKnowsFieldEnds(true)
-            .setReadsShortAddresses(true)
-            .setKnowsWriteTimes(true)
-            .setBatchesFetches(true)
-            .setReadsEncodedStates(true)
-            .setReadsCellTypes(true)
-            .setReadsBroadcasts(true)
-            .setSpreadsRights(true)
-            .setRelays(true)
             .setSite(settings.site().name()))
         .build();
   }
@@ -193,6 +197,12 @@ public final class Handshake {
           "it belongs to cluster '" + shortened(hello.getCluster()) + "', not '"
               + settings.clusterName()
               + "'; if the nodes should form one cluster, give them the same MISO_CLUSTER_NAME");
+    }
+    if (!hello.toBuilder().mergeFrom(CAPABILITIES).build().equals(hello)) {
+      return new Verdict.Rejected(
+          Goodbye.Reason.PROTOCOL_VERSION,
+          who(hello),
+          "it runs a release older than 0.3.0; upgrade every node to 0.3.0 before any node to a later release");
     }
     return identify(hello);
   }

@@ -465,21 +465,6 @@ final class ExpiryCoreTest {
     assertThat(objects.way().lifeCycle(COUNTER)).isEqualTo(LifeCycle.TOMBSTONE);
   }
 
-  @Test
-  void whileAPeerRunsRelease02_statesKeepItsFormatAndDigest() {
-    replication.hasLegacyExpiryPeers = true;
-    join(PNCounter.empty().add(OTHER, 1).state());
-    update(addWithTtl(5, MINUTE));
-    update(new Update.Expire(MINUTE / 2, true));
-    update(new Update.Delete());
-
-    Deadlines deadlines = copy().published().state().deadlines();
-    assertThat(deadlines.observed()).isEmpty();
-    assertThat(deadlines.lifetimes())
-        .isNotEmpty()
-        .allMatch(each -> each.startMs() == 0 && each.deletions() == 0);
-  }
-
   /** Returns a state after another node renewed it, shortly after the test began. */
   private static Crdt<?> renewed(Crdt<?> state, long deadlineMs) {
     TimedChange<?> change = TimedChange.of(state, state, TimedChange.Context.at(2_000));

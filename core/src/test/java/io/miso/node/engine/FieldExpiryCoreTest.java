@@ -200,35 +200,12 @@ final class FieldExpiryCoreTest {
   }
 
   @Test
-  void fieldDeadline_isRefused_whileAPeerDoesNotSupportIt() {
-    here.replication.allEndFields = false;
-    assertThat(here.update("milk", addWithTtl(1, MINUTE))).isInstanceOf(Outcome.Refused.class);
-    assertThat(here.update("milk", new Update.Expire(MINUTE, true)))
-        .isInstanceOf(Outcome.Refused.class);
-    assertThat(here.update("milk", new Update.CounterAdd(1))).isInstanceOf(Outcome.Done.class);
-  }
-
-  @Test
   void deadlineInANestedMap_isRefused() {
     Update inner = new Update.MapUpdate(
         new Field(Value.of("cart"), CrdtType.OR_MAP), in("milk", addWithTtl(1, MINUTE)));
     List<Outcome> answers = new ArrayList<>();
     here.objects.update(MAP, inner, answers::add);
     assertThat(answers).singleElement().isInstanceOf(Outcome.Refused.class);
-  }
-
-  @Test
-  void firstDeadlineOfAnExistingField_isRefused_whileAPeerRunsRelease02() {
-    here.replication.hasLegacyExpiryPeers = true;
-    here.update("milk", new Update.CounterAdd(1));
-
-    assertThat(here.update("milk", new Update.Expire(MINUTE, true)))
-        .isInstanceOfSatisfying(
-            Outcome.Refused.class,
-            refused -> assertThat(refused.message()).contains("release 0.2", "withTtl"));
-    assertThat(here.update("tea", addWithTtl(1, MINUTE))).isInstanceOf(Outcome.Done.class);
-    assertThat(here.update("tea", new Update.Expire(MINUTE, true)))
-        .isInstanceOf(Outcome.Done.class);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.miso.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.Hello;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class HandshakeCoreTest {
   private static final NodeId ONE = new NodeId(-3, 1);
@@ -58,26 +61,37 @@ final class HandshakeCoreTest {
         .isInstanceOf(Verdict.Accepted.class);
   }
 
+  /** The arguments are the numbers of the fields that release 0.3.0 sets and reads. */
+  @ParameterizedTest
+  @ValueSource(ints = {12, 13, 14, 15, 16, 17, 20, 21, 22, 23, 26})
+  void capabilityOfRelease03_isAnnouncedAndRequired(int number) {
+    FieldDescriptor capability = Hello.getDescriptor().findFieldByNumber(number);
+    PeerFrame.Builder hello = one.hello(new Seed("10.0.0.1", 5001), 1).toBuilder();
+    assertThat(hello.getHello().getField(capability)).isEqualTo(true);
+
+    hello.getHelloBuilder().clearField(capability);
+
+    assertThat(other.judge(hello.build()))
+        .isInstanceOfSatisfying(Verdict.Rejected.class, rejected -> {
+          assertThat(rejected.reason()).isEqualTo(Goodbye.Reason.PROTOCOL_VERSION);
+          assertThat(rejected.detail()).contains("older than 0.3.0", "upgrade");
+        });
+  }
+
   @Test
-  void childThatAnnouncesNoCapabilities_isNotTakenForAnEarlierRelease() {
+  void childThatLacksACapability_isRejected() {
     NodeSettings shop = TestNodes.settings("site.name = shop");
     PeerFrame.Builder hello = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())
         .request(new Seed("10.0.0.1", 5001), true).toBuilder();
     UplinkHandshake parent = new UplinkHandshake(one, SETTINGS.site());
     Verdict complete =
         parent.judgeChild(hello.build(), Optional.empty(), Optional.empty(), Optional.empty());
-    hello
-        .getHelloBuilder()
-        .clearGivesRights()
-        .clearKnowsExpiry()
-        .clearKnowsFieldEnds()
-        .clearKnowsWriteTimes()
-        .clearReadsCellTypes();
+    assertThat(complete).isInstanceOf(Verdict.Accepted.class);
+    hello.getHelloBuilder().clearKnowsExpiry();
 
     assertThat(
             parent.judgeChild(hello.build(), Optional.empty(), Optional.empty(), Optional.empty()))
-        .isInstanceOf(Verdict.Accepted.class)
-        .isEqualTo(complete);
+        .isInstanceOf(Verdict.Rejected.class);
   }
 
   @Test

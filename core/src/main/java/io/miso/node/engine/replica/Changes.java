@@ -8,7 +8,6 @@ import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.node.engine.types.CounterRules;
 import io.miso.node.engine.types.Edit;
-import io.miso.node.engine.types.ExpiryRefusals;
 import io.miso.node.engine.types.SortedIndexes;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.Views;
@@ -145,12 +144,6 @@ public final class Changes {
     CrdtType type = key.type();
     if (!UpdateRules.accepts(state(), update)) {
       return UpdateRules.notOf(type, update);
-    }
-    if (UpdateRules.isEnd(update) && !scope.environment().peersSupportExpiry()) {
-      return ExpiryRefusals.NO_EXPIRY;
-    }
-    if (UpdateRules.isEndOfField(update) && !scope.environment().peersSupportFieldExpiry()) {
-      return ExpiryRefusals.NO_FIELD_EXPIRY;
     }
     Optional<Refused> unwritable = scope.environment().writeRefusal(key.object());
     if (unwritable.isPresent()) {

@@ -90,13 +90,6 @@ public final class ReplicaUpdater {
     /** Returns the reason why no write to an object is accepted now. */
     Optional<Refused> writeRefusal(ObjectKey object);
 
-    boolean peersSupportExpiry();
-
-    boolean peersSupportFieldExpiry();
-
-    /** Returns true if a peer applies deadlines by the rules of release 0.2. */
-    boolean hasLegacyExpiryPeers();
-
     /** Returns true if all nodes that hold the object have been reachable for a while. */
     boolean peersInSync(ObjectKey object);
   }
@@ -314,8 +307,8 @@ public final class ReplicaUpdater {
    * @param peeked the result of {@link Published#peek} on the latest version if the caller has it, which saves building it again
    */
   public Changes begin(Changes.Admission admission, @Nullable Crdt<?> peeked) {
-    TimedChange.Context context = new TimedChange.Context(
-        scope.clock().millis(), target.isShared(), scope.environment().hasLegacyExpiryPeers());
+    TimedChange.Context context =
+        new TimedChange.Context(scope.clock().millis(), target.isShared(), false);
     return new Changes(target, admission, scope, target.published(), peeked, context);
   }
 

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.node.engine.types.CounterRules;
-import io.miso.node.engine.types.ExpiryRefusals;
 import io.miso.node.engine.types.UpdateRules;
 import io.miso.node.engine.types.ViewUpdates;
 import io.miso.node.engine.types.Views;
@@ -59,9 +58,6 @@ record ViewChanges(CrdtType view, Changes owner, ReplicaUpdater.Scope scope) {
     }
     if (!(update instanceof Update.Lasting lasting)) {
       return edit(update);
-    }
-    if (!scope.environment().peersSupportExpiry()) {
-      return ExpiryRefusals.NO_EXPIRY;
     }
     Refused refused = edit(lasting.update());
     return refused == null ? owner.make(lasting.end()) : refused;

@@ -119,29 +119,6 @@ public interface Replication {
     return List.of();
   }
 
-  /**
-   * Returns true if a peer runs a release that treats all generations of a bounded counter as one
-   * (docs/adr/0025-beginnings-and-rights.md).
-   */
-  default boolean hasOlderPeers() {
-    return false;
-  }
-
-  /** Returns true if all peers support expiry. */
-  default boolean allExpire() {
-    return true;
-  }
-
-  /** Returns true if all peers support the expiry of map fields. */
-  default boolean allEndFields() {
-    return true;
-  }
-
-  /** Returns true if a peer applies deadlines by the rules of release 0.2. */
-  default boolean hasLegacyExpiryPeers() {
-    return false;
-  }
-
   /** Returns true if every peer that holds the function has been connected for long enough to exchange all changes. */
   default boolean holdersInSync(String function) {
     return holders(function).holding().isEmpty();

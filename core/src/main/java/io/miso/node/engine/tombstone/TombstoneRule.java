@@ -1,13 +1,11 @@
 package io.miso.node.engine.tombstone;
 
-import io.miso.crdt.CrdtType;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.function.BooleanSupplier;
 
 /**
  * Decides when a tombstone may be dropped (docs/adr/0014-what-deletions-leave.md). No timeout
@@ -81,7 +79,6 @@ public final class TombstoneRule {
 
   private final NodeClock clock;
   private final long restMs;
-  private final BooleanSupplier hasOlderPeers;
   private final Relayed relayed;
 
   /**
@@ -89,18 +86,10 @@ public final class TombstoneRule {
    *
    * @param collectAfter the time within which a tombstone is dropped if all nodes that hold the
    *     function are reachable
-   * @param hasOlderPeers whether some peer treats all generations of a bounded counter as one
    */
-  public TombstoneRule(NodeClock clock, Duration collectAfter, BooleanSupplier hasOlderPeers) {
-    this(clock, collectAfter, hasOlderPeers, Relayed.NONE);
-  }
-
-  /** Like the constructor above, for a node that may have neighbouring sites. */
-  public TombstoneRule(
-      NodeClock clock, Duration collectAfter, BooleanSupplier hasOlderPeers, Relayed relayed) {
+  public TombstoneRule(NodeClock clock, Duration collectAfter, Relayed relayed) {
     this.relayed = relayed;
     this.clock = clock;
-    this.hasOlderPeers = hasOlderPeers;
     this.restMs = collectAfter.toMillis() / PARTS_OF_REST;
   }
 
@@ -115,10 +104,7 @@ public final class TombstoneRule {
     if (copy.isOnlyHere() || copy.isOver(clock.millis())) {
       return true;
     }
-    // An older peer cannot distinguish a recreated bounded counter from the previous one, whose
-    // epoch wins.
-    if (!copy.isLeft()
-        || (copy.key().type() == CrdtType.BOUNDED_COUNTER && hasOlderPeers.getAsBoolean())) {
+    if (!copy.isLeft()) {
       return false;
     }
     long nowMs = clock.steadyMillis();

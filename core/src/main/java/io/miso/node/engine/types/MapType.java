@@ -95,9 +95,6 @@ final class MapType implements DataType<ORMap> {
     TimedChange.Context time = scope.time();
     boolean setsDeadline = UpdateRules.isEnd(update) && !UpdateRules.deletes(update);
     FieldChange change = map.change(field, replica, time, setsDeadline);
-    if (setsDeadline && time.legacyPeers() && change.hasSharedContent()) {
-      throw new RefusedException(ExpiryRefusals.EXISTING_FIELD);
-    }
     if (UpdateRules.deletes(update)) {
       return change.delete();
     }

@@ -50,7 +50,7 @@ public final class TypeEvaluator implements Evaluator {
 
   private static OperationResult expiryTime(Crdt<?> value, int depth) {
     if (depth > 1) {
-      return StepResult.of(ExpiryRefusals.NESTED_FIELD);
+      return StepResult.of(UpdateRules.NESTED_FIELD_EXPIRY);
     }
     long timeMs = value.endMs();
     return new StepResult.Count(timeMs == Deadlines.NEVER ? 0 : timeMs);

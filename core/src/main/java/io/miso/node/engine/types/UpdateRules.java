@@ -44,6 +44,11 @@ public final class UpdateRules {
     }
   }
 
+  static final Refused NESTED_FIELD_EXPIRY = new Refused(
+      Reason.INVALID,
+      "",
+      "a field of a nested map cannot have its own expiry; use the top-level key");
+
   private static final ReplicaId TRIAL_REPLICA = new ReplicaId(0, 0, 1);
 
   private final WriteScope scope;
@@ -82,7 +87,7 @@ public final class UpdateRules {
     return applyAt(state, update, replica, WriteScope.UNTIMED);
   }
 
-  /** Like {@link #applyAt}, for peers of this release. */
+  /** Like {@link #applyAt}, for a replicated CRDT. */
   public Mutation<? extends Crdt<?>> apply(
       Crdt<?> state, Update update, ReplicaId replica, LongSupplier nowMs) throws RefusedException {
     return applyAt(state, update, replica, TimedChange.Context.at(nowMs.getAsLong()));
@@ -203,7 +208,7 @@ public final class UpdateRules {
         && update instanceof Update.MapUpdate inner
         && inner.update() instanceof Update.MapUpdate deeper
         && isEnd(deeper.update());
-    return expiresNestedField ? ExpiryRefusals.NESTED_FIELD : unsupported(type);
+    return expiresNestedField ? NESTED_FIELD_EXPIRY : unsupported(type);
   }
 
   static Refused unsupported(CrdtType type) {

@@ -250,26 +250,6 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
-  public boolean hasOlderPeers() {
-    return table.hasOlder();
-  }
-
-  @Override
-  public boolean allExpire() {
-    return table.allExpire();
-  }
-
-  @Override
-  public boolean allEndFields() {
-    return table.allEndFields();
-  }
-
-  @Override
-  public boolean hasLegacyExpiryPeers() {
-    return table.hasLegacyExpiry;
-  }
-
-  @Override
   public boolean holdersInSync(String function) {
     UplinkState parent = parentFor(function);
     return table.inSync.containsAll(directory.view().holdingPeers(function))
@@ -337,11 +317,6 @@ public final class PeerReplication implements Replication {
     /** The actor that runs relayed waits; null until it has started. */
     volatile @Nullable Mailbox<Consumer<PeersCore>> owner;
 
-    /** Cached, because every write reads it. */
-    private volatile boolean hasLegacyExpiry;
-
-    private volatile boolean allExpire = true;
-    private volatile boolean allEndFields = true;
     private volatile boolean allReadCells = true;
 
     public PeerTable() {
@@ -376,11 +351,6 @@ public final class PeerReplication implements Replication {
       return identities.get(node);
     }
 
-    /** Returns true if any peer cannot distinguish the generations of a bounded counter. */
-    boolean hasOlder() {
-      return identities.values().stream().anyMatch(identity -> !identity.givesRights());
-    }
-
     /** Returns the peers that cannot decode cell-based types. A disconnected one is left out, because it may have been upgraded. */
     Set<NodeId> connectedWithoutCells() {
       return allReadCells
@@ -389,16 +359,6 @@ public final class PeerReplication implements Replication {
               .filter(identity -> !identity.readsCells() && connected.contains(identity.id()))
               .map(PeerIdentity::id)
               .collect(Collectors.toSet());
-    }
-
-    /** Returns true if all peers support expiry. */
-    boolean allExpire() {
-      return allExpire;
-    }
-
-    /** Returns true if all peers support the expiry of map fields. */
-    boolean allEndFields() {
-      return allEndFields;
     }
 
     /**
@@ -428,9 +388,6 @@ public final class PeerReplication implements Replication {
 
     private synchronized void identitiesChanged() {
       allReadCells = identities.values().stream().allMatch(PeerIdentity::readsCells);
-      allExpire = identities.values().stream().allMatch(PeerIdentity::knowsExpiry);
-      allEndFields = identities.values().stream().allMatch(PeerIdentity::knowsFieldEnds);
-      hasLegacyExpiry = !identities.values().stream().allMatch(PeerIdentity::knowsWriteTimes);
     }
 
     void setConnected(NodeId node, boolean isConnected) {

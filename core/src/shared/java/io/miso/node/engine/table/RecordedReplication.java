@@ -32,12 +32,6 @@ public final class RecordedReplication implements Replication {
   public final List<String> released = new CopyOnWriteArrayList<>();
   public volatile Holders holders = new Holders(true, List.of(), List.of());
 
-  /** True if all peers support the expiry of map fields. */
-  public volatile boolean allEndFields = true;
-
-  /** True if a peer runs release 0.2. */
-  public volatile boolean hasLegacyExpiryPeers;
-
   /** True if the holders have been reachable for a while. */
   public volatile boolean holdersInSync;
 
@@ -102,16 +96,6 @@ public final class RecordedReplication implements Replication {
   @Override
   public boolean restoresAtOnce(String function, RestoreMode mode) {
     return isAlone || (isCaughtUp && (mode == RestoreMode.NEVER || mode == RestoreMode.READS));
-  }
-
-  @Override
-  public boolean allEndFields() {
-    return allEndFields;
-  }
-
-  @Override
-  public boolean hasLegacyExpiryPeers() {
-    return hasLegacyExpiryPeers;
   }
 
   @Override

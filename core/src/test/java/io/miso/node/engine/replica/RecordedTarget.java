@@ -30,21 +30,6 @@ public final class RecordedTarget extends CrdtHandle implements ReplicaUpdater.T
     }
 
     @Override
-    public boolean peersSupportExpiry() {
-      return true;
-    }
-
-    @Override
-    public boolean peersSupportFieldExpiry() {
-      return true;
-    }
-
-    @Override
-    public boolean hasLegacyExpiryPeers() {
-      return false;
-    }
-
-    @Override
     public boolean peersInSync(ObjectKey object) {
       return true;
     }

@@ -2,7 +2,6 @@ package io.miso.node.engine.tombstone;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.crdt.BoundedCounter;
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.PNCounter;
@@ -26,9 +25,8 @@ final class TombstoneRuleCoreTest {
   private static final ReplicaId REPLICA = new ReplicaId(1, 1, 1);
 
   private final AtomicLong nowMs = new AtomicLong();
-  private boolean hasOlderPeers;
   private final TombstoneRule rule =
-      new TombstoneRule(nowMs::get, Duration.ofMinutes(1), () -> hasOlderPeers);
+      new TombstoneRule(nowMs::get, Duration.ofMinutes(1), TombstoneRule.Relayed.NONE);
 
   @Test
   void whatNobodyElseEverHad_goesAtOnce_whoeverHoldsTheFunction() {
@@ -75,22 +73,6 @@ final class TombstoneRuleCoreTest {
     publish(copy, deleted(), 4);
 
     assertThat(rule.mayGo(copy, holders(ONE))).isFalse();
-  }
-
-  /** Its era would win over that of a counter which begins again under the name. */
-  @Test
-  void whatIsLeftOfABoundedCounter_stays_asLongAsAPeerTakesTheNextOneForTheSame() {
-    CrdtHandle copy = copy(CrdtType.BOUNDED_COUNTER);
-    copy.share();
-    BoundedCounter counter = BoundedCounter.empty().increment(REPLICA, 3).state();
-    publish(copy, counter.delete().state(), 2);
-    copy.isWith(ONE, 2);
-    nowMs.set(1_000_000);
-
-    hasOlderPeers = true;
-    assertThat(rule.mayGo(copy, holders(ONE))).isFalse();
-    hasOlderPeers = false;
-    assertThat(rule.mayGo(copy, holders(ONE))).isTrue();
   }
 
   private static PNCounter added() {
