@@ -19,7 +19,7 @@ final class Farewell {
   /** Uses the logger of the node, which operators know. */
   private static final Logger log = LoggerFactory.getLogger("io.miso.node.MisoNode");
 
-  /** A peer needs two commits to accept rights. A peer of an earlier release never accepts them. */
+  /** A peer needs two commits to accept rights. */
   private static final Duration RIGHTS_TIMEOUT = Duration.ofSeconds(1);
 
   private final Lives lives;

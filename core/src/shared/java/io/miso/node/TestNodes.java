@@ -34,25 +34,6 @@ public final class TestNodes {
         id(number), 1, "node-" + number, new Seed("10.0.0." + number, 5001), 100 << 20, false);
   }
 
-  /** Returns a peer of release 0.2, which is asked about one name per frame. */
-  public static PeerIdentity released(long number) {
-    PeerIdentity same = peer(number);
-    return new PeerIdentity(
-        same.id(),
-        1,
-        same.name(),
-        same.address(),
-        same.maxFrameBytes(),
-        false,
-        true,
-        true,
-        true,
-        true,
-        false,
-        false,
-        false);
-  }
-
   /** Returns the same settings with another {@code miso.engine.activate-after}. */
   public static NodeSettings activatingAfter(int operations, NodeSettings base) {
     return new NodeSettings(

@@ -25,6 +25,11 @@ final class DialledStream implements PeerStream {
     }
   }
 
+  /** Returns true if a redirect has moved this stream to a direct connection. */
+  boolean isDirect() {
+    return current instanceof DirectPeerStream;
+  }
+
   @Override
   public void send(PeerFrame frame) {
     current.send(frame);
@@ -44,11 +49,6 @@ final class DialledStream implements PeerStream {
   @Override
   public Optional<SitePermit> permit() {
     return current.permit();
-  }
-
-  @Override
-  public boolean hasOwnThread() {
-    return current.hasOwnThread();
   }
 
   @Override

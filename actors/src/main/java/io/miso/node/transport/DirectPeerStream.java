@@ -77,11 +77,6 @@ final class DirectPeerStream implements PeerStream, FramedChannel.Endpoint {
   }
 
   @Override
-  public boolean hasOwnThread() {
-    return true;
-  }
-
-  @Override
   public String remote() {
     return remote;
   }

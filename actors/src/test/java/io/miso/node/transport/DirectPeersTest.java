@@ -12,7 +12,6 @@ import io.miso.node.MisoNode;
 import io.miso.node.TestNodes;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.membership.Handshake;
-import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.StreamHandler;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
@@ -47,11 +46,11 @@ final class DirectPeersTest {
 
   @Test
   void stream_movesToADirectConnection_andEndsInOrder() throws Exception {
-    PeerStream stream = dial();
+    DialledStream stream = dial();
 
     assertThat(events.first.get(20, SECONDS).getGoodbye().getReason())
         .isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
-    assertThat(stream.hasOwnThread()).isTrue();
+    assertThat(stream.isDirect()).isTrue();
     assertThat(events.closed.get(20, SECONDS)).isEmpty();
   }
 
@@ -60,14 +59,14 @@ final class DirectPeersTest {
     assertThat(direct.follow(ADDRESS, Redirect.getDefaultInstance(), opened -> events))
         .isFalse();
 
-    PeerStream stream = dial();
+    DialledStream stream = dial();
 
     assertThat(events.first.get(20, SECONDS).getGoodbye().getReason())
         .isEqualTo(Goodbye.Reason.OTHER_CLUSTER);
-    assertThat(stream.hasOwnThread()).isFalse();
+    assertThat(stream.isDirect()).isFalse();
   }
 
-  private PeerStream dial() {
+  private DialledStream dial() {
     GrpcPeerTransport transport =
         new GrpcPeerTransport(Materializer.matFromSystem(NODE.system()), SETTINGS);
     transport.use(direct);
@@ -81,7 +80,8 @@ final class DirectPeersTest {
         .setHost("127.0.0.1")
         .setPort(1)
         .setMaxFrameBytes(1 << 20);
-    return transport.dial(ADDRESS, own -> PeerFrame.newBuilder().setHello(hello).build(), events);
+    return (DialledStream)
+        transport.dial(ADDRESS, own -> PeerFrame.newBuilder().setHello(hello).build(), events);
   }
 
   private static final class Recorder implements StreamHandler {

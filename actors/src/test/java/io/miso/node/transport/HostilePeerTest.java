@@ -10,6 +10,7 @@ import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.grpc.replication.v1.CrdtUpdate;
+import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.Hello;
@@ -17,7 +18,6 @@ import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.PeerFrame.FrameCase;
-import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.MisoNode;
 import io.miso.node.NodeCalls;
 import io.miso.node.RecordedLog;
@@ -146,9 +146,9 @@ final class HostilePeerTest {
 
   @Test
   void peerThatAsksAndDoesNotRead() throws Exception {
-    RestoreRequest request = RestoreRequest.newBuilder()
-        .setRequest(1)
-        .setAddress(CrdtAddress.newBuilder()
+    FetchRequest request = FetchRequest.newBuilder()
+        .setFirst(1)
+        .addAddresses(CrdtAddress.newBuilder()
             .setFunction(OBJECT.function())
             .setObjectId(OBJECT.objectId())
             .setName(REGISTER.name()))
@@ -156,7 +156,7 @@ final class HostilePeerTest {
     try (RawPeer peer = new RawPeer(node, false)) {
       peer.say(hello(104));
       for (int i = 0; i < 20_000; i++) {
-        peer.say(PeerFrame.newBuilder().setRestoreRequest(request).build());
+        peer.say(PeerFrame.newBuilder().setFetchRequest(request).build());
       }
       log.await("is not reading its stream");
     }

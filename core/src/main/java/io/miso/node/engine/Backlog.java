@@ -411,11 +411,6 @@ final class Backlog {
       }
 
       @Override
-      public void inBatch(Runnable start, List<Runnable> thenOnce) {
-        shard.fetchBatch.add(start, thenOnce);
-      }
-
-      @Override
       public void unanswered() {
         shard.tell(() -> fetchEnded(name, entry, !shard.scope.durability().isIncomplete()));
       }

@@ -82,7 +82,6 @@ final class Shard {
   final Balancer balancer = new Balancer(this);
   final DroppedReplicas dropped = new DroppedReplicas(this);
   final AbsentNames absent = new AbsentNames();
-  final FetchBatch fetchBatch = new FetchBatch(this::tell);
   final Databases databases = new Databases(this);
   final SessionIndex sessions = new SessionIndex();
   final Set<ObjectActor> active = new LinkedHashSet<>();

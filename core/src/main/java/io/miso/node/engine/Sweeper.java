@@ -104,7 +104,7 @@ final class Sweeper {
         dueFunctions.add(function);
       }
       if (isOffered(now) && offered.getOrDefault(function, 0) < MAX_HANDED_OVER) {
-        loadSome(function, isOffered(now.withCells()));
+        loadSome(function);
       }
     }
     unwanted.retain(all);
@@ -118,12 +118,10 @@ final class Sweeper {
     return !holders.wantedHere() && !holders.wanting().isEmpty();
   }
 
-  private void loadSome(String function, boolean withCells) {
+  private void loadSome(String function) {
     shard.offload(
         shard.workers.scanner(),
-        () -> withCells
-            ? scope.table().scans().someEvicted(function, shard::owns, MAX_HANDED_OVER)
-            : scope.table().withoutCells(function).someEvicted(shard::owns, MAX_HANDED_OVER),
+        () -> scope.table().scans().someEvicted(function, shard::owns, MAX_HANDED_OVER),
         some -> some.forEach((key, evicted) -> shard.open(key).whenLoaded(evicted, () -> {})));
   }
 
@@ -223,15 +221,14 @@ final class Sweeper {
     if (unchanged && !replica.hasUnconfirmedResults()) {
       shard.sessions.forget(replica);
     }
-    Holders ofType = holders.of(replica.key().type());
-    if (isOffered(ofType)) {
+    if (isOffered(holders)) {
       // Bounded counters are never evicted, and may have to stay for their rights.
       offered.merge(
           functionName, replica.key().type() == CrdtType.BOUNDED_COUNTER ? 0 : 1, Integer::sum);
       if (dueFunctions.contains(replica.key().object().function())
           && confirming < MAX_HANDED_OVER) {
         confirming++;
-        handOver(replica, ofType);
+        handOver(replica, holders);
       }
     } else if ((unchanged && replica.published().endsUse())
         || ((tight || replica.published().isPacked()) && replica.mayLeave())) {

@@ -27,7 +27,6 @@ import io.miso.node.replication.exchange.Covered;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
 import io.miso.node.replication.outbox.PeerTraffic;
-import io.miso.node.replication.stream.PeerIdentity;
 import io.miso.node.replication.stream.RecordedStream;
 import io.miso.node.replication.stream.StreamLink;
 import java.util.ArrayList;
@@ -178,25 +177,6 @@ final class FullPeerCoreTest {
 
     assertThat(next.frames(FrameCase.BATCH_ACKNOWLEDGEMENT)).isEmpty();
     assertThat(next.frames(FrameCase.BATCH_REFUSAL)).containsExactly(refusal(batch, NEW));
-  }
-
-  /** It would send a batch that is refused again and again. */
-  @Test
-  void peerOfAReleaseThatKnowsNoRefusals_isRefusedNothing() {
-    assertThat(peer.isAlwaysTaken(NEW)).isFalse();
-    PeerIdentity known = TestNodes.peer(2);
-    PeerIdentity earlier = new PeerIdentity(
-        known.id(), 1, known.name(), known.address(), known.maxFrameBytes(), false, false);
-    Peer old = new Peer(
-        TestNodes.settings(""),
-        earlier,
-        directory::view,
-        copies,
-        new PeerTraffic(100, new PeerTraffic.PeerEvents()),
-        AkkaDetector.liveness(TestNodes.settings("").peers()),
-        new Effects());
-
-    assertThat(old.isAlwaysTaken(NEW)).isTrue();
   }
 
   private void write(CrdtKey key, long version, long nowMs) {

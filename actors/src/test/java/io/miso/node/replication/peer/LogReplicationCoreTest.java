@@ -124,16 +124,6 @@ final class LogReplicationCoreTest {
   }
 
   @Test
-  void releasedPeer_getsPlainUpdates_alsoOfEntriesThatWereQueuedBefore() throws Exception {
-    write(0, 1);
-    connect(TestNodes.released(2));
-    write(1, 2);
-
-    assertThat(names(acknowledgeAll())).containsExactly("n0", "n1");
-    assertThat(batches()).allMatch(batch -> batch.getEncodedCount() == 0);
-  }
-
-  @Test
   void oldDeltaOfADeletedCrdt_givesWayToItsTombstone() throws Exception {
     write(0, 2);
     copies.put(key(0), counted(1).delete().state(), true);

@@ -12,6 +12,7 @@ import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.CrdtState;
 import io.miso.grpc.replication.v1.CrdtUpdate;
 import io.miso.grpc.replication.v1.FetchAnswer;
+import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.Heartbeat;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -300,9 +301,9 @@ final class PeerActorTest {
   void partialCopy_isJoinedByWhoeverAsks_butDoesNotEndTheirRestore() throws Exception {
     node.join(TestScope.COUNTER, 7);
     Stream stream = attach();
-    stream.frame(Frames.restoreRequest(5, TestScope.OBJECT, "counter"));
+    stream.frame(fetchOfObject(5));
     node.add(TestScope.COUNTER, 1);
-    stream.frame(Frames.restoreRequest(6, TestScope.OBJECT, ""));
+    stream.frame(fetchOfObject(6));
 
     List<RestoreAnswer> answers = stream.wire.frames(FrameCase.RESTORE_ANSWER).stream()
         .map(PeerFrame::getRestoreAnswer)
@@ -310,6 +311,14 @@ final class PeerActorTest {
     assertThat(answers).extracting(RestoreAnswer::getRequest).containsExactly(5L, 6L);
     assertThat(answers).extracting(RestoreAnswer::getUpdatesCount).containsExactly(1, 1);
     assertThat(answers).extracting(RestoreAnswer::getComplete).containsExactly(false, true);
+  }
+
+  private static PeerFrame fetchOfObject(long number) {
+    return PeerFrame.newBuilder()
+        .setFetchRequest(FetchRequest.newBuilder()
+            .setFirst(number)
+            .addAddresses(Frames.address(TestScope.OBJECT, "")))
+        .build();
   }
 
   @Test

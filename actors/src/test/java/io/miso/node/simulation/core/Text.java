@@ -19,8 +19,6 @@ final class Text {
             + updates(Batches.plain(frame.getBatch()).getUpdatesList());
       case BATCH_ACKNOWLEDGEMENT -> "has " + frame.getBatchAcknowledgement().getSequence();
       case BATCH_REFUSAL -> "does not take all of " + frame.getBatchRefusal().getSequence();
-      case RESTORE_REQUEST ->
-        "asks for " + frame.getRestoreRequest().getAddress().getName();
       case RESTORE_ANSWER -> "answers" + updates(frame.getRestoreAnswer().getUpdatesList());
       case FETCH_REQUEST ->
         "asks for "

@@ -227,18 +227,6 @@ public final class CrdtTable {
     return !evictedTypes(object.function()).isEmpty() && stored.mayContain(object);
   }
 
-  /** Returns false if a name has no replica in memory or on disk. Does not read the disk. */
-  public boolean mayHave(ObjectKey object, String name) {
-    ObjectReplicas before = replicasOf(object);
-    if (!written(before, name).isEmpty()) {
-      return true;
-    }
-    // An object is closed and opened again only after its replicas have left memory.
-    return !evictedTypes(object.function()).isEmpty()
-        && (before == null || before.hasEverEvicted() || !before.equals(replicasOf(object)))
-        && stored.mayContain(object, name);
-  }
-
   /** Adds the numbers of a function's evicted replicas by type. */
   public void countEvicted(String function, Map<CrdtType, Integer> counts) {
     FunctionReplicas replicas = functions.get(function);
@@ -284,11 +272,6 @@ public final class CrdtTable {
     synchronized (replicas.evicted) {
       return replicas.evicted.ranges();
     }
-  }
-
-  /** Returns the function's replicas without the cell-based types. */
-  public WithoutCells withoutCells(String function) {
-    return new WithoutCells(functions.get(function));
   }
 
   /** Opens a view of the objects whose ids have one of the prefixes. Views with equal prefixes share their digests. */

@@ -12,8 +12,6 @@ import io.miso.node.site.Prefixes;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +30,6 @@ final class EvictedReplicas {
   private volatile List<CrdtType> types = List.of();
   private volatile Trie<Range> ranges = Trie.empty();
 
-  /** The ranges without the cell-based types, for peers of earlier releases. */
-  private volatile Trie<Range> withoutCells = Trie.empty();
-
-  /** The ranges whose totals from the start may include cell-based types. {@link #withoutCells} lacks them until they are counted again. */
-  private final NavigableSet<Long> mixed = new TreeSet<>();
-
   private final EvictedByPrefix byPrefix = new EvictedByPrefix();
 
   /** Adds the replicas that were on disk at startup. */
@@ -46,11 +38,6 @@ final class EvictedReplicas {
     for (RangeSum each : totals.ranges()) {
       long key = (long) each.range() << (Long.SIZE - StoredReplicas.RANGE_BITS);
       ranges = ranges.plus(new Range(key, each.count(), each.sum(), 0, NEVER_FETCHED));
-    }
-    if (types.stream().noneMatch(CrdtType::isCellBased)) {
-      withoutCells = ranges;
-    } else if (!types.stream().allMatch(CrdtType::isCellBased)) {
-      ranges.forEach(range -> mixed.add(range.key()));
     }
   }
 
@@ -84,42 +71,10 @@ final class EvictedReplicas {
     count(replica.key().type(), -1);
   }
 
-  @SuppressWarnings(
-      "ReferenceEquality") // one trie serves as both until a cell-based type is evicted
   private void change(Digest replica, UnaryOperator<Range> change) {
-    boolean isShared = withoutCells == ranges;
     Range before = rangeOf(ranges, replica.hash());
     ranges = ranges.plus(change.apply(before));
     byPrefix.change(replica, change);
-    if (!replica.key().type().isCellBased() && !mixed.contains(before.key())) {
-      withoutCells = isShared
-          ? ranges
-          : withoutCells.plus(change.apply(rangeOf(withoutCells, replica.hash())));
-    }
-  }
-
-  /**
-   * Completes one more range of {@link #withoutCells()} from disk. Returns false if all are complete.
-   *
-   * @param disk visits only the evicted replicas of the other types
-   */
-  synchronized boolean countNextWithoutCells(EvictedDigests.Scanner disk) {
-    Long key = mixed.isEmpty() ? null : mixed.first();
-    if (key == null) {
-      return false;
-    }
-    Range all = rangeOf(ranges, key);
-    int[] count = {0};
-    long[] sum = {0};
-    disk.scan(key, all.lastHash(), entry -> {
-      count[0]++;
-      sum[0] += entry.sum();
-      return true;
-    });
-    withoutCells =
-        withoutCells.plus(new Range(key, count[0], sum[0], all.lastEviction(), all.fetchedInEra()));
-    mixed.remove(key);
-    return true;
   }
 
   /** Like {@link #remove}, for a replica that was replaced or dropped while the monitor was not held. */
@@ -135,10 +90,6 @@ final class EvictedReplicas {
 
   synchronized void release(Prefixes prefixes) {
     byPrefix.release(prefixes);
-  }
-
-  Trie<Range> withoutCells() {
-    return withoutCells;
   }
 
   private void count(CrdtType type, int delta) {

@@ -71,28 +71,6 @@ public final class FunctionReplicas {
     return object != null && object.isHidden(key);
   }
 
-  /** Completes the totals of the evicted replicas that are not cell-based. It reads one range at a time, so that evictions and loads continue. */
-  void countWithoutCells() {
-    boolean hasMore = true;
-    while (hasMore) {
-      hasMore = evicted.countNextWithoutCells(this::scanWithoutCells);
-    }
-  }
-
-  /** Visits the evicted replicas that are not cell-based, from one key hash to another, until the visitor returns false. */
-  void scanWithoutCells(long first, long last, Predicate<? super DigestEntry.Evicted> visitor) {
-    reader
-        .stored()
-        .scanDigests(
-            name,
-            first,
-            last,
-            each -> each.key().type().isCellBased()
-                || get(each.key()) != null
-                || isDropped(each.key())
-                || visitor.test(new DigestEntry.Evicted(each.key(), each.hash(), each.digest())));
-  }
-
   /** Returns the ranges of the evicted replicas within some prefixes. It reads one page at a time, so that evictions and loads continue. */
   Trie<EvictedDigests.Range> evictedWithin(Prefixes prefixes) {
     Trie<EvictedDigests.Range> ranges = null;
@@ -142,18 +120,8 @@ public final class FunctionReplicas {
     }
 
     @Override
-    public Trie<EvictedDigests.Range> rangesWithoutCells() {
-      return evicted.withoutCells();
-    }
-
-    @Override
     public Trie<EvictedDigests.Range> rangesWithin(Prefixes prefixes) {
       return evictedWithin(prefixes);
-    }
-
-    @Override
-    public void prepareWithoutCells() {
-      countWithoutCells();
     }
 
     @Override

@@ -23,16 +23,6 @@ public interface Replication {
     default void unanswered() {
       run();
     }
-
-    /**
-     * Starts a fetch together with the caller's other ones, so that one frame has them all.
-     *
-     * @param thenOnce each of these runs once, after all fetches of the batch have started
-     */
-    default void inBatch(Runnable start, List<Runnable> thenOnce) {
-      start.run();
-      thenOnce.forEach(Runnable::run);
-    }
   }
 
   /** Sends local changes, of any functions, to the peers that run them. Those of one transaction leave in one batch if they fit. */

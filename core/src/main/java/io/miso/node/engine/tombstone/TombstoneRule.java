@@ -114,7 +114,7 @@ public final class TombstoneRule {
     if (nowMs < restedMs) {
       return false;
     }
-    boolean isWithPeers = copy.isWithAll(holders.of(copy.key().type()).holding());
+    boolean isWithPeers = copy.isWithAll(holders.holding());
     return isRelayed ? relayed.haveAll(copy.key().object(), isWithPeers, restedMs) : isWithPeers;
   }
 }

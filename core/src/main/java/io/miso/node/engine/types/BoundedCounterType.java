@@ -198,7 +198,7 @@ final class BoundedCounterType extends CounterType<BoundedCounter> {
     ReplicaId receiver = Optional.ofNullable(scope.recipients().accepted().get(to))
         .or(() -> counter.latestOn(to.high(), to.low()))
         .orElseThrow(() -> invalidRecipient("cannot transfer rights to node " + label
-            + ": it has never used this counter, and it is unknown, unreachable or of an earlier release."
+            + ": it has never used this counter, and it is unknown or unreachable."
             + " Try again when it is connected, or add any amount on that node first."));
     return counter
         .transfer(replica, receiver, amount)

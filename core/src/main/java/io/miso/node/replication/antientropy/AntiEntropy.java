@@ -103,8 +103,6 @@ public final class AntiEntropy {
   /** Null unless the peer is at the other end of an uplink. */
   private @Nullable IdleRounds idleRounds;
 
-  private boolean takesLeftovers;
-  private boolean takesBulk;
   private boolean verifiesAfterIncomingBulk;
   private long nowMs;
   private long nextRoundMs;
@@ -255,14 +253,12 @@ public final class AntiEntropy {
 
     @Override
     public boolean getsEverythingInBulk() {
-      return takesBulk
-          && !withheld.isFull()
-          && outbox.log().gaps().functions().containsAll(sharing.compared());
+      return !withheld.isFull() && outbox.log().gaps().functions().containsAll(sharing.compared());
     }
 
     private boolean leavesToBulk(CopyDigest copy) {
       String function = copy.key().object().function();
-      if (!takesBulk || withheld.isFull()) {
+      if (withheld.isFull()) {
         return false;
       }
       Gaps gaps = outbox.log().gaps();
@@ -355,8 +351,7 @@ public final class AntiEntropy {
 
   private void fillIfEmpty(String function, long now) {
     Gaps gaps = outbox.log().gaps();
-    if (takesBulk
-        && sharing.isEmptyThere(function)
+    if (sharing.isEmptyThere(function)
         && !gaps.has(function)
         && copies.count(function) >= MIN_FILL_FACTOR * outbox.bounds().minBulk()) {
       gaps.open(function);
@@ -378,12 +373,7 @@ public final class AntiEntropy {
   private boolean isFor(CrdtKey key) {
     String function = key.object().function();
     return sharing.wantedThere(function)
-        || (broughtTo().contains(function) && copies.isTombstone(key));
-  }
-
-  /** Returns the functions for which the peer gets only tombstones. */
-  private Set<String> broughtTo() {
-    return takesLeftovers ? sharing.onlyHeldThere() : Set.of();
+        || (sharing.onlyHeldThere().contains(function) && copies.isTombstone(key));
   }
 
   private void changed(Set<String> before, long now) {
@@ -416,7 +406,7 @@ public final class AntiEntropy {
     filling.retainAll(sharing.compared());
     catchingUp.keySet().removeIf(function -> !sharing.wantedThere(function));
     outbox.known().setTracking(!catchingUp.isEmpty());
-    leftovers.retain(union(sharing.compared(), broughtTo()));
+    leftovers.retain(union(sharing.compared(), sharing.onlyHeldThere()));
     offers.forgetUnshared();
   }
 
@@ -429,8 +419,6 @@ public final class AntiEntropy {
   /** A stream to the peer opened. */
   public void attached(PeerIdentity peer) {
     peerId = peer.id();
-    takesLeftovers = peer.takesLeftovers();
-    takesBulk = peer.readsLog();
   }
 
   /** Returns the tracker for local and received tombstones. */
@@ -522,7 +510,7 @@ public final class AntiEntropy {
       nextOffersMs = now + interval;
       updates.run(Task.UPKEEP, shared(), now, later -> {
         offers.offer();
-        leftovers.bring(broughtTo());
+        leftovers.bring(sharing.onlyHeldThere());
         leftovers.acknowledge(shared());
         forgetDropped();
       });
@@ -531,7 +519,7 @@ public final class AntiEntropy {
 
   /** Returns the functions of which the peer gets anything. */
   private Set<String> shared() {
-    return union(sharing.compared(), union(sharing.offered(), broughtTo()));
+    return union(sharing.compared(), union(sharing.offered(), sharing.onlyHeldThere()));
   }
 
   private void startRoundUnlessIdle(IdleRounds idle, long now) {

@@ -51,11 +51,10 @@ final class MessageRoutes {
     }
     String function = message.channel().function();
     if (sender == null) {
-      return (from == null || to.relays()) && (link.replicates(function) || isGateway(to.id()));
+      return link.replicates(function) || isGateway(to.id());
     }
     Connections connections = connections();
-    return to.relays()
-        && connections.missedBy(sender).contains(to.id())
+    return connections.missedBy(sender).contains(to.id())
         && link.replicates(function)
         && connections.isRelay(
             sender, to.id(), directory.view().interestedPeers(function)::contains);

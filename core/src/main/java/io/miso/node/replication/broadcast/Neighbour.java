@@ -7,10 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The node at the other end of a stream.
  *
- * @param relays false for a release that neither forwards messages nor drops duplicates
  * @param uplink null if it is a node of this site
  */
-public record Neighbour(NodeId id, boolean relays, @Nullable SiteLink uplink) {
+public record Neighbour(NodeId id, @Nullable SiteLink uplink) {
   boolean isParent() {
     return uplink != null && uplink.isToParent();
   }
@@ -21,9 +20,7 @@ public record Neighbour(NodeId id, boolean relays, @Nullable SiteLink uplink) {
 
   /** Returns true if this node tells the neighbour about a topic's subscribers. A child learns of none. */
   boolean isToldOf(Topic topic) {
-    return uplink == null
-        ? relays || !Interests.isInterest(topic)
-        : uplink.isToParent() && Interests.isWithin(topic, uplink.grant());
+    return uplink == null || (uplink.isToParent() && Interests.isWithin(topic, uplink.grant()));
   }
 
   /** Returns true if this node takes the neighbour's word for a topic's subscribers. */

@@ -39,14 +39,6 @@ public final class DigestIndex {
   public interface Evicted extends EvictedDigests.Scanner {
     Trie<EvictedDigests.Range> ranges();
 
-    /** Returns the ranges without the cell-based types. They are complete after {@link #prepareWithoutCells}. */
-    default Trie<EvictedDigests.Range> rangesWithoutCells() {
-      return ranges();
-    }
-
-    /** Reads from disk what {@link #rangesWithoutCells} needs, once after a start. */
-    default void prepareWithoutCells() {}
-
     /** Returns the ranges of the replicas within some prefixes. Reads the disk, unless an earlier call has done so. */
     default Trie<EvictedDigests.Range> rangesWithin(Prefixes prefixes) {
       return ranges();
@@ -93,9 +85,6 @@ public final class DigestIndex {
   private volatile FunctionDigests published = latest;
 
   private volatile boolean isInLongUpdate;
-
-  /** The part of {@link #latest} that earlier releases can decode; null while that is all of it. */
-  private @Nullable FunctionDigests withoutCells;
 
   private final PrefixDigests byPrefix = new PrefixDigests();
 
@@ -157,39 +146,6 @@ public final class DigestIndex {
     if (evicted != null && !evicted.ranges().isEmpty()) {
       addEvicted(evicted, before);
     }
-  }
-
-  /** Like {@link #look}, without the cell-based types. */
-  public FunctionDigests lookWithoutCells() {
-    if (evicted != null) {
-      evicted.prepareWithoutCells();
-    }
-    synchronized (this) {
-      look();
-      if (evicted != null && !evicted.ranges().isEmpty()) {
-        evicted.withoutMoves(() -> addEvictedWithoutCells(evicted));
-      }
-      return withoutCells == null ? latest : withoutCells;
-    }
-  }
-
-  @SuppressWarnings("ReferenceEquality") // the same instance unless a cell-based type is evicted
-  private void addEvictedWithoutCells(Evicted source) {
-    addEvicted(source, latest);
-    if (withoutCells == null && source.rangesWithoutCells() == source.ranges()) {
-      return;
-    }
-    FunctionDigests before = withoutCells == null ? latest : withoutCells;
-    FunctionDigests inMemory = new FunctionDigests(before.live(), before.leftovers());
-    EvictedDigests.Scanner all = without(inMemory, source);
-    EvictedDigests.Scanner some = (first, last, visitor) -> all.scan(
-        first,
-        last,
-        entry ->
-            (entry instanceof DigestEntry.Evicted stored && stored.crdt().type().isCellBased())
-                || visitor.test(entry));
-    withoutCells = new FunctionDigests(
-        before.live(), before.leftovers(), new EvictedDigests(source.rangesWithoutCells(), some));
   }
 
   /**
@@ -304,11 +260,6 @@ public final class DigestIndex {
       Source copy = copies.get(key);
       long hash = KeyHash.of(key);
       CopyDigest digest = copy == null ? null : copy.digest(this::note);
-      if (key.type().isCellBased()) {
-        withoutCells = withoutCells == null ? latest : withoutCells;
-      } else if (withoutCells != null) {
-        withoutCells = withoutCells.with(hash, key, digest);
-      }
       latest = latest.with(hash, key, digest);
       byPrefix.changed(key, hash, latest);
     }
@@ -325,9 +276,6 @@ public final class DigestIndex {
     });
     latest = FunctionDigests.of(digests);
     byPrefix.rebuilt(latest);
-    withoutCells = digests.removeIf(digest -> digest.key().type().isCellBased())
-        ? FunctionDigests.of(digests)
-        : null;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock

@@ -151,11 +151,6 @@ public interface Copies extends LogReview.Replicas {
     return new TableCopies(table);
   }
 
-  /** Returns the replicas that a peer of an earlier release can decode. */
-  static Copies withoutCellsIn(CrdtTable table) {
-    return new CopiesWithoutCells(table);
-  }
-
   /** Returns the replicas that an uplink's grant includes. The caller must {@link #close} them. */
   static Copies onUplink(CrdtTable table, SiteLink link) {
     return new UplinkCopies(table, link);
@@ -172,10 +167,5 @@ public interface Copies extends LogReview.Replicas {
   /** Returns true if this view hides covered content, so that the peer cannot have all of it. It may also do so if it cannot tell. */
   default boolean hides(Covered covered) {
     return false;
-  }
-
-  /** Returns false if this node has no replica under the name. Does not read the disk, so it may return true although there is none. */
-  default boolean mayHave(ObjectKey object, String name) {
-    return true;
   }
 }

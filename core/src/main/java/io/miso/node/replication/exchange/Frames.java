@@ -15,7 +15,6 @@ import io.miso.grpc.replication.v1.KnownNodes;
 import io.miso.grpc.replication.v1.NodeAddress;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
-import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.SummaryAnswer;
 import io.miso.grpc.replication.v1.SummaryRequest;
 import io.miso.node.codec.StateCodec;
@@ -95,13 +94,6 @@ public final class Frames {
   public static PeerFrame heartbeat(PeerFrame heartbeat, boolean isFull, long timeMs) {
     return PeerFrame.newBuilder()
         .setHeartbeat(heartbeat.getHeartbeat().toBuilder().setFull(isFull).setTimeMs(timeMs))
-        .build();
-  }
-
-  public static PeerFrame restoreRequest(long request, ObjectKey object, String name) {
-    return PeerFrame.newBuilder()
-        .setRestoreRequest(
-            RestoreRequest.newBuilder().setRequest(request).setAddress(address(object, name)))
         .build();
   }
 
@@ -199,7 +191,7 @@ public final class Frames {
   }
 
   /** Returns the object of a {@link #shortAddress short address}, given that of the previous one. */
-  public static ObjectKey object(CrdtAddress address, @Nullable ObjectKey before) {
+  private static ObjectKey object(CrdtAddress address, @Nullable ObjectKey before) {
     return before == null || !address.getFunction().isEmpty()
         ? ObjectKey.of(address.getFunction(), address.getObjectId())
         : before;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The replicas of a {@link CrdtTable} as peers may see them. A damaged replica has no state to send,
  * so a sync that covers it fails.
  */
-sealed class TableCopies implements Copies permits CopiesWithoutCells, UplinkCopies {
+sealed class TableCopies implements Copies permits UplinkCopies {
   final CrdtTable table;
 
   TableCopies(CrdtTable table) {
@@ -112,11 +112,6 @@ sealed class TableCopies implements Copies permits CopiesWithoutCells, UplinkCop
     } catch (DamagedReplicaException damage) {
       return List.of();
     }
-  }
-
-  @Override
-  public boolean mayHave(ObjectKey object, String name) {
-    return table.mayHave(object, name);
   }
 
   @Override

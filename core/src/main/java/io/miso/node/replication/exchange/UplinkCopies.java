@@ -95,11 +95,6 @@ final class UplinkCopies extends TableCopies {
   }
 
   @Override
-  public boolean mayHave(ObjectKey object, String name) {
-    return maySend(object) && super.mayHave(object, name);
-  }
-
-  @Override
   public boolean areSaved(CrdtAddress asked) {
     return !maySend(Frames.object(asked)) || super.areSaved(asked);
   }

@@ -7,14 +7,12 @@ import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.outbox.Packing.Outgoing.Kind;
 import io.miso.node.replication.outbox.PeerTraffic;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Answers a peer's {@link FetchRequest} at once. A name that needs a commit or a transfer is deferred, so that it does not delay the others. */
 record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link) {
@@ -54,26 +52,6 @@ record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link)
     }
     link.send(PeerFrame.newBuilder().setFetchAnswer(answer).build());
     deferred.forEach(each -> link.answerLater(each, nowMs));
-  }
-
-  /** Answers if this node certainly has none of the names, and returns true in that case. Does not read the disk. */
-  boolean respondIfAbsent(FetchRequest request) {
-    if (request.getAddressesCount() > MAX_NAMES) {
-      return false;
-    }
-    @Nullable ObjectKey object = null;
-    for (CrdtAddress address : request.getAddressesList()) {
-      object = Frames.object(address, object);
-      if (address.getName().isEmpty()
-          || copies.mayHave(object, address.getName())
-          || link.mustRelay(object)) {
-        return false;
-      }
-    }
-    link.send(PeerFrame.newBuilder()
-        .setFetchAnswer(FetchAnswer.newBuilder().setFirst(request.getFirst()))
-        .build());
-    return true;
   }
 
   private void add(FetchReply reply, int index, FetchAnswer.Builder answer) {

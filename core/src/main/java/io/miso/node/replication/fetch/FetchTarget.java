@@ -6,7 +6,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One peer as the event loops see it: whether to ask it, and the queue of its questions. {@link PeerFetches} maintains it. Thread-safe. */
@@ -33,13 +32,9 @@ public final class FetchTarget {
   /** True from a missed deadline until the peer's next answer. */
   volatile boolean silent;
 
-  /** Has the queued questions sent. One instance, so that a batch of fetches runs it once. */
-  final Runnable flush = this::flushSubmitted;
-
   private final Queue<Question> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
   private final Runnable wake;
-  private volatile @Nullable BooleanSupplier shortcut;
 
   /** @param wake has the peer's actor call {@link PeerFetches#flush} */
   FetchTarget(Runnable wake) {
@@ -60,27 +55,14 @@ public final class FetchTarget {
     return caughtUp.contains(function);
   }
 
-  /**
-   * Lets the askers send their questions themselves.
-   *
-   * @param tryFlush calls {@link PeerFetches#flush} and returns true, unless the peer's actor is busy; null to use only the actor
-   */
-  public void setShortcut(@Nullable BooleanSupplier tryFlush) {
-    shortcut = tryFlush;
-  }
-
-  boolean hasShortcut() {
-    return shortcut != null;
-  }
-
   /** Queues a question, which is sent at the next {@link #flush}. */
   void add(Question question) {
     submitted.add(question);
   }
 
-  private void flushSubmitted() {
-    BooleanSupplier own = shortcut;
-    if ((own == null || !own.getAsBoolean()) && !woken.get() && !woken.getAndSet(true)) {
+  /** Has the peer's actor send the queued questions. */
+  void flush() {
+    if (!woken.get() && !woken.getAndSet(true)) {
       wake.run();
     }
   }

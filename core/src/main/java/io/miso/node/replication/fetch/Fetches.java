@@ -224,23 +224,6 @@ public final class Fetches {
   }
 
   private void send(ObjectKey object, String name, Selection selection, FetchEnd end) {
-    Runnable begin = () -> begin(object, name, selection, end);
-    List<Runnable> flushes = new ArrayList<>(selection.peers().size());
-    boolean sendsItself = false;
-    for (FetchTarget peer : selection.peers()) {
-      flushes.add(peer.flush);
-      sendsItself |= peer.hasShortcut();
-    }
-    if (sendsItself) {
-      // The deadline starts with the batch, so that a busy event loop does not use it up.
-      end.inBatch(begin, flushes);
-    } else {
-      begin.run();
-      flushes.forEach(Runnable::run);
-    }
-  }
-
-  private void begin(ObjectKey object, String name, Selection selection, FetchEnd end) {
     long nowMs = scope.clock().steadyMillis();
     Fetch fetch = new Fetch(
         object,
@@ -252,6 +235,7 @@ public final class Fetches {
         scope.events());
     deadlines.add(fetch);
     fetch.start();
+    selection.peers().forEach(FetchTarget::flush);
   }
 
   /** @param object null to select for any object of the function */

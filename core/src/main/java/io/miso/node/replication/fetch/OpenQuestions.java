@@ -44,12 +44,6 @@ final class OpenQuestions {
     return frames.size();
   }
 
-  /** Returns the frame for one question, which peers of every release understand. */
-  PeerFrame ask(Question question) {
-    open.put(++lastNumber, question);
-    return Frames.restoreRequest(lastNumber, question.object(), question.name());
-  }
-
   /** Returns one frame for all the questions. Without questions, it is a probe. */
   PeerFrame ask(List<Question> questions, long nowMs) {
     long first = lastNumber + 1;

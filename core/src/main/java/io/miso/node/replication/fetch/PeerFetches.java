@@ -232,12 +232,6 @@ public final class PeerFetches {
     }
   }
 
-  /** Answers a request if this node certainly has none of its names, and returns true in that case. Does not read the disk. */
-  public boolean respondIfAbsent(FetchRequest request) {
-    endPeersPromises(request);
-    return responder.respondIfAbsent(request);
-  }
-
   /** A short address has no function, but follows one that has. */
   private void endPeersPromises(FetchRequest request) {
     for (int i = 0; i < request.getAddressesCount() && !target.passive.isEmpty(); i++) {
@@ -246,7 +240,7 @@ public final class PeerFetches {
   }
 
   /** Takes an answer whose states are joined. */
-  public void answered(FetchAnswer answer, long nowMs) {
+  private void answered(FetchAnswer answer, long nowMs) {
     target.silent = false;
     open.answered(answer).ifPresent(atMs -> distance.add(nowMs - atMs, nowMs));
     target.near = distance.isNear() && !target.isAcrossUplink;
@@ -281,18 +275,14 @@ public final class PeerFetches {
   }
 
   private void requestCatchUp(long nowMs) {
-    if (hasStream && peer.batchesFetches()) {
+    if (hasStream) {
       catchUps.want(wanted, nowMs);
       passivity.retainCaughtUp();
     }
   }
 
   private void probe(long nowMs) {
-    if (hasStream
-        && !target.isAcrossUplink
-        && peer.batchesFetches()
-        && !wanted.isEmpty()
-        && open.unansweredFrames() == 0) {
+    if (hasStream && !target.isAcrossUplink && !wanted.isEmpty() && open.unansweredFrames() == 0) {
       send(List.of(), nowMs);
     }
   }
@@ -300,9 +290,7 @@ public final class PeerFetches {
   private void sendUnsent(long nowMs) {
     while (hasStream && !unsent.isEmpty() && open.size() < MAX_OPEN && !awaitsQuickAnswer(nowMs)) {
       List<Question> questions = nextQuestions();
-      if (!peer.batchesFetches()) {
-        questions.forEach(question -> link.send(open.ask(question)));
-      } else if (!questions.isEmpty()) {
+      if (!questions.isEmpty()) {
         send(questions, nowMs);
       }
     }

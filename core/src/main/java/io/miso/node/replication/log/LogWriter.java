@@ -62,31 +62,6 @@ public final class LogWriter {
     }
   }
 
-  /** Returns entries without their records of cell-based types. The other records of a transaction stay together. */
-  public static List<LogEntry> withoutCells(List<LogEntry> entries) {
-    List<LogEntry> remaining = new ArrayList<>(entries.size());
-    for (LogEntry entry : entries) {
-      long cells = entry.keys().stream().filter(key -> key.type().isCellBased()).count();
-      if (cells < entry.size()) {
-        remaining.add(cells == 0 ? entry : entry.with(recordsWithoutCells(entry.records())));
-      }
-    }
-    return remaining;
-  }
-
-  private static List<LogRecord> recordsWithoutCells(List<LogRecord> records) {
-    List<LogRecord> remaining = new ArrayList<>();
-    boolean joinsPrevious = false;
-    for (LogRecord record : records) {
-      joinsPrevious &= record.joinsPrevious();
-      if (!record.key().type().isCellBased()) {
-        remaining.add(new LogRecord(record.key(), record.kind(), record.delta(), joinsPrevious));
-        joinsPrevious = true;
-      }
-    }
-    return remaining;
-  }
-
   private static int endOfTransaction(List<LogRecord> records, int from) {
     int to = from + 1;
     while (to < records.size() && records.get(to).joinsPrevious()) {

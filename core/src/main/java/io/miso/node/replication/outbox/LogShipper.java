@@ -106,11 +106,6 @@ public final class LogShipper {
     }
   }
 
-  /** Spills all unsent entries, for a peer that cannot read them. */
-  public void spillAll() {
-    queue.unsent().forEach(this::spill);
-  }
-
   boolean hasUnsent() {
     return queue.firstUnsent() != null;
   }

@@ -81,9 +81,7 @@ final class BatchJoin {
     }
     // The peer must not count a state for a damaged name as delivered. It later sends the full
     // state.
-    if (sender.identity().knowsRefusals()) {
-      damaged.forEach(key -> refusal.addLacking(KeyHash.of(key)));
-    }
+    damaged.forEach(key -> refusal.addLacking(KeyHash.of(key)));
     done.accept(refusal.build(), ofTombstones);
   }
 }

@@ -269,22 +269,6 @@ public final class Peer {
     return fetches.target();
   }
 
-  /** Handles a fetch frame that has no states and needs none. Returns false, and does nothing, for any other frame. Starts no timer. */
-  boolean takeStateless(PeerFrame frame, long nowMs) {
-    if (frame.hasFetchAnswer() && frame.getFetchAnswer().getUpdatesCount() == 0) {
-      // First, because the answer sends further questions only to a peer that is reachable.
-      heard(frame, nowMs);
-      fetches.answered(frame.getFetchAnswer(), nowMs);
-      return true;
-    }
-    boolean isAnswered =
-        frame.hasFetchRequest() && fetches.respondIfAbsent(frame.getFetchRequest());
-    if (isAnswered) {
-      heard(frame, nowMs);
-    }
-    return isAnswered;
-  }
-
   void flushFetches(long nowMs) {
     fetches.flush(nowMs);
   }
@@ -363,9 +347,7 @@ public final class Peer {
     String function = deltas.keySet().iterator().next().object().function();
     if (!antiEntropy.isUnwanted(function)) {
       Map<CrdtKey, Delta> readable = new LinkedHashMap<>(deltas);
-      readable
-          .keySet()
-          .removeIf(key -> !identity.reads(key.type()) || !copies.maySend(key.object()));
+      readable.keySet().removeIf(key -> !copies.maySend(key.object()));
       outbox.add(antiEntropy.sent(readable));
       ship(nowMs);
     }
@@ -376,12 +358,12 @@ public final class Peer {
     if (antiEntropy.isUnwanted(entries.get(0).function())) {
       return;
     }
-    for (LogEntry entry : identity.readsCells() ? entries : LogWriter.withoutCells(entries)) {
+    for (LogEntry entry : entries) {
       if (uplink != null && !entry.keys().stream().allMatch(key -> copies.maySend(key.object()))) {
         // It was encoded for an earlier grant. The new stream's first round makes up for it.
         continue;
       }
-      if (identity.readsLog() && !antiEntropy.withheld().isFull() && !joinsWaitingDeltas()) {
+      if (!antiEntropy.withheld().isFull() && !joinsWaitingDeltas()) {
         outbox.log().append(entry);
       } else {
         LogWriter.forEachTransaction(
@@ -400,7 +382,7 @@ public final class Peer {
    * nothing unless the peer is reachable.
    */
   public void confirm(CrdtKey key, long nowMs) {
-    if (reachable(nowMs) && identity.reads(key.type())) {
+    if (reachable(nowMs)) {
       antiEntropy.confirm(key);
       ship(nowMs);
     }
@@ -514,8 +496,8 @@ public final class Peer {
         || nowMs - outbox.undelivered().oldestMs().orElse(nowMs) > BEHIND_AFTER_MS + intervalMs;
   }
 
-  /** Returns true if the peer cannot decode some of the covered content. A {@link #sync} brings it only the rest. */
-  boolean cannotDecode(Covered covered) {
+  /** Returns true if the peer may not receive some of the covered content. A {@link #sync} brings it only the rest. */
+  boolean isPartlyHidden(Covered covered) {
     return copies.hides(covered);
   }
 
@@ -526,12 +508,10 @@ public final class Peer {
 
   /**
    * Returns true if this node accepts the peer's states of a CRDT even when its heap is full. It
-   * does so while its own fetch of the CRDT is pending, or if the peer does not understand
-   * refusals. Such a peer would treat the batch as lost and resend it indefinitely, even after the
-   * CRDT was deleted.
+   * does so while its own fetch of the CRDT is pending.
    */
   public boolean isAlwaysTaken(CrdtKey key) {
-    return !identity.knowsRefusals() || fetches.isAsked(key);
+    return fetches.isAsked(key);
   }
 
   /**
@@ -632,7 +612,6 @@ public final class Peer {
         shipping.refused(frame.getBatchRefusal(), antiEntropy.withheld(), nowMs);
       }
       case BATCH_ACKNOWLEDGEMENT -> shipping.acknowledged(frame.getBatchAcknowledgement(), nowMs);
-      case RESTORE_REQUEST -> answer(frame.getRestoreRequest(), nowMs);
       case CATCH_UP_REQUEST -> {
         frame.getCatchUpRequest().getFunctionsMap().keySet().forEach(this::beginCoverage);
         fetches.take(frame, nowMs);
@@ -661,6 +640,7 @@ public final class Peer {
           GOODBYE,
           HELLO,
           REDIRECT,
+          RESTORE_REQUEST,
           BROADCAST,
           BROADCAST_HANDLED,
           RIGHTS_REQUEST,

@@ -34,20 +34,17 @@ final class PeerBroadcasts {
 
   void attached(StreamLink stream) {
     closeIfEnded();
-    if (peer.identity().readsBroadcasts()) {
-      NodeId id = peer.identity().id();
-      BroadcastLink.Target target = new BroadcastLink.Target(
-          new Neighbour(id, peer.identity().relays(), peer.identity().uplink()),
-          peer.identity().maxFrameBytes(),
-          function -> scope.directory().view().interestedPeers(function).contains(id),
-          actor,
-          peer::send,
-          (functions, done) -> new WriteBarrier(scope, peer, runner, functions, done).start(),
-          (delay, action) -> runner.tellAfterExactly(this, delay, core -> action.run()));
-      open = new Open(
-          stream,
-          BroadcastLink.open(node, target, scope.settings().replication().pendingBytes()));
-    }
+    NodeId id = peer.identity().id();
+    BroadcastLink.Target target = new BroadcastLink.Target(
+        new Neighbour(id, peer.identity().uplink()),
+        peer.identity().maxFrameBytes(),
+        function -> scope.directory().view().interestedPeers(function).contains(id),
+        actor,
+        peer::send,
+        (functions, done) -> new WriteBarrier(scope, peer, runner, functions, done).start(),
+        (delay, action) -> runner.tellAfterExactly(this, delay, core -> action.run()));
+    open = new Open(
+        stream, BroadcastLink.open(node, target, scope.settings().replication().pendingBytes()));
   }
 
   void take(PeerFrame frame) throws MalformedStateException {

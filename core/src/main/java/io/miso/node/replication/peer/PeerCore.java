@@ -147,8 +147,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
    *
    * @param acknowledged false if the peer was or became unreachable before it acknowledged, or is
    *     full
-   * @param full true if it cannot take all of the data, because its heap is full or it does not
-   *     know a type
+   * @param full true if it cannot take all of the data, because its heap is full or the grant
+   *     excludes some
    * @param isEarly true if the peer is reachable, but has not announced that it wants the function
    */
   record SyncAnswer(NodeInfo node, boolean acknowledged, boolean full, boolean isEarly) {
@@ -241,7 +241,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
   private final PeerTraffic traffic;
   private final Intake intake;
   private final Peer peer;
-  private final FetchShortcut shortcut;
   private final PeerBroadcasts broadcasts;
   private final PeerTable table;
   private final Topology topology;
@@ -290,7 +289,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
     this.rights =
         new PeerRights(scope, table, peer, copies, task -> runner.tell(core -> task.run()));
     this.routes = new RouteExchange(topology, peer);
-    this.shortcut = new FetchShortcut(peer, scope.clock(), () -> !isGone());
     this.broadcasts = new PeerBroadcasts(scope, table.broadcasts(), peer, runner);
     table.setFetchTarget(identity.id(), peer.fetchTarget());
     runner.tellEvery("heartbeat", scope.settings().peers().heartbeatInterval(), PeerCore::tick);
@@ -298,17 +296,13 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   private static Copies copiesFor(PeerIdentity identity, CrdtTable replicas) {
     SiteLink link = identity.uplink();
-    if (link != null) {
-      return Copies.onUplink(replicas, link);
-    }
-    return identity.readsCells() ? Copies.in(replicas) : Copies.withoutCellsIn(replicas);
+    return link == null ? Copies.in(replicas) : Copies.onUplink(replicas, link);
   }
 
   private void attached(PeerIdentity identity, StreamLink link) {
     stream = link;
     if (uplink == null) {
       peer.attached(identity, link, now());
-      shortcut.attached(link);
       routes.attached();
     } else {
       uplink.streamOpened(peer);
@@ -364,11 +358,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   @Override
   public void handle(Command command) {
-    shortcut.exclude(() -> {
-      command.on(this);
-      broadcasts.closeIfEnded();
-      relays.failIfEnded();
-    });
+    command.on(this);
+    broadcasts.closeIfEnded();
+    relays.failIfEnded();
   }
 
   /** Returns the state machine, for inspection. */
@@ -382,7 +374,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   private void sync(Sync sync) {
     NodeInfo info = peer.identity().info();
-    boolean isPartial = peer.cannotDecode(sync.covered());
+    boolean isPartial = peer.isPartlyHidden(sync.covered());
     boolean isEarly = peer.hasYetToWant(sync.covered().object().function(), now());
     Consumer<Boolean> over = had -> sync.reply()
         .accept(new SyncAnswer(info, had && !isPartial, had ? isPartial : peer.isFull(), isEarly));
@@ -634,7 +626,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
   @Override
   public void stopped() {
-    shortcut.exclude(peer::close);
+    peer.close();
     broadcasts.closeIfEnded();
     relays.failIfEnded();
     copies.close();

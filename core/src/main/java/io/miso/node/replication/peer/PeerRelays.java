@@ -100,7 +100,7 @@ final class PeerRelays {
   }
 
   void ask(RelayRequest request, Consumer<Optional<SyncReport>> then) {
-    if (stream == null || !peer.identity().relays()) {
+    if (stream == null) {
       then.accept(Optional.empty());
       return;
     }

@@ -42,7 +42,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,7 +156,7 @@ public final class PeerReplication implements Replication {
     for (NodeId node : view.holdingPeers(function)) {
       PeerIdentity identity = table.identity(node);
       boolean isDirect = identity != null && (!onlyConnected || table.connected.contains(node));
-      if ((identity == null || identity.spreadsRights()) && (isDirect || rights.isRelayed(node))) {
+      if (isDirect || rights.isRelayed(node)) {
         (view.runs(node, function) ? runners : others).add(node);
       }
     }
@@ -243,10 +242,7 @@ public final class PeerReplication implements Replication {
   public Holders holders(String function) {
     FunctionView view = directory.view();
     return new Holders(
-        view.wantsHere(function),
-        view.interestedPeers(function),
-        view.holdingPeers(function),
-        table.connectedWithoutCells());
+        view.wantsHere(function), view.interestedPeers(function), view.holdingPeers(function));
   }
 
   @Override
@@ -317,8 +313,6 @@ public final class PeerReplication implements Replication {
     /** The actor that runs relayed waits; null until it has started. */
     volatile @Nullable Mailbox<Consumer<PeersCore>> owner;
 
-    private volatile boolean allReadCells = true;
-
     public PeerTable() {
       this(new Broadcasts());
     }
@@ -351,16 +345,6 @@ public final class PeerReplication implements Replication {
       return identities.get(node);
     }
 
-    /** Returns the peers that cannot decode cell-based types. A disconnected one is left out, because it may have been upgraded. */
-    Set<NodeId> connectedWithoutCells() {
-      return allReadCells
-          ? Set.of()
-          : identities.values().stream()
-              .filter(identity -> !identity.readsCells() && connected.contains(identity.id()))
-              .map(PeerIdentity::id)
-              .collect(Collectors.toSet());
-    }
-
     /**
      * Returns the addresses of some peers, or the previous list if there are no peers yet. The list
      * is short because it is written repeatedly.
@@ -383,11 +367,6 @@ public final class PeerReplication implements Replication {
     void put(PeerIdentity identity, Mailbox<PeerCore.Command> peer) {
       identities.put(identity.id(), identity);
       peers.put(identity.id(), peer);
-      identitiesChanged();
-    }
-
-    private synchronized void identitiesChanged() {
-      allReadCells = identities.values().stream().allMatch(PeerIdentity::readsCells);
     }
 
     void setConnected(NodeId node, boolean isConnected) {
@@ -416,7 +395,6 @@ public final class PeerReplication implements Replication {
       fetchTargets.remove(node);
       connected.remove(node);
       inSync.remove(node);
-      identitiesChanged();
       return peers.remove(node);
     }
 

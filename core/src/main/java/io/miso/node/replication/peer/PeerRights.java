@@ -108,8 +108,7 @@ final class PeerRights {
   void ask(NodeId giver, int hops, RightsRequest request, Runnable answered) {
     CrdtKey key = RightsExchange.counter(request);
     PeerIdentity identity = peer.identity();
-    if (!(request.hasKeep() ? identity.spreadsRights() : identity.givesRights())
-        || !maySend(giver, hops, key)) {
+    if (!maySend(giver, hops, key)) {
       answered.run();
       return;
     }
@@ -123,10 +122,10 @@ final class PeerRights {
   /**
    * Sends the saved state of a counter to the peer or a node beyond it, and asks for the id under which that node receives rights.
    *
-   * @param answered must only send a message; receives null if the node is unreachable, does not support this, or declines
+   * @param answered must only send a message; receives null if the node is unreachable or declines
    */
   void invite(NodeId target, int hops, CrdtKey key, Consumer<@Nullable ReplicaId> answered) {
-    if (!peer.identity().spreadsRights() || !maySend(target, hops, key)) {
+    if (!maySend(target, hops, key)) {
       answered.accept(null);
       return;
     }
@@ -143,15 +142,13 @@ final class PeerRights {
 
   /** Invites the peer to request the rights of a local replica that is about to be dropped. */
   void offer(CrdtKey key) {
-    if (peer.identity().givesRights() && isGranted(key)) {
+    if (isGranted(key)) {
       peer.send(RightsExchange.offer(key));
     }
   }
 
   private boolean maySend(NodeId target, int hops, CrdtKey key) {
-    return (target.equals(peer.identity().id())
-            ? hops >= 0
-            : hops > 0 && peer.identity().relays())
+    return (target.equals(peer.identity().id()) ? hops >= 0 : hops > 0)
         && isGranted(key)
         && peer.reachable(now());
   }

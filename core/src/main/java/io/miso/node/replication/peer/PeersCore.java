@@ -96,10 +96,8 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       attached.run();
       return;
     }
-    if (before != null
-        && (before.readsCells() != identity.readsCells()
-            || !Objects.equals(before.uplink(), identity.uplink()))) {
-      // The queues and all knowledge of the peer's replicas are about other types or objects.
+    if (before != null && !Objects.equals(before.uplink(), identity.uplink())) {
+      // The queues and all knowledge of the peer's replicas are about other objects.
       remove(identity.id());
     }
     if (identity.uplink() != null) {

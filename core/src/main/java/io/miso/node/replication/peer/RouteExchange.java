@@ -32,7 +32,7 @@ final class RouteExchange {
   void update(long nowMs) {
     topology.setPeer(peer.identity().id(), peer.reachable(nowMs));
     Routes own = topology.ownRoutes();
-    if (peer.identity().relays() && own.getVersion() != sentVersion) {
+    if (own.getVersion() != sentVersion) {
       sentVersion = own.getVersion();
       unconfirmedHeartbeats = 0;
       peer.send(PeerFrame.newBuilder().setRoutes(own).build());

@@ -53,7 +53,6 @@ final class Shipping {
 
   private PeerIdentity to;
   private long maxBytes;
-  private boolean isShort;
   private final Outbox outbox;
   private final Copies copies;
   private final FetchAnswers answers;
@@ -85,7 +84,6 @@ final class Shipping {
   final void attached(PeerIdentity who) {
     to = who;
     maxBytes = who.maxFrameBytes() - FRAME_OVERHEAD;
-    isShort = who.readsShortAddresses();
   }
 
   private Outbox.@Nullable Snapshot snapshot(CrdtKey key) {
@@ -99,9 +97,6 @@ final class Shipping {
 
   /** Returns the next frame, or empty if nothing is queued or the window is full. */
   Optional<PeerFrame> next(long nowMs) {
-    if (!to.readsLog()) {
-      outbox.log().spillAll();
-    }
     while (true) {
       Optional<Outgoing> next = outbox.next(this::snapshot, nowMs);
       if (next.isEmpty()) {
@@ -245,8 +240,7 @@ final class Shipping {
     @Nullable ObjectKey before = null;
     for (Item item : shipment.items()) {
       CrdtKey key = item.key();
-      CrdtAddress address =
-          isShort ? Frames.shortAddress(key, before) : Frames.address(key.object(), key.name());
+      CrdtAddress address = Frames.shortAddress(key, before);
       batch.addUpdates(Frames.update(address, item.state(), item.kind().isOfFull()));
       before = key.object();
     }

@@ -60,7 +60,6 @@ final class UplinkLiveness extends Liveness {
       case BATCH,
           FUNCTION_ROW,
           FETCH_REQUEST,
-          RESTORE_REQUEST,
           SUMMARY_REQUEST,
           RIGHTS_REQUEST,
           RIGHTS_INVITATION,

@@ -18,11 +18,6 @@ public interface PeerStream {
     return false;
   }
 
-  /** Returns true if frames arrive on a thread of the transport, so that passing one to an actor wakes another thread. */
-  default boolean hasOwnThread() {
-    return false;
-  }
-
   /**
    * Returns the limits in the peer's certificate if it is a site's, and nothing if it is a node's of the whole cluster or the stream is not
    * authenticated. The result is valid once the first frame has arrived.

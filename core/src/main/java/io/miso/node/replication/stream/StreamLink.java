@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,6 @@ public final class StreamLink implements StreamHandler {
   private @Nullable Throwable closedBy;
   private @Nullable PeerStream stream;
   private volatile @Nullable Goodbye farewell;
-  private volatile Predicate<PeerFrame> shortcut = frame -> false;
 
   public StreamLink(boolean dialledHere, Receiver opener) {
     this.dialledHere = dialledHere;
@@ -62,16 +60,8 @@ public final class StreamLink implements StreamHandler {
     }
   }
 
-  /** Sets a handler that gets each frame first, on the transport's thread. It returns false to leave the frame to the receiver. */
-  public void setShortcut(Predicate<PeerFrame> handler) {
-    shortcut = handler;
-  }
-
   @Override
   public CompletionStage<Void> onFrame(PeerFrame frame) {
-    if (shortcut.test(frame)) {
-      return CompletableFuture.completedFuture(null);
-    }
     if (frame.hasGoodbye()) {
       farewell = frame.getGoodbye();
     }
@@ -138,11 +128,6 @@ public final class StreamLink implements StreamHandler {
   /** See {@link PeerStream#permit}. */
   public Optional<SitePermit> permit() {
     return stream().permit();
-  }
-
-  /** See {@link PeerStream#hasOwnThread}. */
-  public boolean hasOwnThread() {
-    return stream().hasOwnThread();
   }
 
   public String remote() {

@@ -52,7 +52,7 @@ class BroadcastLinkTest {
     return BroadcastLink.open(
         node,
         new BroadcastLink.Target(
-            new Neighbour(new NodeId(1, 1), true, uplink),
+            new Neighbour(new NodeId(1, 1), uplink),
             MAX_FRAME_BYTES,
             "shop"::equals,
             tasks::add,

@@ -199,37 +199,6 @@ final class FetchesCoreTest {
   }
 
   @Test
-  void fetchThatItsAskerSends_getsItsDeadlineWithTheBatch() throws Exception {
-    Remote two = remote(2).caughtUp();
-    two.peer.target().setShortcut(() -> {
-      two.peer.flush(nowMs);
-      return true;
-    });
-    firstRound.complete(null);
-    List<Runnable> batch = new ArrayList<>();
-    fetches.fetch(OBJECT, "a", RestoreMode.NEAR, new FetchEnd() {
-      @Override
-      public void run() {
-        ended.add("a");
-      }
-
-      @Override
-      public void inBatch(Runnable start, List<Runnable> thenOnce) {
-        batch.add(start);
-        batch.addAll(thenOnce);
-      }
-    });
-
-    nowMs += 500;
-    batch.forEach(Runnable::run);
-    pass(64);
-
-    assertThat(ended).isEmpty();
-    two.answer(FetchAnswer.newBuilder());
-    assertThat(ended).containsExactly("a");
-  }
-
-  @Test
   void peerThatMissesTheDeadline_isNotAsked_untilItAnswers() throws Exception {
     Remote two = remote(2).caughtUp();
     fetch("a");
@@ -294,27 +263,26 @@ final class FetchesCoreTest {
   }
 
   @Test
-  void peerOfRelease02_getsOnlyTheOldFrames_andALimitedNumber() throws Exception {
-    Remote old = new Remote(TestNodes.released(2));
+  void deferredQuestions_areLimited_andTheOldestAreForgotten() throws Exception {
+    Remote two = remote(2).caughtUp();
     fetch("");
+    long wholeObject = two.last().getFirst();
     for (int i = 0; i < PeerFetches.MAX_OPEN + 10; i++) {
+      two.answer(FetchAnswer.newBuilder().addDeferred(0));
       fetch("n" + i);
     }
-    assertThat(old.sent).hasSize(PeerFetches.MAX_OPEN).allMatch(PeerFrame::hasRestoreRequest);
-    old.complete(old.sent.get(2).getRestoreRequest().getRequest());
+    assertThat(two.sent).filteredOn(PeerFrame::hasFetchRequest).hasSize(PeerFetches.MAX_OPEN);
+    two.complete(wholeObject + 2);
     assertThat(ended).containsExactly("n1");
 
     pass(1_000);
-    old.peer.tick(nowMs, false);
-    old.peer.tick(nowMs + 499, false);
-    assertThat(isAsked(old, "n0")).isTrue();
-    old.peer.tick(nowMs + 500, false);
+    two.peer.tick(nowMs, false);
+    two.peer.tick(nowMs + 500, false);
 
-    assertThat(old.sent).allMatch(PeerFrame::hasRestoreRequest);
-    assertThat(isAsked(old, "any")).as("the whole object is never forgotten").isTrue();
-    old.complete(1);
-    assertThat(isAsked(old, "n0")).isFalse();
-    assertThat(isAsked(old, "n" + (PeerFetches.MAX_OPEN - 1))).isTrue();
+    assertThat(isAsked(two, "any")).as("the whole object is never forgotten").isTrue();
+    two.complete(wholeObject);
+    assertThat(isAsked(two, "n0")).isFalse();
+    assertThat(isAsked(two, "n" + (PeerFetches.MAX_OPEN - 1))).isTrue();
   }
 
   @Test

@@ -82,30 +82,6 @@ final class ShippingCoreTest {
         .isEqualTo(keys);
   }
 
-  @Test
-  void nodeOfAnEarlierRelease_getsWholeAddresses_andItsOwnAreReadAsTheyAre() {
-    shipping.attached(new PeerIdentity(
-        NARROW.id(),
-        1,
-        "earlier",
-        NARROW.address(),
-        64 * 1024,
-        false,
-        true,
-        true,
-        true,
-        false,
-        false,
-        false,
-        false));
-    List<CrdtKey> keys = addOfSeveralObjects();
-
-    Batch batch = shipping.next(0).orElseThrow().getBatch();
-
-    assertThat(batch.getUpdatesList().stream().map(Frames::key)).isEqualTo(keys);
-    assertThat(Frames.spelledOut(batch)).isEqualTo(batch);
-  }
-
   private List<CrdtKey> addOfSeveralObjects() {
     ObjectKey cart = new ObjectKey("f", "cart");
     List<CrdtKey> keys = new ArrayList<>();
