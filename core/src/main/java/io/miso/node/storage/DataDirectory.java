@@ -4,7 +4,6 @@ import io.miso.node.storage.store.DamageException;
 import io.miso.node.storage.store.DurableFiles;
 import io.miso.node.storage.store.KeyValueStore;
 import io.miso.node.storage.store.Stores;
-import io.miso.surroundings.OwnerAlone;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -48,9 +47,7 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory take(Path directory) throws DiskException {
     Path path;
     try {
-      if (!Files.isDirectory(directory)) {
-        Files.createDirectories(directory, OwnerAlone.with("rwx------"));
-      }
+      DurableFiles.createPrivateDirectories(directory);
       path = directory.toRealPath();
     } catch (IOException e) {
       throw DiskException.notWritable(directory, e);
@@ -127,6 +124,8 @@ public final class DataDirectory implements AutoCloseable {
       throw e;
     } catch (Stores.NoNativeLibraryException e) {
       throw DiskException.needsNativeCode(path.resolve(STORE), String.valueOf(e.getMessage()));
+    } catch (Stores.UnsupportedPathException e) {
+      throw DiskException.unsupportedPath(path, String.valueOf(e.getMessage()));
     } catch (DamageException e) {
       throw DiskException.damaged(path.resolve(STORE), String.valueOf(e.getMessage()), e);
     } catch (IOException e) {

@@ -17,7 +17,7 @@ public final class DiskException extends IOException {
     DAMAGED,
     /** Full, read-only, without permission, or broken. The same call may succeed later. */
     NOT_WRITABLE,
-    /** The files need native code that this process cannot load. */
+    /** The files need native code that this process cannot load, or that cannot use their path. */
     UNSUPPORTED
   }
 
@@ -77,6 +77,14 @@ public final class DiskException extends IOException {
         store + " was written by RocksDB, whose native library cannot be loaded (" + why
             + "): run the node on the platform that wrote it, or move all miso.* files out of the"
             + " directory to start empty and fetch the data from peers",
+        null);
+  }
+
+  static DiskException unsupportedPath(Path place, String why) {
+    return new DiskException(
+        Reason.UNSUPPORTED,
+        "RocksDB cannot open the data in " + place + " (" + why
+            + "): move the directory to a path without such characters, and set MISO_DATA_DIR to it",
         null);
   }
 

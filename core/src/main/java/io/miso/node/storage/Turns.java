@@ -1,13 +1,13 @@
 package io.miso.node.storage;
 
 import io.miso.node.identity.NodeClock;
+import io.miso.node.storage.store.DurableFiles;
 import io.miso.surroundings.Address;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,9 +191,9 @@ public final class Turns {
     List<String> names = new ArrayList<>(names());
     if (!names.contains(self)) {
       names.add(self);
-      Path next = order.resolveSibling("miso.turns.new");
-      Files.write(next, names.subList(Math.max(0, names.size() - REMEMBERED), names.size()));
-      Files.move(next, order, StandardCopyOption.ATOMIC_MOVE);
+      List<String> latest = names.subList(Math.max(0, names.size() - REMEMBERED), names.size());
+      DurableFiles.replace(
+          order, (String.join("\n", latest) + "\n").getBytes(StandardCharsets.UTF_8));
     }
   }
 

@@ -24,8 +24,8 @@ interface Database extends AutoCloseable {
   /** Returns how many bytes a copy of the entries would save, if that is worth the work; otherwise 0. */
   long reclaimableBytes();
 
-  /** Creates a directory with a consistent copy, which may share its files with the database. */
-  void checkpoint(Path directory) throws IOException;
+  /** Fills an empty directory with a consistent copy, which is complete once the caller has finished {@code copies}. No write may run meanwhile. */
+  void checkpoint(Path directory, FileCopies copies) throws IOException;
 
   /** Closes the database, and logs any failure. */
   @Override

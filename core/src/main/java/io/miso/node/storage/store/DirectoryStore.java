@@ -293,31 +293,33 @@ final class DirectoryStore implements KeyValueStore {
   @Override
   public Snapshot snapshot() throws IOException {
     requireOpen();
-    Path scratch = files.newScratchDirectory();
+    Path checkpoint = files.newScratchDirectory();
     boolean taken = false;
     // The check has its own backend, so that it neither delays close() nor evicts the cache.
     try (Backend verifier = backend.independent()) {
-      Path checkpoint = scratch.resolve("checkpoint");
       checkpoint(checkpoint);
       AcknowledgedSequence.create(checkpoint, verifier.check(checkpoint, true));
-      Snapshot snapshot = new Snapshot(checkpoint, scratch);
+      Snapshot snapshot = new Snapshot(checkpoint);
       taken = true;
       return snapshot;
     } finally {
       if (!taken) {
-        DurableFiles.delete(scratch);
+        DurableFiles.delete(checkpoint);
       }
     }
   }
 
   private void checkpoint(Path checkpoint) throws IOException {
-    synchronized (writer) {
-      requireOpen();
-      if (acknowledged == null) {
-        resume();
+    try (FileCopies copies = new FileCopies()) {
+      synchronized (writer) {
+        requireOpen();
+        if (acknowledged == null) {
+          resume();
+        }
+        database().checkpoint(checkpoint, copies);
+        LossFile.write(checkpoint, loss);
       }
-      database().checkpoint(checkpoint);
-      LossFile.write(checkpoint, loss);
+      copies.finish();
     }
   }
 

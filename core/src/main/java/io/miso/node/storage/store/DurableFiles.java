@@ -26,6 +26,21 @@ public final class DurableFiles {
     Files.createDirectory(directory, OwnerAlone.with("rwx------"));
   }
 
+  /** Creates a directory and its missing parents. */
+  public static void createPrivateDirectories(Path directory) throws IOException {
+    Path parent = directory.toAbsolutePath().getParent();
+    if (parent == null || Files.isDirectory(directory)) {
+      return;
+    }
+    if (!Files.exists(parent)) {
+      createPrivateDirectories(parent);
+    }
+    Files.createDirectories(directory, OwnerAlone.with("rwx------"));
+    if (Files.isReadable(parent)) {
+      syncDirectory(parent);
+    }
+  }
+
   public static void syncDirectory(Path directory) throws IOException {
     if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       try (AsynchronousFileChannel names =
@@ -36,7 +51,7 @@ public final class DurableFiles {
   }
 
   /** Replaces a file atomically. */
-  static void replace(Path file, byte[] content) throws IOException {
+  public static void replace(Path file, byte[] content) throws IOException {
     Path next = file.resolveSibling("next-" + file.getFileName());
     try (FileOutputStream out = new FileOutputStream(next.toFile())) {
       out.write(content);

@@ -150,8 +150,7 @@ final class JavaDatabase implements Database {
   }
 
   @Override
-  public synchronized void checkpoint(Path directory) throws IOException {
-    DurableFiles.createPrivateDirectory(directory);
+  public synchronized void checkpoint(Path directory, FileCopies copies) throws IOException {
     Files.copy(file, directory.resolve(file.getFileName()));
   }
 

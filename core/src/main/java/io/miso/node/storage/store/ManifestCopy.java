@@ -1,6 +1,7 @@
 package io.miso.node.storage.store;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,13 +69,51 @@ final class ManifestCopy {
         newest =
             Optional.of(directory.resolve(String.format(Locale.ROOT, "MANIFEST-%06d", number)));
         restore(newest.get(), Arrays.copyOfRange(copy, Long.BYTES, copy.length));
+        dropTornTail(newest.get(), copy.length - Long.BYTES);
+      } else {
+        dropTornTail(newest.get(), 0);
       }
     }
     if (newest.isPresent() && !newest.equals(namedByCurrent(directory))) {
       LOG.warn("repairing the damaged file {}; no data is lost", directory.resolve(CURRENT));
-      DurableFiles.replace(
-          directory.resolve(CURRENT),
-          (newest.get().getFileName() + "\n").getBytes(StandardCharsets.US_ASCII));
+      makeCurrent(newest.get());
+    }
+  }
+
+  /** Gives a checkpoint the start of a manifest as its current manifest, with a copy. */
+  static void checkpoint(Path manifest, long length, Path directory) throws IOException {
+    Path target = directory.resolve(manifest.getFileName());
+    byte[] start = new byte[Math.toIntExact(length)];
+    try (RandomAccessFile file = new RandomAccessFile(manifest.toFile(), "r")) {
+      file.readFully(start);
+    }
+    DurableFiles.replace(target, start);
+    makeCurrent(target);
+    new ManifestCopy(directory).update();
+  }
+
+  static boolean isManifest(Path file) {
+    return MANIFEST.matcher(String.valueOf(file.getFileName())).matches();
+  }
+
+  private static void makeCurrent(Path manifest) throws IOException {
+    DurableFiles.replace(
+        manifest.resolveSibling(CURRENT),
+        (manifest.getFileName() + "\n").getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /**
+   * Truncates a manifest at an unreadable record that the copy lacks. RocksDB deletes the files that a record replaces only after syncing it. So a torn
+   * record loses nothing, and a damaged one shows as a missing table or log.
+   */
+  private static void dropTornTail(Path manifest, long copiedBytes) throws IOException {
+    long length = Math.max(copiedBytes, RocksLogs.soundLength(manifest));
+    if (length < Files.size(manifest)) {
+      LOG.info("discarding an incomplete record at the end of {}", manifest);
+      try (RandomAccessFile file = new RandomAccessFile(manifest.toFile(), "rw")) {
+        file.setLength(length);
+        file.getFD().sync();
+      }
     }
   }
 
@@ -101,7 +140,7 @@ final class ManifestCopy {
 
   private static Optional<Path> newestManifest(Path directory) throws IOException {
     return DurableFiles.list(directory).stream()
-        .filter(file -> MANIFEST.matcher(String.valueOf(file.getFileName())).matches())
+        .filter(ManifestCopy::isManifest)
         .max(Comparator.comparingLong(ManifestCopy::number));
   }
 

@@ -40,6 +40,7 @@ public final class PlainFilePath extends FilePathWrapper {
 
   private static final class Channel extends FileBaseDefault {
     private static final int MAX_TRANSFER_BYTES = 128 * 1024;
+    private static final int SECTOR_BYTES = 512;
 
     private final RandomAccessFile file;
 
@@ -56,9 +57,19 @@ public final class PlainFilePath extends FilePathWrapper {
       return length;
     }
 
+    /**
+     * Writes the last sector of a buffer only once the rest is on disk. MVStore writes a commit as one buffer, and takes it for complete if its header and
+     * footer are readable, even if a power loss has left a hole between them.
+     */
     @Override
     public synchronized int write(ByteBuffer source, long position) throws IOException {
-      byte[] bytes = new byte[Math.min(source.remaining(), MAX_TRANSFER_BYTES)];
+      int length = source.remaining();
+      if (length > SECTOR_BYTES) {
+        length = Math.min(length - SECTOR_BYTES, MAX_TRANSFER_BYTES);
+      } else {
+        force(true);
+      }
+      byte[] bytes = new byte[length];
       source.get(bytes);
       file.seek(position);
       file.write(bytes);

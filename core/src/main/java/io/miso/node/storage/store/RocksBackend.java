@@ -52,16 +52,15 @@ final class RocksBackend implements Backend {
     }
   }
 
-  /** Tolerates damaged tables: only reads that need them fail. */
+  /**
+   * Tolerates damaged tables: only reads that need them fail. Turning off {@code paranoid_checks} would do that too, but recovery would then skip
+   * damaged batches and apply later ones.
+   */
   @Override
   public RocksDatabase openReadOnly(Path directory) throws IOException {
     repair(directory);
-    return readOnly(directory, shared.copy());
-  }
-
-  /** Turning off {@code paranoid_checks} would also tolerate damaged tables, but recovery would then skip damaged batches and apply later ones. */
-  private static RocksDatabase readOnly(Path directory, Options options) throws DamageException {
-    options
+    Options options = shared
+        .copy()
         .setOpenFilesAsync(true)
         .setSkipStatsUpdateOnDbOpen(true)
         .setMaxOpenFiles(READ_ONLY_OPEN_FILES);
@@ -76,7 +75,9 @@ final class RocksBackend implements Backend {
   @Override
   public long check(Path directory, boolean allData) throws IOException {
     try (RocksDatabase database = openReadOnly(directory)) {
-      requireSoundLog(directory);
+      if (RocksLogs.lostSyncedBatch(directory, database.sequence())) {
+        throw new DamageException("the write-ahead log lacks a synced batch", null);
+      }
       if (allData) {
         database.db().verifyChecksum();
       }
@@ -86,15 +87,10 @@ final class RocksBackend implements Backend {
     }
   }
 
-  /** Fails if the log has a wrong checksum. A crash or a full disk only truncates the last batch, which does not count. */
-  private void requireSoundLog(Path directory) throws DamageException {
-    readOnly(directory, shared.copyForLogCheck()).close();
-  }
-
   private static void repair(Path directory) throws IOException {
     ManifestCopy.repair(directory);
     // RocksDB refuses to open without any log. The sequence number shows whether the log had data.
-    if (DurableFiles.list(directory).stream().noneMatch(file -> file.toString().endsWith(".log"))) {
+    if (RocksLogs.writeAheadLogs(directory).isEmpty()) {
       Files.createFile(directory.resolve(OBSOLETE_LOG));
     }
   }
@@ -112,12 +108,9 @@ final class RocksBackend implements Backend {
       }
       try (database) {
         Extracted extracted = salvage.from(database);
-        try {
-          requireSoundLog(directory);
-          return extracted;
-        } catch (DamageException e) {
-          return extracted.withoutRecentWrites();
-        }
+        return RocksLogs.lostSyncedBatch(directory, extracted.sequence())
+            ? extracted.withoutRecentWrites()
+            : extracted;
       }
     }
   }

@@ -4,7 +4,6 @@ import io.miso.node.storage.store.KeyValueStore.Visitor;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -98,14 +97,31 @@ final class RocksDatabase implements Database {
     return 0;
   }
 
+  /** Does not use RocksDB's {@code Checkpoint}, which fails if the file system refuses hard links with {@code EPERM}, as FAT and exFAT do. */
   @Override
-  public void checkpoint(Path directory) throws IOException {
-    try (Checkpoint checkpoint = Checkpoint.create(db)) {
-      checkpoint.createCheckpoint(directory.toString());
+  public void checkpoint(Path directory, FileCopies copies) throws IOException {
+    try {
+      db.disableFileDeletions();
+      try {
+        // This flushes, so the checkpoint needs no write-ahead log.
+        RocksDB.LiveFiles live = db.getLiveFiles(true);
+        for (String name : live.files) {
+          Path file = Path.of(db.getName(), name);
+          if (ManifestCopy.isManifest(file)) {
+            ManifestCopy.checkpoint(file, live.manifestFileSize, directory);
+          } else if (name.endsWith(".sst")) {
+            copies.add(file, directory);
+          }
+        }
+      } finally {
+        db.enableFileDeletions();
+      }
     } catch (RocksDBException e) {
       throw writeFailure(e);
     }
-    new ManifestCopy(directory).update();
+    if (manifestCopy != null) {
+      manifestCopy.update();
+    }
   }
 
   /** Flushes first, because damage to a table loses one block, but damage to a log loses everything after it. */

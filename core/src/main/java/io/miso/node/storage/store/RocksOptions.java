@@ -31,7 +31,6 @@ final class RocksOptions implements AutoCloseable {
 
   private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
   private final Options options;
-  private final Options logCheckOptions;
 
   RocksOptions(long memoryBytes) {
     long writeBufferBytes = Math.min(memoryBytes / 6, MAX_WRITE_BUFFER_BYTES);
@@ -50,20 +49,11 @@ final class RocksOptions implements AutoCloseable {
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
     configureTables(cache);
     limitWrites();
-    logCheckOptions = own(new Options(own(new DBOptions()), own(new ColumnFamilyOptions(options))))
-        .setLogger(own(new Slf4jLogger()))
-        .setMaxFileOpeningThreads(1)
-        .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
   }
 
   /** Returns a copy of the options, which the caller closes. */
   Options copy() {
     return new Options(options);
-  }
-
-  /** Returns options with which recovery fails at a wrong checksum in a log, but not at a truncated log. The caller closes them. */
-  Options copyForLogCheck() {
-    return new Options(logCheckOptions);
   }
 
   /** Makes recovery stop at a missing or shortened write-ahead log, instead of applying the next one. The option has no setter in Java. */

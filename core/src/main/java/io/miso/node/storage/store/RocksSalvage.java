@@ -57,12 +57,21 @@ final class RocksSalvage {
     List<LiveFileMetaData> tables = new ArrayList<>(database.db().getLiveFilesMetaData());
     tables.sort(Comparator.comparingInt((LiveFileMetaData table) -> -table.level())
         .thenComparingLong(LiveFileMetaData::largestSeqno));
+    List<Path> unlisted = tableFiles();
+    boolean allExist = true;
     for (LiveFileMetaData table : tables) {
       Path file = directory.resolve(Path.of(table.fileName()).getFileName());
       KeyRange keys = KeyRange.of(table.smallestKey(), KeyRange.successor(table.largestKey()));
-      Lookups lookups = new Lookups(database);
-      missing.add(readTable(file, keys, lookups));
-      outdated.addAll(lookups.failed);
+      allExist &= unlisted.remove(file);
+      missing.add(lookUpKeys(database, file, keys));
+    }
+    if (!allExist) {
+      // If the manifest has lost the record of a compaction, the output has the missing tables'
+      // keys.
+      for (Path file : unlisted) {
+        lookUpKeys(database, file, KeyRange.ALL);
+      }
+      soundFiles.removeAll(unlisted);
     }
     readLog(database);
     return new Backend.Extracted(
@@ -72,14 +81,27 @@ final class RocksSalvage {
   /** The last resort: reads the tables in their probable order. Deletions and the log are lost. */
   Backend.Extracted withoutManifest() throws IOException {
     Map<Path, Long> createdAt = new HashMap<>();
-    List<Path> tables = new ArrayList<>(DurableFiles.list(directory));
-    tables.removeIf(file -> !file.toString().endsWith(".sst"));
+    List<Path> tables = tableFiles();
     tables.forEach(table -> createdAt.put(table, oldestDataTime(table)));
     tables.sort(Comparator.comparing(table -> createdAt.getOrDefault(table, 0L)));
     for (Path table : tables) {
       readTable(table, KeyRange.ALL, sink);
     }
     return new Backend.Extracted(Loss.UNKNOWN, 0, List.of());
+  }
+
+  private List<Path> tableFiles() throws IOException {
+    List<Path> tables = new ArrayList<>(DurableFiles.list(directory));
+    tables.removeIf(file -> !file.toString().endsWith(".sst"));
+    return tables;
+  }
+
+  /** Passes on the current values of a table's keys, and returns the range that is unreadable. */
+  private KeyRange lookUpKeys(RocksDatabase database, Path file, KeyRange keys) throws IOException {
+    Lookups lookups = new Lookups(database);
+    KeyRange unread = readTable(file, keys, lookups);
+    outdated.addAll(lookups.failed);
+    return unread;
   }
 
   private long oldestDataTime(Path table) {

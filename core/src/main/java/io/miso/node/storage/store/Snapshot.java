@@ -11,13 +11,11 @@ import java.util.TreeMap;
 /** The files of a store at one point in time. Copied into a directory, they are a store. They take disk space until this is closed. Thread-safe. */
 public final class Snapshot implements AutoCloseable {
   private final Path directory;
-  private final Path scratch;
   private final Map<String, Long> sizes = new TreeMap<>();
 
-  /** @param scratch contains the directory, and is deleted on close */
-  Snapshot(Path directory, Path scratch) throws IOException {
+  /** @param directory is deleted on close */
+  Snapshot(Path directory) throws IOException {
     this.directory = directory;
-    this.scratch = scratch;
     for (Path file : DurableFiles.list(directory)) {
       sizes.put(String.valueOf(file.getFileName()), Files.size(file));
     }
@@ -48,6 +46,6 @@ public final class Snapshot implements AutoCloseable {
 
   @Override
   public synchronized void close() throws IOException {
-    DurableFiles.delete(scratch);
+    DurableFiles.delete(directory);
   }
 }

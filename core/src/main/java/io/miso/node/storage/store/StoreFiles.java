@@ -1,7 +1,6 @@
 package io.miso.node.storage.store;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -88,13 +87,11 @@ final class StoreFiles {
     }
     Path kept = damaged.resolve(Integer.toString(number));
     DurableFiles.createPrivateDirectory(kept);
-    for (Path file : files) {
-      Path link = kept.resolve(file.getFileName());
-      try {
-        Files.createLink(link, file);
-      } catch (FileSystemException | UnsupportedOperationException noHardLinks) {
-        Files.copy(file, link);
+    try (FileCopies copies = new FileCopies()) {
+      for (Path file : files) {
+        copies.add(file, kept);
       }
+      copies.finish();
     }
     DurableFiles.syncDirectory(kept);
     DurableFiles.syncDirectory(damaged);

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,6 +40,20 @@ final class DataDirectoryTest {
     write(elsewhere);
     assertThat(elsewhere.resolve("miso.db/CURRENT")).doesNotExist();
     assertThat(read(elsewhere)).isEqualTo(KEY);
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
+  void pathThatRocksDbMisreads_getsAPureJavaStore_andAMovedRocksDbIsRefused() throws IOException {
+    String emoji = Character.toString(0x1F35C);
+    write(path.resolve(emoji));
+    assertThat(read(path.resolve(emoji))).isEqualTo(KEY);
+
+    Path accent = elsewhere.resolve("café 店 100%;a=b");
+    write(accent);
+    Path moved = Files.move(accent, elsewhere.resolve(emoji));
+    assertThatThrownBy(() -> read(moved)).hasMessageContainingAll("emoji", "move the directory");
+    assertThat(read(Files.move(moved, accent))).isEqualTo(KEY);
   }
 
   @Test
