@@ -38,7 +38,7 @@ public final class StatusReport {
     this.security = security;
     this.lives = lives;
     this.address = address;
-    this.startedMs = lives.clock().millis();
+    this.startedMs = lives.clock().steadyMillis();
   }
 
   CompletionStage<StatusResponse> report(long operations) {
@@ -57,7 +57,7 @@ public final class StatusReport {
                 .setAddress(address))
             .setIncarnation(node.incarnation())
             .setCluster(node.settings().clusterName())
-            .setUptimeMs(node.clock().millis() - startedMs)
+            .setUptimeMs(node.clock().steadyMillis() - startedMs)
             .addAllFunctions(functions(node))
             .addAllPeers(statuses)
             .setOperations(operations)
@@ -70,7 +70,7 @@ public final class StatusReport {
 
   private StatusResponse.Builder withSite(NodeAssembly node, List<PeerStatus> links) {
     StatusResponse.Builder status = StatusResponse.newBuilder();
-    new SiteReport(node, links, node.clock().millis() - startedMs)
+    new SiteReport(node, links, node.clock().steadyMillis() - startedMs)
         .build()
         .ifPresent(status::setSite);
     return status;

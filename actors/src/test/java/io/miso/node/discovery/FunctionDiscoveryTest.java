@@ -18,6 +18,7 @@ import io.miso.node.function.FunctionUses;
 import io.miso.node.function.FunctionsCore;
 import io.miso.node.function.KnownRows;
 import io.miso.node.function.RecordedStrategy;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.LimitException;
 import io.miso.node.runtime.Mailbox;
@@ -45,8 +46,20 @@ final class FunctionDiscoveryTest {
   private final AtomicLong clock = new AtomicLong(1_000_000);
   private final NodeSettings settings =
       TestNodes.settings("limits { functions = 2, instances-per-function = 2 }");
+  private final AtomicLong correctionMs = new AtomicLong();
+  private final NodeClock corrected = new NodeClock() {
+    @Override
+    public long millis() {
+      return clock.get() + correctionMs.get();
+    }
+
+    @Override
+    public long steadyMillis() {
+      return clock.get();
+    }
+  };
   private final FunctionUses uses =
-      new FunctionUses(clock::get, settings.limits().functions());
+      new FunctionUses(corrected, settings.limits().functions());
   private final FunctionDirectory directory = new FunctionDirectory(SELF);
   private final List<Runnable> handovers = new CopyOnWriteArrayList<>();
   private volatile boolean peersAnswer = true;
@@ -74,6 +87,20 @@ final class FunctionDiscoveryTest {
     assertThat(ended).containsExactly("f");
     assertThat(strategy.published.get(strategy.published.size() - 1).getFunctionsCount())
         .isZero();
+  }
+
+  @Test
+  void correctionOfTheClock_neitherEndsNorProlongsALease() throws Exception {
+    ActorRef<Consumer<FunctionsCore>> discovery = start();
+    uses.joined("f").touch();
+    settle(discovery);
+
+    correctionMs.set(Duration.ofDays(2).toMillis());
+    passes(discovery, LEASE);
+    assertThat(ended).isEmpty();
+    correctionMs.set(-LEASE.toMillis());
+    passes(discovery, Duration.ofSeconds(5));
+    assertThat(ended).containsExactly("f");
   }
 
   @Test

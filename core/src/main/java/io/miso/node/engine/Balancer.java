@@ -141,7 +141,7 @@ final class Balancer {
 
   /** Leaves a recent lease alone, so that a function whose last instance is unregistering can end. */
   private void renew(FunctionUse use) {
-    long nowMs = shard.clock.millis();
+    long nowMs = shard.clock.steadyMillis();
     if (nowMs - use.lastUsedMs() > shard.scope.settings().functions().lease().toMillis() / 2) {
       use.touch(nowMs);
     }

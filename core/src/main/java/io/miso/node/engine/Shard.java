@@ -215,7 +215,7 @@ final class Shard {
   /** Like {@link #open}, and renews the function's lease. {@link #refuseLocalUse} must have returned null. */
   ObjectCore openForLocalUse(ObjectKey key) {
     ObjectCore object = open(key);
-    object.function.use.touch(clock.millis());
+    object.function.use.touch(clock.steadyMillis());
     return object;
   }
 

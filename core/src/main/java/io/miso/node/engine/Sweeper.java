@@ -100,7 +100,7 @@ final class Sweeper {
     dueFunctions = new HashSet<>();
     for (String function : all) {
       Holders now = scope.replication().holders(function);
-      if (unwanted.isDue(function, now.wantedHere(), shard.clock.millis())) {
+      if (unwanted.isDue(function, now.wantedHere(), shard.clock.steadyMillis())) {
         dueFunctions.add(function);
       }
       if (isOffered(now) && offered.getOrDefault(function, 0) < MAX_HANDED_OVER) {

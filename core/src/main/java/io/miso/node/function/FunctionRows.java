@@ -216,7 +216,7 @@ public final class FunctionRows {
       know(view.forgotten(node, nowMs, here));
       effects.gone().accept(node);
     }
-    if (nowMs - publishedMs >= forgetMs / SIGNS_OF_LIFE) {
+    if (Math.abs(nowMs - publishedMs) >= forgetMs / SIGNS_OF_LIFE) {
       own.renew();
       ownChanged(nowMs);
     }

@@ -33,12 +33,12 @@ public final class FunctionUse {
 
   /** Registers or renews the function on this node. */
   public void touch() {
-    touch(uses.now());
+    touch(uses.steadyMs());
   }
 
-  /** Like {@link #touch()}, for a caller that has just read the node's clock. */
+  /** Like {@link #touch()}, for a caller that has just read the node's monotonic clock. */
   public void touch(long nowMs) {
-    if (nowMs - lastUsedMs >= GRAIN_MS) {
+    if (Math.abs(nowMs - lastUsedMs) >= GRAIN_MS) {
       lastUsedMs = nowMs;
     }
     if (!active()) {

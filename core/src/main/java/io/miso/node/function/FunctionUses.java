@@ -75,6 +75,11 @@ public final class FunctionUses {
     onActivated.accept(function);
   }
 
+  /** Returns the monotonic time of leases, which a change of the clock must not end or prolong. */
+  long steadyMs() {
+    return clock.steadyMillis();
+  }
+
   public long now() {
     return clock.millis();
   }

@@ -215,7 +215,8 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     if (successor != null) {
       return;
     }
-    long oldestMs = leaseStartMs();
+    long oldestMs =
+        scope.uses().steadyMs() - scope.settings().functions().lease().toMillis();
     for (String function : own.running()) {
       if (scope.uses().joined(function).lastUsedMs() < oldestMs) {
         end(function);
@@ -229,7 +230,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
     rows.becomeFirstParent(scope.directory().hasYetToMeetSite(), scope.uses().now());
   }
 
-  /** Returns the time before which a call or registration no longer holds a lease. */
+  /** Returns the time before which a registration no longer holds a lease. */
   private long leaseStartMs() {
     return scope.uses().now() - scope.settings().functions().lease().toMillis();
   }

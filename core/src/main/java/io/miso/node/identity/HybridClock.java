@@ -7,8 +7,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A node's hybrid logical clock (Kulkarni et al. 2014). A timestamp is the time in milliseconds,
- * shifted left by 16 bits, plus a counter of events within that millisecond. Timestamps always
- * increase, even if the system clock is set back. Thread-safe.
+ * shifted left by 16 bits, plus a counter of events within that millisecond. Timestamps
+ * increase unless the node's clock is set back by more than the skew. They then return to that
+ * clock, or this node would win every conflict until the time had caught up. Each CRDT orders a
+ * write after those that it replaces by itself. Thread-safe.
  */
 public final class HybridClock {
 
@@ -20,8 +22,8 @@ public final class HybridClock {
     HighWater IN_MEMORY = stamp -> Long.MAX_VALUE;
 
     /**
-     * Ensures that after a restart this node issues only timestamps above the result. Called before
-     * a timestamp above the previous result is issued.
+     * Stores the timestamp from which this node continues after a restart. Called before a
+     * timestamp above the previous result is issued, and after the clock was set back.
      *
      * @return at least {@code stamp}
      */
@@ -33,7 +35,7 @@ public final class HybridClock {
   private static final long WARNING_PAUSE_MS = Duration.ofMinutes(1).toMillis();
 
   private final NodeClock clock;
-  private final Duration skew;
+  private final long skewMs;
   private final HighWater highWater;
   private final AtomicLong last;
   private final AtomicLong warnedAtMs = new AtomicLong(Long.MIN_VALUE);
@@ -47,7 +49,7 @@ public final class HybridClock {
    */
   public HybridClock(NodeClock clock, Duration skew, long last, HighWater highWater) {
     this.clock = clock;
-    this.skew = skew;
+    this.skewMs = skew.toMillis();
     this.highWater = highWater;
     this.last = new AtomicLong(last);
     this.reserved = last;
@@ -62,6 +64,9 @@ public final class HybridClock {
 
   /** Like {@link #next()}, for a caller that has just read the node's clock. */
   public long next(long nowMs) {
+    if (isAhead(last.get(), nowMs)) {
+      returnToClock();
+    }
     long stamp = last.accumulateAndGet(stampOf(nowMs), (before, now) -> Math.max(now, before + 1));
     if (stamp > reserved) {
       reserve(stamp);
@@ -75,10 +80,27 @@ public final class HybridClock {
    */
   public void follow(long stamp) {
     long nowMs = clock.millis();
-    if (stamp <= stampOf(nowMs + skew.toMillis())) {
+    if (!isAhead(stamp, nowMs)) {
       last.accumulateAndGet(stamp, Math::max);
     } else {
       warn((stamp >> LOGICAL_BITS) - nowMs);
+    }
+  }
+
+  private boolean isAhead(long stamp, long nowMs) {
+    return (stamp >> LOGICAL_BITS) - nowMs > skewMs;
+  }
+
+  /** Reads the clock again, because the caller's time may be that of the start of a long transaction. */
+  private synchronized void returnToClock() {
+    long before = last.get();
+    long nowMs = clock.millis();
+    if (isAhead(before, nowMs)) {
+      LOG.warn(
+          "clock skew: this node's last write is {} ms ahead of its clock, so the clock was or is wrong. New writes use the current time. Check NTP.",
+          (before >> LOGICAL_BITS) - nowMs);
+      reserved = 0;
+      last.set(stampOf(nowMs));
     }
   }
 

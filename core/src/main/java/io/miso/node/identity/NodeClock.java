@@ -19,6 +19,11 @@ public interface NodeClock {
     return steadyMillis() * 1_000;
   }
 
+  /** Returns the time to report to other nodes, in milliseconds since the epoch. */
+  default long reportedMillis() {
+    return millis();
+  }
+
   /** Records another node's current time, in milliseconds since the epoch. */
   default void hasTime(NodeId node, long millis) {}
 

@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's clock that tolerates one wrong machine clock. It follows the machine's clock while that
- * advances steadily. After a jump, it accepts the new time once a peer has that time too, or after
+ * A node's clock that tolerates one wrong machine clock. It follows the machine's clock. It ignores a
+ * jump of that clock only while a peer has the previous time and none has the new one, for at most
  * an hour. If most peers agree on a time that differs from this node's, it uses theirs.
  * Thread-safe.
  */
 public final class AgreedClock implements NodeClock {
   private static final Logger LOG = LoggerFactory.getLogger(AgreedClock.class);
 
-  /** How long to wait for a peer to confirm a jump. A standalone node never gets a confirmation. */
+  /** How long to wait for a peer to confirm a jump. */
   private static final long PATIENCE_MS = Duration.ofHours(1).toMillis();
 
   /** The maximum age of a peer's reported time. */
@@ -41,13 +41,14 @@ public final class AgreedClock implements NodeClock {
    * The state of the machine's clock. Both components change together, because the offset for a
    * wrong clock must not be applied after the clock is corrected.
    *
-   * @param right the last instant at which the machine's time was accepted
+   * @param accepted the last instant at which the machine's time was accepted
    * @param aheadMs how far the peers were ahead of that time; 0 if they agree with it or are too
    *     few
    */
-  private record Agreed(Moment right, long aheadMs) {}
+  private record Agreed(Moment accepted, long aheadMs) {}
 
   private volatile Agreed agreed;
+  private boolean isJumpIgnored;
 
   /**
    * Creates a clock.
@@ -64,9 +65,16 @@ public final class AgreedClock implements NodeClock {
   public long millis() {
     Agreed before = agreed;
     Moment now = now();
-    return isEven(before, now) && now.steadyMs() - before.right().steadyMs() < skewMs
+    return isSteady(before, now) && now.steadyMs() - before.accepted().steadyMs() < skewMs
         ? now.millis() + before.aheadMs()
-        : looked(now);
+        : checkForJump();
+  }
+
+  /** Reports an ignored jump, so that nodes whose clocks are corrected together confirm each other. */
+  @Override
+  public synchronized long reportedMillis() {
+    long millis = checkForJump();
+    return isJumpIgnored ? machine.millis() : millis;
   }
 
   @Override
@@ -88,24 +96,37 @@ public final class AgreedClock implements NodeClock {
     return new Moment(machine.millis(), machine.steadyMillis());
   }
 
-  private boolean isEven(Agreed before, Moment now) {
-    return Math.abs(now.millis() - before.right().at(now.steadyMs())) <= skewMs;
+  private boolean isSteady(Agreed before, Moment now) {
+    return Math.abs(now.millis() - before.accepted().at(now.steadyMs())) <= skewMs;
   }
 
   /** Returns the time after checking whether the machine's clock has jumped. */
-  private synchronized long looked(Moment now) {
+  private synchronized long checkForJump() {
     Agreed before = agreed;
-    if (isEven(before, now)) {
+    Moment now = now();
+    long expectedMs = before.accepted().at(now.steadyMs());
+    Moment previous = new Moment(expectedMs + before.aheadMs(), now.steadyMs());
+    if (isSteady(before, now)) {
       agreed = new Agreed(now, before.aheadMs());
-    } else if (isOfOthers(now) || now.steadyMs() - before.right().steadyMs() >= PATIENCE_MS) {
+    } else if (anyPeerHas(now)
+        || !anyPeerHas(previous)
+        || now.steadyMs() - before.accepted().steadyMs() >= PATIENCE_MS) {
+      LOG.info("this machine's clock was changed by {} ms", now.millis() - expectedMs);
       agreed = new Agreed(now, aheadOf(now));
     } else {
-      return before.right().at(now.steadyMs()) + before.aheadMs();
+      if (!isJumpIgnored) {
+        LOG.warn(
+            "clock skew: this machine's clock was changed by {} ms, but no peer has the new time; keeping the previous time for now. Check NTP.",
+            now.millis() - expectedMs);
+      }
+      isJumpIgnored = true;
+      return previous.millis();
     }
+    isJumpIgnored = false;
     return now.millis() + agreed.aheadMs();
   }
 
-  private boolean isOfOthers(Moment now) {
+  private boolean anyPeerHas(Moment now) {
     return others.values().stream()
         .anyMatch(other -> isFresh(other, now.steadyMs())
             && Math.abs(other.at(now.steadyMs()) - now.millis()) <= skewMs);
@@ -130,7 +151,7 @@ public final class AgreedClock implements NodeClock {
               ? "clock skew of {} ms from the other nodes has ended; using this machine's clock again"
               : "clock skew: this machine's clock differs from the other nodes' by {} ms; using their time. Check NTP.",
           aheadMs == 0 ? before.aheadMs() : aheadMs);
-      agreed = new Agreed(before.right(), aheadMs);
+      agreed = new Agreed(before.accepted(), aheadMs);
     }
   }
 

@@ -180,10 +180,11 @@ final class LifeStorage implements Durability {
   /** Needs no reservation, because the timestamp is committed with the state that has it. */
   @Override
   public long reserve(long next) {
-    return stamp.accumulateAndGet(next, Math::max);
+    stamp.set(next);
+    return next;
   }
 
-  /** Returns the highest timestamp so far. */
+  /** Returns the latest timestamp. */
   long stamp() {
     return stamp.get();
   }

@@ -58,4 +58,24 @@ final class HybridClockCoreTest {
     HybridClock second = new HybridClock(millis::get, SKEW, reserved, ahead);
     assertThat(second.next()).isGreaterThan(last);
   }
+
+  @Test
+  void clockThatWasAhead_returnsToTheCorrectedTime_andStoresIt() {
+    AtomicLong stored = new AtomicLong(9_000_000L << 16);
+    HybridClock restarted = new HybridClock(
+        millis::get, SKEW, stored.get(), stamp -> stored.updateAndGet(old -> stamp));
+    assertThat(restarted.next() >> 16).isEqualTo(1_000);
+
+    millis.set(9_000_000);
+    assertThat(restarted.next() >> 16).isEqualTo(9_000_000);
+    millis.set(2_000);
+    assertThat(restarted.next() >> 16).isEqualTo(2_000).isEqualTo(stored.get() >> 16);
+  }
+
+  @Test
+  void staleTimeOfACaller_doesNotSetTheClockBack() {
+    millis.set(5_000);
+    long first = clock.next();
+    assertThat(clock.next(1_000)).isEqualTo(first + 1);
+  }
 }

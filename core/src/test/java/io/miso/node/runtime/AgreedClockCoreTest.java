@@ -45,6 +45,7 @@ final class AgreedClockCoreTest {
   @Test
   void clockThatWasSet_countsOnceAnotherNodeHasThatTime() {
     long beforeMs = machine.millis();
+    clock.hasTime(one, beforeMs);
     machine.setMs += YEAR;
     machine.steadyMs += 5;
     assertThat(clock.millis()).isEqualTo(beforeMs + 5);
@@ -56,9 +57,37 @@ final class AgreedClockCoreTest {
   }
 
   @Test
-  void clockThatWasSet_countsAfterAnHour_whereThereIsNobodyElse() {
+  void nodeWithoutPeers_followsACorrectionAtOnce() {
+    for (long stepMs : new long[] {YEAR, -HOUR}) {
+      machine.setMs += stepMs;
+      assertThat(clock.millis()).isEqualTo(machine.millis());
+    }
+  }
+
+  @Test
+  void peerWithAThirdTime_doesNotDelayACorrection() {
+    clock.hasTime(one, machine.millis() + HOUR);
+    machine.setMs += YEAR;
+    assertThat(clock.millis()).isEqualTo(machine.millis());
+  }
+
+  @Test
+  void nodesThatAreCorrectedTogether_confirmEachOther() {
+    AgreedClock peer = new AgreedClock(machine, Duration.ofMinutes(1));
+    for (long stepMs : new long[] {0, YEAR}) {
+      machine.setMs += stepMs;
+      clock.hasTime(two, peer.reportedMillis());
+      peer.hasTime(one, clock.reportedMillis());
+    }
+    assertThat(clock.millis()).isEqualTo(machine.millis()).isEqualTo(peer.millis());
+  }
+
+  @Test
+  void clockThatWasSet_countsAfterAnHour_ifOnlyOnePeerDisagrees() {
+    clock.hasTime(one, machine.millis());
     machine.setMs += YEAR;
     machine.steadyMs += HOUR - 10;
+    clock.hasTime(one, machine.millis() - YEAR);
     assertThat(clock.millis()).isLessThan(YEAR);
     machine.steadyMs += 10;
     assertThat(clock.millis()).isEqualTo(machine.millis());
@@ -93,6 +122,7 @@ final class AgreedClockCoreTest {
   @Test
   void clockThatWasSetWrong_doesNotCountAfterAnHour_whereOthersHaveAnotherTime() {
     long beforeMs = machine.millis();
+    clock.hasTime(one, beforeMs);
     machine.setMs += YEAR;
     for (int minutes = 0; minutes < 100; minutes++) {
       late(minutes, beforeMs);

@@ -9,6 +9,7 @@ import io.miso.redis.command.Call;
 import io.miso.redis.command.Flag;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.resp.Reply;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,6 +26,7 @@ final class InfoCommand {
   private final ServerContext context;
   private final CommandTimes times;
   private long startedMs;
+  private long startedSteadyMs;
 
   /** The node's latest status. A command inside {@code MULTI} or a script cannot wait for a new one. */
   private volatile StatusResponse status = StatusResponse.getDefaultInstance();
@@ -37,6 +39,7 @@ final class InfoCommand {
   void register(ServerGroup server) {
     context.onStart(() -> {
       startedMs = NodeClock.system().millis();
+      startedSteadyMs = NodeClock.system().steadyMillis();
       refreshStatus();
     });
     server.add(
@@ -62,8 +65,15 @@ final class InfoCommand {
     if (sections.contains(Section.COMMANDSTATS)) {
       call.afterCommit(times::start);
     }
+    Duration uptime = Duration.ofMillis(NodeClock.system().steadyMillis() - startedSteadyMs);
     InfoText text = new InfoReport(
-            context, times, call.client(), databases, startedMs, call.db().nowMs())
+            context,
+            times,
+            call.client(),
+            databases,
+            startedMs,
+            uptime,
+            call.db().nowMs())
         .write(sections);
     if (!sections.contains(Section.MISO)) {
       return text.reply();

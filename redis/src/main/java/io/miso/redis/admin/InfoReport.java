@@ -27,6 +27,7 @@ record InfoReport(
     Client client,
     List<DatabaseFigures> databases,
     long startedMs,
+    Duration uptime,
     long nowMs) {
 
   /** The sections, in the order of the reply. */
@@ -91,7 +92,6 @@ record InfoReport(
   }
 
   private void server(InfoText text) {
-    Duration uptime = Duration.ofMillis(Math.max(0, nowMs - startedMs));
     text.add("redis_version", ServerContext.REDIS_VERSION)
         .add("server_name", "miso")
         .add("redis_mode", "standalone")

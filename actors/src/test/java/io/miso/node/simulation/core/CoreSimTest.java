@@ -9,6 +9,7 @@ import io.miso.node.Effort;
 import io.miso.node.TestNodes;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.ReplicaUpdater;
+import io.miso.node.identity.HybridClock;
 import io.miso.node.runtime.AgreedClock;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.storage.Committing;
@@ -133,7 +134,7 @@ final class CoreSimTest {
   }
 
   private static void setLevel(@Nullable Level level) {
-    for (Class<?> told : List.of(Committing.class, AgreedClock.class)) {
+    for (Class<?> told : List.of(Committing.class, AgreedClock.class, HybridClock.class)) {
       ((Logger) LoggerFactory.getLogger(told)).setLevel(level);
     }
   }

@@ -679,7 +679,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
 
     @Override
     public long timeMs() {
-      return scope.clock().millis();
+      return scope.clock().reportedMillis();
     }
 
     @Override
