@@ -138,6 +138,7 @@ final class Debouncer {
 
   /** Queues a replica. The caller must add a change to its {@link Replica#pending}. */
   void add(Replica replica) {
+    assert replica.pending == null : "the unsent changes of " + replica.key() + " are overwritten";
     replica.pending = new Pending(this, replica);
     replica.pending.link();
     waiting.add(replica);

@@ -720,6 +720,8 @@ final class ObjectCore {
     if (isPinned(Backlog.WHOLE_OBJECT) || !scope().table().evict(replicas, replica, era)) {
       return false;
     }
+    assert replica.isSaved() && replica.pending == null
+        : replica.key() + " is evicted with unsaved or unsent changes";
     shard().expiries.remove(replica);
     shard().sessions.forget(replica);
     scope().versions().dropped(replica.published().version());

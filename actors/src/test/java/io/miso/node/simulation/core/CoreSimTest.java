@@ -1,6 +1,7 @@
 package io.miso.node.simulation.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
@@ -61,7 +62,6 @@ final class CoreSimTest {
       Map.entry("into a batch", 10),
       Map.entry("is run or kept by", 20),
       Map.entry("ReusedReplicaId", 9),
-      Map.entry("HastyCore", 50),
       Map.entry("SkippedEntries", 88),
       Map.entry("SkippedRanges", 33));
 
@@ -434,7 +434,10 @@ final class CoreSimTest {
 
   @Test
   void coreThatTellsOthers_whatIsNotOnDisk_isCaught() {
-    assertCaught(new BrokenCores.HastyCore(), "is lost");
+    CoreVariant hasty = new BrokenCores.HastyCore();
+
+    assertThatThrownBy(() -> new CoreRun(0, settings(0, hasty), hasty, false).run())
+        .hasMessageContaining("is sent before it is on disk");
   }
 
   @Test

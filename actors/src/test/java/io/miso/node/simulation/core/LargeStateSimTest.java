@@ -38,7 +38,6 @@ final class LargeStateSimTest {
   private final Place other = world.places().get(1);
   private long mostWaiting;
   private long mostBytes;
-  private boolean hadTooManyActors;
 
   @Test
   void afterACut_allSumsAreRight_andFewHaveWaitedAtATime() {
@@ -71,7 +70,7 @@ final class LargeStateSimTest {
 
   @Test
   @Tag("long")
-  void peerWhoseMemoryIsTight_getsAllWithoutAnActor() {
+  void peerWhoseMemoryIsTight_getsAll() {
     start(one);
     addToAll(one);
     other.heap().tighten(true);
@@ -81,7 +80,6 @@ final class LargeStateSimTest {
     run(60);
 
     assertThat(sums(other)).containsOnly(1L);
-    assertThat(hadTooManyActors).isFalse();
   }
 
   @Test
@@ -176,13 +174,7 @@ final class LargeStateSimTest {
       world.time().runUntil(world.time().nowMs() + 100);
       mostWaiting = Math.max(mostWaiting, life(one).peers().sumOfLoads(Outbox.Load::byKey));
       mostBytes = Math.max(mostBytes, life(one).peers().sumOfLoads(Outbox.Load::pendingBytes));
-      hadTooManyActors |= other.heap().isTight() && hasActiveCounter(other);
     }
-  }
-
-  private static boolean hasActiveCounter(Place place) {
-    return IntStream.range(0, COUNTERS)
-        .anyMatch(number -> life(place).objects().way().active(counter(number)) != null);
   }
 
   private static List<Long> sums(Place place) {

@@ -7,8 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nodes that take part in spreading the rights of a function's bounded counters. Peers of
- * releases that cannot spread are left out.
+ * The nodes that take part in spreading the rights of a function's bounded counters.
  *
  * @param runsHere whether this node runs the function
  * @param runners the peers that run it, and get a share

@@ -166,6 +166,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     }
     Published previous = published;
     long before = previous.version();
+    assert latest.version() >= before : key + " returns to an earlier version";
     published = latest;
     if (unsaved == null) {
       notifyDigests();
@@ -213,6 +214,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   }
 
   public final void saved(Published latest) {
+    assert latest.version() >= durable().version() : "a commit undoes a saved change of " + key;
     requireNonNull(unsaved).savedVersion = latest.version();
     durable = latest;
     notifyDigests();

@@ -25,8 +25,6 @@ public final class ObjectReplicas {
   /** The number of evicted replicas; negative until it has been read from disk. No replica is in memory before that. */
   private volatile int evicted;
 
-  private volatile boolean hasEverEvicted;
-
   /** The dropped replicas whose checkpoints may still be on disk, each with its number of drops; null if there are none. */
   private volatile @Nullable Map<CrdtKey, Integer> hidden;
 
@@ -34,7 +32,6 @@ public final class ObjectReplicas {
     this.key = key;
     this.function = function;
     this.evicted = mayHaveEvicted ? -1 : 0;
-    this.hasEverEvicted = mayHaveEvicted;
   }
 
   /** Returns false if the number of evicted replicas has yet to be read from disk. */
@@ -48,15 +45,7 @@ public final class ObjectReplicas {
   }
 
   public void setEvicted(int count) {
-    if (count > 0 && !hasEverEvicted) {
-      hasEverEvicted = true;
-    }
     evicted = count;
-  }
-
-  /** Returns false if all replicas of the object have been in memory since it was opened. */
-  boolean hasEverEvicted() {
-    return hasEverEvicted;
   }
 
   /** Makes readers ignore the checkpoint of a replica that is being dropped, until {@link #unhide}. */

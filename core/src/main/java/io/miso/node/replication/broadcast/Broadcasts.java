@@ -108,7 +108,7 @@ public final class Broadcasts {
   synchronized void received(Neighbour from, List<Envelope> envelopes, Runnable handled) {
     List<Message> messages = new ArrayList<>(envelopes.size());
     for (Envelope each : envelopes) {
-      if (each.origin() == 0 || (each.origin() != origin && origins.isNew(each))) {
+      if (each.origin() != origin && origins.isNew(each)) {
         messages.add(each.message());
         send(each, from);
       }

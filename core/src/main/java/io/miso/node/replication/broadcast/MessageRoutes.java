@@ -34,10 +34,7 @@ final class MessageRoutes {
   /** @param from null if the message was published here */
   boolean leadsTo(BroadcastLink link, Envelope message, @Nullable Neighbour from) {
     Neighbour to = link.neighbour();
-    if (from != null
-        && (message.origin() == 0
-            || message.hops() > UplinkRows.MAX_HOPS
-            || to.id().equals(from.id()))) {
+    if (from != null && (message.hops() > UplinkRows.MAX_HOPS || to.id().equals(from.id()))) {
       return false;
     }
     // The first node of the site to have the message has no sender in it.

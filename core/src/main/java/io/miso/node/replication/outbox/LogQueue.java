@@ -50,6 +50,8 @@ public final class LogQueue {
   void sent(long position) {
     Queued sent = unsent.remove(position);
     unsentBytes -= sent == null ? 0 : countedBytes(sent);
+    assert unsent.isEmpty() ? unsentBytes == 0 : unsentBytes >= 0
+        : "wrong size of the unsent entries";
   }
 
   /** Queues a sent entry again, unless it is settled. */

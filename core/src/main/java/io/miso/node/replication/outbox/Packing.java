@@ -249,6 +249,7 @@ public final class Packing {
   }
 
   private Shipment ship(List<Item> items, List<LogQueue.Queued> entries, long nowMs) {
+    assert !isWindowFull() : "a batch is sent beyond the window";
     long sequence = inFlight.nextSequence();
     inFlight.add(items, entries, nowMs);
     for (Item item : items) {

@@ -133,6 +133,8 @@ final class Fanout {
       List<LocalChange> changes,
       List<NodeId> peers,
       Predicate<UplinkState> needsThem) {
+    assert changes.stream().allMatch(LocalChange::isOnDisk)
+        : "a change of " + function + " is sent before it is on disk";
     queue(function, changes, mailboxes(peers.stream()), maxEntryWeight);
     Connections connections = connections();
     if (!connections.hasUplinkFor(function)) {

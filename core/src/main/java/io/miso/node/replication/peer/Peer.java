@@ -640,7 +640,6 @@ public final class Peer {
           GOODBYE,
           HELLO,
           REDIRECT,
-          RESTORE_REQUEST,
           BROADCAST,
           BROADCAST_HANDLED,
           RIGHTS_REQUEST,

@@ -37,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,6 +108,7 @@ final class Shipping {
         return Optional.of(Frames.summaryRequest(question));
       }
       Shipment shipment = (Shipment) next.get();
+      assert isGranted(shipment) : "a state outside the grant is sent to " + to;
       Batch batch = pack(shipment);
       // The peer applies its limit to inflated entries, too.
       long bytes = Math.max(
@@ -126,6 +128,13 @@ final class Shipping {
       traffic.batchUnsent();
       outbox.abandon(shipment.sequence());
     }
+  }
+
+  private boolean isGranted(Shipment shipment) {
+    return Stream.concat(
+            shipment.items().stream().map(Item::key),
+            shipment.entries().stream().flatMap(each -> each.entry().keys().stream()))
+        .allMatch(key -> copies.maySend(key.object()));
   }
 
   /** The peer joined a batch. */
