@@ -8,6 +8,7 @@ import io.miso.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The command {@code XREAD}. */
 final class StreamRead {
@@ -42,19 +43,11 @@ final class StreamRead {
   private static LogId position(AppendLog log, String text) {
     return switch (text) {
       case "$" -> log.lastId();
-      case "+" -> log.isLive() ? beforeLast(log) : LogId.MIN;
+      case "+" -> Objects.requireNonNullElse(log.lastId().previous(), LogId.MIN);
       case ">" ->
         throw new RedisException("ERR The > ID can be specified only when calling XREADGROUP using"
             + " the GROUP <group> <consumer> option.");
       default -> StreamIds.exact(text);
     };
-  }
-
-  private static LogId beforeLast(AppendLog log) {
-    LogId id = log.lastId().previous();
-    if (id == null) {
-      throw new RedisException("ERR the stream last element ID is 0-0");
-    }
-    return id;
   }
 }

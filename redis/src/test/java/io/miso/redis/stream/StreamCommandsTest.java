@@ -44,6 +44,10 @@ class StreamCommandsTest {
         XREAD COUNT 1 STREAMS missing s 0 0 => [[s, [[1-1, [a, 1]]]]]
         XREAD STREAMS s + => [[s, [[2-0, [c, 4]]]]]
         XREAD STREAMS s $ => nil
+        XGROUP CREATE empty g 0 MKSTREAM => OK
+        XREAD STREAMS empty + => nil
+        XREAD BLOCK 1 STREAMS empty + => nil
+        XREAD STREAMS empty missing s + + + => [[s, [[2-0, [c, 4]]]]]
         """);
   }
 
