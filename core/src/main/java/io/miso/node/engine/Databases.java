@@ -112,6 +112,9 @@ public final class Databases {
     }
     boolean lostContent = before.isLive() && !after.isLive();
     long nowMs = shard.clock.millis();
+    if (lostContent && HiddenValues.isHidden(replica)) {
+      return;
+    }
     if (after.joinedVersion() != before.joinedVersion()) {
       listener.changed(replica.key(), before, after, Cause.PEER);
     } else if (lostContent && before.nextMs() <= nowMs) {

@@ -165,6 +165,7 @@ final class ObjectCore {
           "the deadline passed before the operation started; nothing was applied"));
       return;
     }
+    HiddenValues.expireOwnerIfDue(replica);
     if (replica.key().type() == CrdtType.BOUNDED_COUNTER && !replica.hasContent()) {
       CrdtCore.createForPeers(replica, request.operation().updates());
     }
@@ -309,11 +310,13 @@ final class ObjectCore {
     }
     Replica replica = known == null ? obtain(crdt, isFetched(crdt.name())) : known;
     replica.enterCurrentEra();
+    HiddenValues.expireOwnerIfDue(replica);
     long before = replica.published().version();
     try {
       if (!replica.updater().tryJoinAdditions(theirs.state())) {
         replica.updater().join(theirs.state(), LargeJoin.join(replica, theirs, prepared));
       }
+      HiddenValues.afterJoin(replica);
       if (replica.isTombstone()) {
         report.tombstone().accept(theirs);
       }
@@ -373,8 +376,12 @@ final class ObjectCore {
 
   /** Takes over the replicas of a name that were read from disk. */
   void install(StoredName stored) {
+    expire(load(stored));
+  }
+
+  private List<Replica> load(StoredName stored) {
     if (stored.replicas().isEmpty()) {
-      return;
+      return List.of();
     }
     List<Replica> loaded = new ArrayList<>(stored.replicas().size());
     for (int i = 0; i < stored.replicas().size(); i++) {
@@ -391,6 +398,10 @@ final class ObjectCore {
     }
     scope().table().loaded(replicas, loaded, stored.digests());
     shard().databases.conflicts.update(loaded.get(0));
+    return loaded;
+  }
+
+  private static void expire(List<Replica> loaded) {
     for (Replica replica : loaded) {
       if (replica.published().expires()) {
         replica.updater().expire();
@@ -418,11 +429,13 @@ final class ObjectCore {
   void installAtStartup(List<SavedCrdt> saved, StoredName stored) {
     if (stored.damage() == null) {
       List<CrdtKey> keys = saved.stream().map(SavedCrdt::key).toList();
-      install(stored.without(keys));
+      List<Replica> loaded = load(stored.without(keys));
       saved.forEach(this::installAtStartup);
       stored.digests().stream()
           .filter(each -> keys.contains(each.key()))
           .forEach(this::forgetEvicted);
+      HiddenValues.afterStartup(replicas.ofName(keys.get(0).name()));
+      expire(loaded);
     } else {
       saved.forEach(this::installAtStartup);
       backlog().keepDamaged(saved.get(0).key().name(), stored);

@@ -94,6 +94,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   @Override
   public void publish(Published next, @Nullable Crdt<?> delta) {
     Published before = published();
+    if (before.isLive() && !next.isLive()) {
+      HiddenValues.beforeEmptied(this, next);
+    }
     super.publish(next, delta);
     if (next.version() == 0) {
       return;
@@ -106,7 +109,8 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
       on(next.isLive() ? Event.FILL : Event.EMPTY);
       object.contentChanged(this, before);
       if (next.isLive()) {
-        expireNamesakes();
+        // Readers on other threads must not take an expired namesake for the name's owner.
+        HiddenValues.expireOwnerIfDue(this);
         warnOfConflict();
       }
     }
@@ -123,14 +127,9 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
     shard.scope.observer().published(key(), before, next);
   }
 
-  /** Readers on other threads must not take an expired namesake for the name's owner. */
-  private void expireNamesakes() {
-    for (CrdtHandle each : namesakes()) {
-      if (!each.equals(this)
-          && each.published().nextMs() <= object.shard().clock.millis()) {
-        ((Replica) each).updater().expire();
-      }
-    }
+  @Override
+  public boolean isSuperseded(Crdt<?> state) {
+    return HiddenValues.isSuperseded(this, state);
   }
 
   private void warnOfConflict() {

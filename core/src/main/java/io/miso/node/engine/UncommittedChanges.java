@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that a transaction has made to the replicas of one object. Their names must be in memory. */
@@ -25,6 +26,7 @@ final class UncommittedChanges {
     final Replica replica;
     final Changes changes;
     private final boolean wasVisible;
+    private final boolean wasHidden;
 
     @SuppressWarnings("ReferenceEquality") // the same version
     private Part(Replica replica) {
@@ -32,6 +34,7 @@ final class UncommittedChanges {
       this.changes =
           replica.updater().begin(this, replica.published() == lastPeeked ? lastVisible : null);
       this.wasVisible = changes.visible().isLive();
+      this.wasHidden = wasVisible && !replica.ownsName();
     }
 
     @Override
@@ -90,6 +93,12 @@ final class UncommittedChanges {
     if (name != lastName || lastFound == null) {
       lastName = name;
       lastFound = object.replicas.any(name);
+      // A replica with uncommitted changes must not publish, so only the first use does this.
+      if (lastFound != null
+          && !lastFound.namesakes().isEmpty()
+          && lastFound.namesakes().stream().noneMatch(this::has)) {
+        HiddenValues.expireOwnerIfDue(lastFound);
+      }
     }
     return lastFound;
   }
@@ -112,15 +121,15 @@ final class UncommittedChanges {
     return null;
   }
 
-  /** Like {@code lookup(name) != null}, but decodes no packed state unless it may have expired. */
+  /** Like {@code lookup(name) != null}, but decodes no packed state unless it may have expired or has namesakes. */
   boolean hasContent(String name) {
-    for (CrdtHandle each : object.replicas.ofName(name)) {
-      boolean isCurrent = !has(each) && each.published().isCurrent(nowMs());
-      if (isCurrent ? each.published().isLive() : visible(each).isLive()) {
-        return true;
-      }
+    CrdtHandle any = any(name);
+    if (any == null) {
+      return false;
     }
-    return false;
+    boolean isCurrent =
+        any.namesakes().isEmpty() && !has(any) && any.published().isCurrent(nowMs());
+    return isCurrent ? any.hasContent() : lookup(name) != null;
   }
 
   Crdt<?> visible(CrdtHandle replica) {
@@ -214,17 +223,19 @@ final class UncommittedChanges {
       return;
     }
     List<Replica> changed = new ArrayList<>(parts.size());
-    // Deletions first, so that a name that changes its type never has two.
-    publish(false, changed);
-    publish(true, changed);
+    // Hidden values first, because their owner's expiry changes them.
+    publish(part -> part.wasHidden, changed);
+    // Then deletions, so that a name that changes its type never has two.
+    publish(part -> !part.wasHidden && !part.changes.visible().isLive(), changed);
+    publish(part -> !part.wasHidden && part.changes.visible().isLive(), changed);
     if (changed.size() > 1) {
       object.changedTogether(changed);
     }
   }
 
-  private void publish(boolean live, List<Replica> changed) {
+  private void publish(Predicate<Part> selected, List<Replica> changed) {
     for (Part part : parts) {
-      if (part.changes.delta() != null && part.changes.visible().isLive() == live) {
+      if (part.changes.delta() != null && selected.test(part)) {
         part.replica.updater().commit(part.changes);
         changed.add(part.replica);
       }

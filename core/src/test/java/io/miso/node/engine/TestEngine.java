@@ -56,7 +56,16 @@ final class TestEngine {
 
   /** @param stored wraps the checkpoints, to observe or damage them */
   TestEngine(String settings, @Nullable Storage storage, UnaryOperator<StoredReplicas> stored) {
+    this(settings, storage, stored, TimedObjects.START_MS);
+  }
+
+  TestEngine(
+      String settings,
+      @Nullable Storage storage,
+      UnaryOperator<StoredReplicas> stored,
+      long nowMs) {
     this.storage = storage;
+    time.nowMs = nowMs;
     replication.isAlone = true;
     objects = time.start(
         settings,

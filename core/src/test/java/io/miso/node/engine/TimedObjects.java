@@ -14,6 +14,8 @@ import java.util.Queue;
 
 /** The objects of one node, whose time passes when a test wants it to. */
 final class TimedObjects {
+  static final long START_MS = 1_000;
+
   private record Due(long atMs, long number, Runnable action) {}
 
   private final Queue<Due> due =
@@ -21,7 +23,7 @@ final class TimedObjects {
   private final RecordedReplication replication;
   private long scheduled;
   final HeapRoom heap = new HeapRoom();
-  long nowMs = 1_000;
+  long nowMs = START_MS;
   NodeId node = TestNodes.id(1);
 
   /** By how much the clock goes on whenever somebody looks at it. */

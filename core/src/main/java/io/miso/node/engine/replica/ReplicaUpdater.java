@@ -78,6 +78,11 @@ public final class ReplicaUpdater {
       return Recipients.NONE;
     }
 
+    /** Returns true if a state has expired and must not be retained, because another type has taken over the name. */
+    default boolean isSuperseded(Crdt<?> state) {
+      return false;
+    }
+
     /** Returns true if a peer may have part of this replica. */
     boolean isShared();
 
@@ -455,6 +460,9 @@ public final class ReplicaUpdater {
   }
 
   private Crdt<?> purged(Crdt<?> state) {
+    if (target.isSuperseded(state)) {
+      return state.cleared(scope.clock().millis());
+    }
     return state.expires()
         ? ExpiryTimer.purged(
             state,
