@@ -8,13 +8,20 @@ import java.util.function.Consumer;
 /** Runs property tests. {@code -Dmiso.cases} sets the number of seeds, and {@code -Dmiso.seed} replays one. */
 public final class Seeds {
 
-  private static final int CASES = Integer.getInteger("miso.cases", 2000);
+  private static final int CASES = 2000;
 
   private Seeds() {}
 
   public static void forAll(Consumer<Random> property) {
+    forAll(CASES, property);
+  }
+
+  /** Like the method above, for a slow property. {@code -Dmiso.thorough} runs the usual number of seeds. */
+  public static void forAll(int quickCases, Consumer<Random> property) {
+    int cases =
+        Integer.getInteger("miso.cases", Boolean.getBoolean("miso.thorough") ? CASES : quickCases);
     Long only = Long.getLong("miso.seed");
-    for (long seed = only == null ? 0 : only; seed < (only == null ? CASES : only + 1); seed++) {
+    for (long seed = only == null ? 0 : only; seed < (only == null ? cases : only + 1); seed++) {
       Random random = new Random(seed);
       assertThatCode(() -> property.accept(random))
           .as("replay with -Dmiso.seed=%d", seed)

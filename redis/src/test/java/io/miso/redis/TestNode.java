@@ -2,9 +2,11 @@ package io.miso.redis;
 
 import com.typesafe.config.ConfigFactory;
 import io.miso.node.MisoNode;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.settings.NodeSettings;
 import io.miso.redis.resp.Reply;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +88,15 @@ public final class TestNode implements AutoCloseable {
   /** Returns the name of a function that no other test uses, so its databases are empty. */
   public static String newFunction() {
     return "test-" + FUNCTIONS.incrementAndGet();
+  }
+
+  /** Waits until the connected peers have this node's writes to database 0 of the default function. */
+  public void sync() {
+    ObjectKey database = ObjectKey.database(node.settings().redis().function(), 0);
+    node.operations()
+        .sync(database, Duration.ofSeconds(60))
+        .toCompletableFuture()
+        .join();
   }
 
   public MisoNode node() {

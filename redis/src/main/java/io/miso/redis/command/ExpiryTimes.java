@@ -39,8 +39,8 @@ public final class ExpiryTimes {
   /** Removes the TTL of a key, and raises the event. Returns false if the key has no TTL. */
   public static boolean persist(Call call, Key key) {
     boolean expires = call.db().expiryTime(key) != Database.NEVER;
+    call.db().expireAt(key, Database.NEVER);
     if (expires) {
-      call.db().expireAt(key, Database.NEVER);
       call.notify(EventClass.GENERIC, "persist", key);
     }
     return expires;

@@ -90,7 +90,7 @@ final class MapHash implements HashValue {
       remove(field);
       update(new Update.MapUpdate(register, new Update.RegisterAssign(value)));
       // Removing the only field has deleted the key together with its TTL.
-      db.expireAt(key, expiryMs);
+      db.keepExpiry(key, expiryMs);
     } else {
       update(new Update.MapUpdate(register, new Update.RegisterAssign(value)));
     }
@@ -109,13 +109,28 @@ final class MapHash implements HashValue {
     List<Field> fields = fieldsOf(field);
     Field counter =
         fields.isEmpty() ? new Field(Values.of(field), CrdtType.PNCOUNTER) : fields.get(0);
+    if (counter.type() == CrdtType.LWW_REGISTER) {
+      assignSum(field, Value.of(Increments.add(get(field), amount, RedisException::notInteger)));
+      return;
+    }
     Scalars.additions(counter.type(), amount)
         .forEach(addition -> update(new Update.MapUpdate(counter, addition)));
   }
 
   @Override
   public void add(byte[] field, Increments.FloatSum sum) {
-    throw RedisException.wrongType();
+    List<Field> fields = fieldsOf(field);
+    if (!fields.isEmpty() && fields.get(0).type() != CrdtType.LWW_REGISTER) {
+      throw RedisException.wrongType();
+    }
+    assignSum(field, sum.result());
+  }
+
+  /** The field stays a register, and text stays text, so that the SDK can still read it. */
+  private void assignSum(byte[] field, Value sum) {
+    byte[] bytes = Values.bytes(sum);
+    Value number = get(field) instanceof Value.Text ? null : Values.number(bytes);
+    put(field, number == null ? Values.of(bytes) : number);
   }
 
   private void update(Update update) {

@@ -122,7 +122,7 @@ public final class HyperLogLogCommands {
     boolean replacesString = !(db.find(key) instanceof HyperLogLog) && db.delete(key);
     HyperLogLog sketch = db.edit(key, EMPTY, (current, writer) -> current.merge(writer, registers));
     if (replacesString) {
-      db.expireAt(key, expiryMs);
+      db.keepExpiry(key, expiryMs);
     }
     return sketch;
   }

@@ -133,7 +133,7 @@ final class Dumps {
   private static void write(Database db, Key key, RdbValue value) {
     List<Value> items = value.items().stream().map(Values::of).toList();
     switch (value.type()) {
-      case STRING -> Strings.set(db, key, items.get(0));
+      case STRING -> Strings.create(db, key, items.get(0));
       case LIST -> Snapshot.writeList(db, key, items);
       case SET -> SetValue.create(db, key, items);
       case HASH -> Snapshot.writeHash(db, key, pairs(items, CountingMap.Entry::new));

@@ -87,7 +87,7 @@ record Snapshot(int size, long expiryMs, BiConsumer<Database, Key> content) {
       return (to, at) -> HyperLogLogCommands.copy(to, at, sketch);
     }
     Value value = Objects.requireNonNull(Strings.valueOrNull(state));
-    return (to, at) -> Strings.set(to, at, Values.normalized(value));
+    return (to, at) -> Strings.create(to, at, Values.normalized(value));
   }
 
   static void writeHash(Database db, Key key, List<CountingMap.Entry> entries) {

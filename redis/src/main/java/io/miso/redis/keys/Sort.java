@@ -224,6 +224,7 @@ final class Sort {
             .map(each -> each instanceof Reply.Bulk bulk ? Values.of(bulk.bytes()) : Value.of(""))
             .toList());
     if (!result.isEmpty()) {
+      db.expireAt(key, Database.NEVER);
       call.notify(EventClass.LIST, "sortstore", key);
     } else if (existed) {
       call.notify(EventClass.GENERIC, "del", key);

@@ -203,16 +203,28 @@ public final class Database {
     return state == null ? NEVER : state.endMs();
   }
 
-  /** Sets the expiry time of a key, if it exists. {@link #NEVER} removes the TTL, and a time that has passed deletes the key. */
+  /**
+   * Sets the expiry time of a key, if it exists. A time that has passed deletes the key. {@link #NEVER} removes the TTL, and is replicated even if
+   * this node knows of none, so that it wins over a concurrent TTL.
+   */
   public void expireAt(Key key, long timeMs) {
     Crdt<?> state = find(key);
-    if (state == null || (timeMs == NEVER && state.endMs() == NEVER)) {
+    if (state == null) {
       return;
     }
     if (timeMs <= nowMs()) {
       delete(key);
-    } else {
+    } else if (timeMs != NEVER || state.endMs() != NEVER) {
       update(key, state.type(), new Update.Expire(timeMs, false));
+    } else if (state.type() != CrdtType.BOUNDED_COUNTER) {
+      repeat(key, state.type(), new Update.Expire(NEVER, false));
+    }
+  }
+
+  /** Gives a key its earlier expiry time back, if a command that keeps the TTL had to recreate the value. */
+  public void keepExpiry(Key key, long timeMs) {
+    if (expiryTime(key) != timeMs) {
+      expireAt(key, timeMs);
     }
   }
 

@@ -65,7 +65,8 @@ public final class Values {
         : List.of(Value.of(text), Value.of(bytes), typed);
   }
 
-  private static @Nullable Value number(byte[] bytes) {
+  /** Returns the number that a client sees as exactly these bytes, or null if there is none. */
+  public static @Nullable Value number(byte[] bytes) {
     OptionalLong whole = Numbers.parseLong(bytes);
     if (whole.isPresent()) {
       return Value.of(whole.getAsLong());

@@ -71,6 +71,7 @@ final class SetAlgebra {
     boolean existed = call.db().delete(key);
     SetValue.create(call.db(), key, members);
     if (!members.isEmpty()) {
+      call.db().expireAt(key, Database.NEVER);
       call.notify(EventClass.SET, call.command().name(), key);
     } else if (existed) {
       call.notify(EventClass.GENERIC, "del", key);

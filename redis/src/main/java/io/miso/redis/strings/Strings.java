@@ -72,30 +72,38 @@ public final class Strings {
     set(db, key, db.find(key), value, Database.NEVER);
   }
 
-  /** Replaces the current value of a key by a string, and keeps the TTL. */
-  static void modify(Database db, Key key, @Nullable Crdt<?> current, byte[] bytes) {
-    set(db, key, current, Values.of(bytes), current == null ? Database.NEVER : current.endMs());
+  /** Creates a string under a key that does not exist, and leaves its TTL to the caller. */
+  public static void create(Database db, Key key, Value value) {
+    assign(db, key, CountingRegister.empty(), value);
   }
 
-  /** Replaces the current value of a key by a string with an expiry time. An LWWRegister keeps its type. */
+  /** Replaces the current value of a key by a string, and keeps the TTL. */
+  static void modify(Database db, Key key, @Nullable Crdt<?> current, byte[] bytes) {
+    replace(db, key, current, Values.of(bytes));
+    db.keepExpiry(key, current == null ? Database.NEVER : current.endMs());
+  }
+
+  /** Replaces the current value of a key by a string with an expiry time. */
   static void set(Database db, Key key, @Nullable Crdt<?> current, Value value, long expiryMs) {
-    Crdt<?> after;
+    replace(db, key, current, value);
+    db.expireAt(key, expiryMs);
+  }
+
+  /** An LWWRegister keeps its type. */
+  private static void replace(Database db, Key key, @Nullable Crdt<?> current, Value value) {
     if (current instanceof CountingRegister register) {
-      after = assign(db, key, register, value);
+      assign(db, key, register, value);
     } else if (current instanceof LWWRegister) {
-      after = db.update(key, CrdtType.LWW_REGISTER, new Update.RegisterAssign(value));
+      db.update(key, CrdtType.LWW_REGISTER, new Update.RegisterAssign(value));
     } else {
       if (current != null) {
         db.delete(key);
       }
-      after = assign(db, key, CountingRegister.empty(), value);
-    }
-    if (after.endMs() != expiryMs) {
-      db.expireAt(key, expiryMs);
+      create(db, key, value);
     }
   }
 
-  private static Crdt<?> assign(Database db, Key key, CountingRegister current, Value value) {
-    return db.editCurrent(key, current, (state, writer) -> state.assign(writer, db.stamp(), value));
+  private static void assign(Database db, Key key, CountingRegister current, Value value) {
+    db.editCurrent(key, current, (state, writer) -> state.assign(writer, db.stamp(), value));
   }
 }

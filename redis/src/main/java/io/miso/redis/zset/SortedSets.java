@@ -35,6 +35,7 @@ public final class SortedSets {
       set = call.db().editCurrent(key, set, assignment(call.db(), each.member(), each.score()));
     }
     if (!members.isEmpty()) {
+      call.db().expireAt(key, Database.NEVER);
       call.notify(EventClass.SORTED_SET, event, key);
     } else if (existed) {
       call.notify(EventClass.GENERIC, "del", key);

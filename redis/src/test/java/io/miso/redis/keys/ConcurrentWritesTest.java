@@ -2,13 +2,10 @@ package io.miso.redis.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.miso.node.operation.ObjectKey;
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import io.miso.redis.Transcript;
 import io.miso.redis.resp.Reply;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -137,14 +134,8 @@ class ConcurrentWritesTest {
   }
 
   private static void exchange() {
-    for (TestNode node : List.of(first, second)) {
-      ObjectKey database = ObjectKey.database(node.node().settings().redis().function(), 0);
-      node.node()
-          .operations()
-          .sync(database, Duration.ofSeconds(30))
-          .toCompletableFuture()
-          .join();
-    }
+    first.sync();
+    second.sync();
   }
 
   private static void expect(String... lines) {

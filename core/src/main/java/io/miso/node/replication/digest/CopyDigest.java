@@ -1,6 +1,7 @@
 package io.miso.node.replication.digest;
 
 import io.miso.crdt.Crdt;
+import io.miso.crdt.Deadlines;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.operation.CrdtKey;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,11 @@ public record CopyDigest(
         digest == 0 ? 1 : digest,
         latest.isLive(),
         latest.quietAtMs(),
-        latest.expires() && !state.deadlines().isEmpty());
+        latest.expires() && hasExpiryTime(state));
+  }
+
+  private static boolean hasExpiryTime(Crdt<?> state) {
+    return state.deadlines().lifetimes().stream()
+        .anyMatch(each -> each.deadlineMs() != Deadlines.NEVER);
   }
 }
