@@ -6,6 +6,7 @@ import static io.miso.redis.command.Flag.FAST;
 
 import io.miso.crdt.CountingRegister;
 import io.miso.crdt.Crdt;
+import io.miso.crdt.LWWRegister;
 import io.miso.crdt.Value;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Command;
@@ -55,7 +56,7 @@ final class Counters {
     Key key = call.key(1);
     Crdt<?> current = db.find(key);
     long sum = Increments.add(Strings.valueOf(current), amount, RedisException::notInteger);
-    if (current == null || current instanceof CountingRegister) {
+    if (current == null || takesContributions(current)) {
       contribute(db, key, current, Value.of(amount));
     } else {
       Scalars.additions(current.type(), amount)
@@ -71,7 +72,7 @@ final class Counters {
     Crdt<?> current = db.find(key);
     Increments.FloatSum sum =
         Increments.addFloat(Strings.valueOf(current), call.arg(2), RedisException::notFloat);
-    if (current != null && !(current instanceof CountingRegister)) {
+    if (current != null && !takesContributions(current)) {
       throw RedisException.wrongType();
     }
     if (sum.amount() == null) {
@@ -83,10 +84,23 @@ final class Counters {
     return Values.reply(sum.result());
   }
 
+  private static boolean takesContributions(Crdt<?> current) {
+    return current instanceof CountingRegister || current instanceof LWWRegister;
+  }
+
+  /** Turns an LWWRegister into a string, whose view still serves the SDKs. Nodes that do so concurrently count its value once. */
+  private static CountingRegister asString(Database db, Key key, @Nullable Crdt<?> current) {
+    if (current instanceof LWWRegister register) {
+      db.delete(key);
+      Strings.create(db, key, Values.normalized(register.value().orElseThrow()));
+      db.keepExpiry(key, register.endMs());
+      return db.get(key, CountingRegister.empty());
+    }
+    return current == null ? CountingRegister.empty() : (CountingRegister) current;
+  }
+
   private static void contribute(Database db, Key key, @Nullable Crdt<?> current, Value amount) {
     db.editCurrent(
-        key,
-        current == null ? CountingRegister.empty() : (CountingRegister) current,
-        (state, writer) -> state.increment(writer, amount));
+        key, asString(db, key, current), (state, writer) -> state.increment(writer, amount));
   }
 }

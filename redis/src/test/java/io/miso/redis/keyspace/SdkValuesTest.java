@@ -69,6 +69,38 @@ class SdkValuesTest {
   }
 
   @Test
+  void incrementingAnLwwRegister_keepsItsTtl_andTheSdkCanStillAssignIt() {
+    for (String name : List.of("set", "number", "float")) {
+      write(name, CrdtType.LWW_REGISTER, new Update.RegisterAssign(Value.of(5)));
+    }
+    check("""
+        SET set text => OK
+        INCR set => ERR value is not an integer or out of range
+        SET set 1 => OK
+        INCR set => 2
+        EXPIREAT number 4000000000 => 1
+        DECRBY number 7 => -2
+        EXPIRETIME number => 4000000000
+        INCRBYFLOAT float 0.5 => 5.5
+        """);
+    write("set", CrdtType.LWW_REGISTER, new Update.RegisterAssign(Value.of(9)));
+    check("MGET set number float => [9, -2, 5.5]");
+  }
+
+  @Test
+  void incrementingARegisterInAMap_assignsTheSum() {
+    writeField("number", CrdtType.LWW_REGISTER, new Update.RegisterAssign(Value.of(5)));
+    check("""
+        HSET map text 1 => 1
+        HINCRBY map text 2 => 3
+        HINCRBYFLOAT map number 0.5 => 5.5
+        """);
+    ORMap map = (ORMap) read("map");
+    assertThat(map.get(Value.of("text"), LWWRegister.empty()).value()).contains(Value.of("3"));
+    assertThat(map.get(Value.of("number"), LWWRegister.empty()).value()).contains(Value.of(5.5));
+  }
+
+  @Test
   void numbersInSets_matchTheirText() {
     write("or", CrdtType.OR_SET, new Update.SetAdd(Value.of(5)));
     write("or", CrdtType.OR_SET, new Update.SetAdd(Value.of(0.5)));
