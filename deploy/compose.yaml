@@ -9,6 +9,7 @@ services:
     image: ${MISO_IMAGE:-miso-node:0.4.0}
     environment:
       MISO_NODE_NAME: one
+      MISO_CONSOLE_NAMES: one
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: config
       MISO_SEEDS: two:5001
       MISO_DIRECT_PORT: "5004"
@@ -21,6 +22,7 @@ services:
     image: ${MISO_IMAGE:-miso-node:0.4.0}
     environment:
       MISO_NODE_NAME: two
+      MISO_CONSOLE_NAMES: two
       MISO_OVERLAY_DISCOVERY_NODE_TYPE: config
       MISO_SEEDS: one:5001
       MISO_REDIS_PORT: "6379"

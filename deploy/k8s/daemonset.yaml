@@ -94,6 +94,9 @@ spec:
               value: "miso-node-peers.miso.svc.cluster.local"
             - name: MISO_DISCOVERY_PORT_NAME
               value: "grpc"
+            # The HTTP API accepts these host names without a token. $(...) adds those of the ConfigMap.
+            - name: MISO_CONSOLE_NAMES
+              value: "miso-node,miso-node.miso,miso-node.miso.svc,miso-node.miso.svc.cluster.local,$(MISO_CONSOLE_NAMES)"
             # Data, the node's id, and the export that a node writes after 30 days offline.
             - name: MISO_DATA_DIR
               value: "/var/lib/miso"

@@ -87,3 +87,9 @@ app.kubernetes.io/part-of: miso
 {{- printf "spiffe://%s/miso-node" $certManager.cluster }}
 {{- end }}
 {{- end }}
+
+{{/* The DNS names of the Service. If the namespace could be a top-level domain, such as dev, anyone could register miso-node.NAMESPACE. */}}
+{{- define "miso.serviceNames" -}}
+{{- $name := printf "miso-node.%s" .Release.Namespace -}}
+miso-node,{{ if regexMatch "^(miso|default)$|^[^-]+-[^-]" .Release.Namespace }}{{ $name }},{{ end }}{{ $name }}.svc,{{ $name }}.svc.{{ .Values.clusterDomain }}
+{{- end }}

@@ -149,6 +149,9 @@ spec:
               value: "miso-node-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}"
             - name: MISO_DISCOVERY_PORT_NAME
               value: "grpc"
+            # The HTTP API accepts these host names without a token. $(...) adds those of the ConfigMap.
+            - name: MISO_CONSOLE_NAMES
+              value: {{ printf "%s,%s" (include "miso.serviceNames" .) (.Values.env.MISO_CONSOLE_NAMES | default "$(MISO_CONSOLE_NAMES)") | quote }}
             # Data, the node's id, and the export that a node writes after 30 days offline.
             - name: MISO_DATA_DIR
               value: "/var/lib/miso"
@@ -169,7 +172,7 @@ spec:
             {{- with include "miso.siteVariables" . }}
             {{- trim . | nindent 12 }}
             {{- end }}
-            {{- range $name, $value := .Values.env }}
+            {{- range $name, $value := omit .Values.env "MISO_CONSOLE_NAMES" }}
             - name: {{ $name }}
               value: {{ $value | quote }}
             {{- end }}

@@ -75,6 +75,16 @@ class ManifestsTest {
   }
 
   @Test
+  void everyNameOfTheService_isAllowedAsAHost() throws IOException {
+    var service = Manifests.read("service.yaml", Service.class).getMetadata();
+    String qualified = service.getName() + "." + service.getNamespace();
+
+    assertThat(valueOf("MISO_CONSOLE_NAMES").split(","))
+        .contains(
+            service.getName(), qualified, qualified + ".svc", qualified + ".svc.cluster.local");
+  }
+
+  @Test
   void portsAndProbes_areThoseOfTheSettings() throws IOException {
     Map<String, Integer> ports = container().getPorts().stream()
         .collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
