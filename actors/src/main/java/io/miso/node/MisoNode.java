@@ -75,6 +75,7 @@ public final class MisoNode implements AutoCloseable {
   private final Descriptors descriptors;
   private final AttachedServers attached;
   private final Farewell farewell;
+  private final HealthMonitor health;
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CompletableFuture<Done> left = new CompletableFuture<>();
@@ -104,6 +105,9 @@ public final class MisoNode implements AutoCloseable {
     this.descriptors = descriptors;
     this.attached = operations.attached();
     this.farewell = new Farewell(lives, operations);
+    this.health = new HealthMonitor(system, lives);
+    firstRound.thenRun(this::publishHealth);
+    health.repeat(this::checkHealth);
     system.leavesWithHost(this::leave, this::stop);
     lives.over().thenRun(this::actorsStopped);
   }
@@ -171,6 +175,39 @@ public final class MisoNode implements AutoCloseable {
    */
   public boolean isFull() {
     return lives.heap().isFull();
+  }
+
+  /** Returns why the node needs a restart, such as a stuck event loop; empty if it needs none. */
+  public Optional<String> livenessFailure() {
+    return lives.over().toCompletableFuture().isDone()
+        ? Optional.empty()
+        : health.livenessFailure();
+  }
+
+  /** Returns why clients that connect here are not served; empty if this node or its successor serves them. */
+  public Optional<String> readinessFailure() {
+    if (handOver.hasBegun()) {
+      return leadsToANode()
+          ? Optional.empty()
+          : Optional.of("the node has handed over, and cannot reach its successor");
+    }
+    if (leaving.get() || stopping.get()) {
+      return Optional.of("the node is shutting down");
+    }
+    return firstRound.toCompletableFuture().isDone()
+        ? health.readinessFailure()
+        : Optional.of("the first round of peer discovery has not finished");
+  }
+
+  private void publishHealth() {
+    synchronized (health) {
+      services.setServing(readinessFailure().isEmpty());
+    }
+  }
+
+  void checkHealth() {
+    health.check();
+    publishHealth();
   }
 
   /** Returns the operations that the node offers to local functions. */

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorSystem;
 import akka.grpc.GrpcServiceException;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
-import akka.http.javadsl.ServerBuilder;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
@@ -18,6 +17,7 @@ import io.miso.node.actor.NodeGuardian;
 import io.miso.node.actor.NodeSystem;
 import io.miso.node.discovery.AkkaFinder;
 import io.miso.node.discovery.MdnsFinder;
+import io.miso.node.endpoint.HeadRequests;
 import io.miso.node.endpoint.NodeServices;
 import io.miso.node.endpoint.Servers;
 import io.miso.node.engine.heap.HeapWatch;
@@ -32,6 +32,7 @@ import io.miso.node.session.Sessions;
 import io.miso.node.session.SessionsOnDisk;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.settings.NodeSettings.Connections;
 import io.miso.node.settings.NodeSettings.DiscoveryMethod;
 import io.miso.node.settings.NodeSettings.Security.OpenTo;
 import io.miso.node.settings.NodeSettings.Seed;
@@ -43,6 +44,7 @@ import io.miso.node.transport.ConnectionGuard;
 import io.miso.node.transport.Descriptors;
 import io.miso.node.transport.DirectPeers;
 import io.miso.node.transport.GrpcPeerTransport;
+import io.miso.node.transport.Http1Server;
 import io.miso.node.transport.Listening;
 import io.miso.node.transport.OpenConnections;
 import io.miso.node.transport.PeerDoor;
@@ -210,7 +212,6 @@ final class NodeLauncher {
             settings.limits().heapPercent(),
             settings.limits().memoryBytes(),
             node.clock()));
-    node.firstRound().ready().thenRun(served::ready);
     system.every(settings.functions().checkInterval(), served::sweep);
     system.every(LOOK_INTERVAL, descriptors::look);
     lives.over().thenRun(descriptors::close);
@@ -303,8 +304,7 @@ final class NodeLauncher {
         ? system.serverSettings()
         : Servers.withRarePings(system.serverSettings());
     return await(
-        server(settings.grpcHost(), settings.grpcPort(), functionConnections, http)
-            .bind(this::handle),
+        serve(forFunctions(), functionConnections, http, this::handle),
         "cannot listen",
         forFunctions());
   }
@@ -342,18 +342,31 @@ final class NodeLauncher {
     Place place = new Place(
         settings.security().host(), settings.security().port(), "MISO_PEER_PORT", "MISO_PEER_HOST");
     return await(
-        server(place.host(), place.port(), guard, Servers.withoutPings(system.serverSettings()))
-            .bind(new PeerDoor(peerRequests(transport, true), tls, settings.clusterName())),
+        serve(
+            place,
+            guard,
+            Servers.withoutPings(system.serverSettings()),
+            new PeerDoor(peerRequests(transport, true), tls, settings.clusterName())),
         "cannot listen for peers",
         place);
   }
 
-  private ServerBuilder server(String host, int port, ConnectionGuard guard, Config http) {
+  private CompletionStage<ServerBinding> serve(
+      Place place,
+      ConnectionGuard guard,
+      Config http,
+      Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
+    Duration idleTime = settings.connections().idleTime();
+    if (!idleTime.equals(Connections.FOR_EVER)) {
+      system.every(LOOK_INTERVAL, () -> guard.closeIdle(idleTime));
+    }
+    ServerSettings server = Servers.grpc(settings.connections(), http, guard, descriptors, limits);
     return Http.get(system.system())
-        .newServerAt(host, port)
-        .withSettings(Servers.grpc(settings.connections(), http, guard, descriptors, limits))
+        .newServerAt(place.host(), place.port())
+        .withSettings(server)
         .enableHttps(guard.context())
-        .withMaterializer(system.streams());
+        .withMaterializer(system.streams())
+        .bind(Http1Server.around(HeadRequests.asGet(handler), guard, server, system.streams()));
   }
 
   /** Serves peers without certificates. If that is allowed, they need no token either. */

@@ -14,6 +14,7 @@ import com.typesafe.config.ConfigFactory;
 import io.miso.node.runtime.EventLoop;
 import io.miso.node.socket.SocketLoop;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -59,6 +60,11 @@ public final class EventLoops implements Extension {
     return requireNonNull(get(index).sockets, "the loop has no actors");
   }
 
+  /** Returns the thread that runs or has borrowed a loop; empty if the loop is idle. */
+  public Optional<Thread> holder(int index) {
+    return get(index).lock.holder();
+  }
+
   Loop get(int index) {
     return loops.computeIfAbsent(index, same -> {
       Loop loop = new Loop("miso.event-loop-" + index);
@@ -70,7 +76,7 @@ public final class EventLoops implements Extension {
   /** One loop. Its thread holds the lock while it runs a mailbox or serves a socket; a borrower holds it instead. */
   static final class Loop implements EventLoop, SocketLoop.Gate {
     private final String id;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final LoopLock lock = new LoopLock();
 
     /** The mailboxes that are scheduled or running. */
     private final AtomicInteger tasks = new AtomicInteger();
@@ -130,6 +136,14 @@ public final class EventLoops implements Extension {
         lock.unlock();
         tasks.decrementAndGet();
       }
+    }
+  }
+
+  private static final class LoopLock extends ReentrantLock {
+    private static final long serialVersionUID = 1;
+
+    Optional<Thread> holder() {
+      return Optional.ofNullable(getOwner());
     }
   }
 

@@ -3,6 +3,7 @@ package io.miso.node.endpoint;
 import akka.Done;
 import akka.NotUsed;
 import akka.stream.BoundedSourceQueue;
+import akka.stream.OverflowStrategy;
 import akka.stream.javadsl.Source;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -13,22 +14,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's health, for checks and watches. All services share one status: serving from when the
- * node is ready until it leaves.
+ * The node's health, for checks and watches. All services share one status: serving while the
+ * node is ready.
  */
 final class Health {
   private static final Logger LOG = LoggerFactory.getLogger(Health.class);
 
-  /** The queue size. The status changes at most twice during a watch. */
+  /** A watcher that falls further behind skips the oldest changes. */
   private static final int CHANGES = 4;
 
   private final Set<BoundedSourceQueue<HealthCheckResponse>> watchers = new LinkedHashSet<>();
   private ServingStatus status = ServingStatus.NOT_SERVING;
   private boolean left;
 
-  synchronized void ready() {
+  synchronized void setServing(boolean isServing) {
     if (!left) {
-      change(ServingStatus.SERVING);
+      change(isServing ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
     }
   }
 
@@ -47,6 +48,7 @@ final class Health {
   /** Returns the current status, followed by each change until the node leaves. */
   Source<HealthCheckResponse, NotUsed> watch() {
     return Source.<HealthCheckResponse>queue(CHANGES)
+        .buffer(CHANGES, OverflowStrategy.dropHead())
         .mapMaterializedValue(this::watched)
         .watchTermination(this::unwatchedAfter);
   }

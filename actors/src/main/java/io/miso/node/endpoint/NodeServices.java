@@ -122,9 +122,9 @@ public final class NodeServices implements Function<HttpRequest, CompletionStage
     return service.equals(HealthEndpoint.NAME) ? calls.open(bounded) : calls.guarded(bounded);
   }
 
-  /** Makes the health service report that the node is serving. */
-  public void ready() {
-    health.ready();
+  /** Sets the status of the health service, unless the node has left. */
+  public void setServing(boolean isServing) {
+    health.setServing(isServing);
   }
 
   /** Makes the health service report that the node is not serving, and refuses new sessions. */

@@ -35,6 +35,9 @@ public final class Servers {
             // A parsed header can take 25 times its size, and the node reads all headers as text.
             SERVER + "parsing.modeled-header-parsing",
             "off",
+            // HTTP/1.0 needs no Host header. Load balancers omit it, and browsers never do.
+            SERVER + "default-host-header",
+            "localhost",
             // The peer port checks the client's certificate on every request.
             SERVER + "parsing.ssl-session-attribute",
             "on"))
@@ -57,10 +60,9 @@ public final class Servers {
         settings.resets(),
         SERVER + "parsing.error-handler",
         ParsingErrors.class.getName(),
+        // ConnectionGuard closes idle connections.
         SERVER + "idle-timeout",
-        settings.idleTime().equals(Connections.FOR_EVER)
-            ? "infinite"
-            : settings.idleTime().toMillis() + " ms"));
+        "infinite"));
     ServerSettings server = ServerSettings.create(own.withFallback(ownParsing(others)));
     return bounded(
         server.withParserSettings(server.getParserSettings().withCustomMethods(QUERY)),

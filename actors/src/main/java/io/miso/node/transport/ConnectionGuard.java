@@ -9,13 +9,17 @@ import io.miso.node.security.NodeTls;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
 import io.miso.node.settings.NodeSettings.Connections;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +60,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
   private static final int SWEEP_MARGIN = 64;
   private static final int DRAIN_MILLIS = 500;
 
-  private final Supplier<SSLEngine> engines;
+  private final Function<Connection, SSLEngine> engines;
   private final boolean isPlaintext;
   private final boolean needsAuthentication;
   private final int maxConnections;
@@ -66,6 +70,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
   private final Budget unauthenticated = new Budget();
   private final Budget authenticated = new Budget();
   private final Map<InetSocketAddress, Connection> byAddress = new ConcurrentHashMap<>();
+  private final Map<String, Http1Tunnel> newTunnels = new ConcurrentHashMap<>();
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
   private final AtomicReference<@Nullable Connection> unpaired = new AtomicReference<>();
   private int sweepAt = SWEEP_MARGIN;
@@ -76,7 +81,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
       Connections settings,
       long heapBytes,
       LimitCounts rejections) {
-    this.engines = tls == null ? PlaintextEngine::new : tls::ofCaller;
+    this.engines = tls == null ? PlaintextEngine::new : connection -> tls.ofCaller();
     this.isPlaintext = tls == null;
     this.needsAuthentication = needsAuthentication;
     this.maxConnections = (int) Math.min(settings.most(), heapBytes / 2 / HEAP_PER_CONNECTION);
@@ -134,10 +139,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
    * actor system earlier would log a warning for each, and could drop their last responses.
    */
   public synchronized CompletionStage<Void> drain() {
-    sweep();
-    List<Connection> open = Stream.of(unauthenticated, authenticated)
-        .flatMap(budget -> budget.connections.stream())
-        .toList();
+    List<Connection> open = open();
     CompletableFuture<Void> released = CompletableFuture.allOf(
         open.stream().map(each -> each.released).toArray(CompletableFuture<?>[]::new));
     return within(released).thenCompose(done -> {
@@ -147,16 +149,52 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     });
   }
 
+  /** Closes the tunnelled connections as they become idle. Akka terminates the others. */
+  void terminate() {
+    open().forEach(each -> each.terminating.complete(true));
+  }
+
+  /** Closes the connections without traffic for a time. Akka does not see a tunnel's output. */
+  public void closeIdle(Duration idleTime) {
+    long now = System.nanoTime();
+    open().stream()
+        .filter(each -> Duration.ofNanos(now - each.lastTrafficNanos).compareTo(idleTime) >= 0)
+        .forEach(Connection::shutDown);
+  }
+
+  private synchronized List<Connection> open() {
+    sweep();
+    return Stream.of(unauthenticated, authenticated)
+        .flatMap(budget -> budget.connections.stream())
+        .toList();
+  }
+
+  /** Returns the tunnel of an envelope, or null for any other request. */
+  @Nullable
+  Http1Tunnel takeTunnel(HttpRequest request) {
+    Http1Tunnel tunnel =
+        newTunnels.isEmpty() ? null : newTunnels.remove(request.getUri().path());
+    if (tunnel != null && !tunnel.connection().address().equals(addressOf(request))) {
+      // The pairing has timed out, and the responses would go to another client.
+      tunnel.connection().shutDown();
+      return null;
+    }
+    return tunnel;
+  }
+
   private static CompletableFuture<Void> within(CompletableFuture<Void> released) {
     return released.copy().completeOnTimeout(null, DRAIN_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private Optional<Connection> connectionOf(HttpRequest request) {
+    return addressOf(request).map(byAddress::get);
+  }
+
+  private static Optional<InetSocketAddress> addressOf(HttpRequest request) {
     return request
         .getAttribute(AttributeKeys.remoteAddress)
         .flatMap(
-            remote -> remote.getAddress().map(ip -> new InetSocketAddress(ip, remote.getPort())))
-        .map(byAddress::get);
+            remote -> remote.getAddress().map(ip -> new InetSocketAddress(ip, remote.getPort())));
   }
 
   /**
@@ -181,7 +219,10 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
       throw new IllegalStateException("the connection was closed because the node is overloaded");
     }
     connection.paired.complete(true);
-    return new GuardedEngine(engines.get(), new TrafficMeter(maxBlockBytes), connection);
+    GuardedEngine engine =
+        new GuardedEngine(engines.apply(connection), new TrafficMeter(maxBlockBytes), connection);
+    connection.engine = engine;
+    return engine;
   }
 
   private synchronized void add(Connection connection) {
@@ -201,7 +242,10 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
       budget.connections.stream()
           .filter(each -> each.socket.isClosed())
           .toList()
-          .forEach(this::remove);
+          .forEach(each -> {
+            remove(each);
+            each.outputEnded.complete(true);
+          });
     }
     sweepAt = 2 * (unauthenticated.size + authenticated.size) + SWEEP_MARGIN;
   }
@@ -271,6 +315,10 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     private final @Nullable InetSocketAddress address;
     private final CompletableFuture<Boolean> paired = new CompletableFuture<>();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> terminating = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> outputEnded = new CompletableFuture<>();
+    private volatile @Nullable GuardedEngine engine;
+    private volatile long lastTrafficNanos = System.nanoTime();
     private volatile boolean isAuthenticated = !needsAuthentication;
     private volatile boolean isClosed;
     private volatile long trafficBytes;
@@ -288,6 +336,43 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
 
     boolean isClosed() {
       return isClosed;
+    }
+
+    Optional<InetSocketAddress> address() {
+      return Optional.ofNullable(address);
+    }
+
+    Http1Tunnel openTunnel() {
+      Http1Tunnel tunnel = new Http1Tunnel(this);
+      newTunnels.put(tunnel.path(), tunnel);
+      outputEnded().thenRun(() -> newTunnels.remove(tunnel.path()));
+      return tunnel;
+    }
+
+    /** Writes a tunnel's output without blocking, and returns the number of bytes written. */
+    int write(ByteBuffer output) throws IOException {
+      int written = socket.getChannel().write(output);
+      if (written > 0) {
+        Objects.requireNonNull(engine).respondedDirectly();
+      }
+      return written;
+    }
+
+    CompletionStage<Boolean> terminating() {
+      return terminating;
+    }
+
+    CompletionStage<Boolean> outputEnded() {
+      return outputEnded;
+    }
+
+    boolean hasOutputEnded() {
+      return outputEnded.isDone();
+    }
+
+    void endOutput() {
+      shutDown(socket.getChannel()::shutdownOutput);
+      outputEnded.complete(true);
     }
 
     /** Records that Akka has closed the engine. */
@@ -315,6 +400,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
 
     /** Takes the meter's current estimates. Closes connections if a budget is then exceeded. */
     void report(long ifUnauthenticated, long ifAuthenticated) {
+      lastTrafficNanos = System.nanoTime();
       if (applicable(ifUnauthenticated, ifAuthenticated) != trafficBytes) {
         synchronized (ConnectionGuard.this) {
           long estimate = applicable(ifUnauthenticated, ifAuthenticated);
@@ -384,9 +470,13 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
 
     /** Shuts down both directions, so that Akka notices whether it is reading or blocked in a write. */
     private void shutDown() {
+      shutDown(socket::shutdownInput);
+      endOutput();
+    }
+
+    private void shutDown(Closeable direction) {
       try {
-        socket.shutdownInput();
-        socket.shutdownOutput();
+        direction.close();
       } catch (IOException e) {
         log.debug("the connection from {} was already closed: {}", address, e.toString());
       }

@@ -33,8 +33,8 @@ final class GuardedEngine extends ForwardingEngine {
   }
 
   @Override
-  public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length)
-      throws SSLException {
+  public synchronized SSLEngineResult unwrap(
+      ByteBuffer source, ByteBuffer[] targets, int offset, int length) throws SSLException {
     ByteBuffer plaintext = targets[offset];
     int start = plaintext.position();
     SSLEngineResult result = super.unwrap(source, targets, offset, 1);
@@ -69,8 +69,8 @@ final class GuardedEngine extends ForwardingEngine {
   }
 
   @Override
-  public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer target)
-      throws SSLException {
+  public synchronized SSLEngineResult wrap(
+      ByteBuffer[] sources, int offset, int length, ByteBuffer target) throws SSLException {
     ByteBuffer plaintext = sources[offset];
     int start = plaintext.position();
     SSLEngineResult result = super.wrap(sources, offset, 1, target);
@@ -80,6 +80,12 @@ final class GuardedEngine extends ForwardingEngine {
     return result.bytesConsumed() > 0 && shouldReconnect()
         ? askToReconnect(result, target)
         : result;
+  }
+
+  /** Accounts for a response that another thread has written directly to the socket. */
+  synchronized void respondedDirectly() {
+    meter.responded();
+    enforce();
   }
 
   /** The peer port requires a client certificate, so a finished handshake authenticates. */

@@ -48,6 +48,7 @@ public record Listening(
 
   /** Closes connections as they become idle, and all of them after a time. */
   public CompletionStage<?> terminate(Duration patience) {
+    guards.forEach(ConnectionGuard::terminate);
     CompletionStage<?> http = peers.isEmpty()
         ? functions.terminate(patience)
         : functions

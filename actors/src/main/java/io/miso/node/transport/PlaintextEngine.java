@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -16,21 +17,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An engine that copies bytes unchanged and encrypts nothing. It lets the plaintext port use {@link
- * GuardedEngine}. In place of ALPN, it selects HTTP/2 if the client starts with that preface.
+ * GuardedEngine}. In place of ALPN, it selects HTTP/2 if the client starts with that preface. Other input
+ * goes through an {@link Http1Tunnel}.
  */
 final class PlaintextEngine extends ForwardingEngine {
   private static final ByteBuffer HTTP2 =
       ByteBuffer.wrap("PRI ".getBytes(StandardCharsets.US_ASCII));
 
+  /** How gRPC clients ask for an upgrade. The request has no body, so Akka upgrades correctly. */
+  private static final Pattern GRPC_UPGRADE =
+      Pattern.compile("GET / .*\r\nupgrade: *h2c\r\n", Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
+
   /** Answers the calls about TLS parameters and the session. It never starts a handshake. */
   private static final SSLEngine UNUSED = unusedEngine();
 
+  private final ConnectionGuard.Connection connection;
   private BiFunction<SSLEngine, List<String>, String> selector = (engine, offered) -> "";
   private boolean isSelected;
   private boolean isClosed;
+  private @Nullable Http1Tunnel tunnel;
+  private long receivedBytes;
 
-  PlaintextEngine() {
+  PlaintextEngine(ConnectionGuard.Connection connection) {
     super(UNUSED);
+    this.connection = connection;
   }
 
   private static SSLEngine unusedEngine() {
@@ -46,7 +56,7 @@ final class PlaintextEngine extends ForwardingEngine {
   @Override
   public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] targets, int offset, int length) {
     if (isSelected || isClosed) {
-      return copy(source, targets[offset], HandshakeStatus.NOT_HANDSHAKING);
+      return receive(source, targets[offset], HandshakeStatus.NOT_HANDSHAKING);
     }
     if (source.remaining() < HTTP2.limit()) {
       return new SSLEngineResult(Status.BUFFER_UNDERFLOW, HandshakeStatus.NEED_UNWRAP, 0, 0);
@@ -54,12 +64,33 @@ final class PlaintextEngine extends ForwardingEngine {
     boolean isHttp2 = source.slice(source.position(), HTTP2.limit()).equals(HTTP2);
     var unused = selector.apply(this, List.of(isHttp2 ? "h2" : "http/1.1"));
     isSelected = true;
-    return copy(source, targets[offset], HandshakeStatus.FINISHED);
+    if (!isHttp2
+        && !GRPC_UPGRADE
+            .matcher(StandardCharsets.ISO_8859_1.decode(source.slice()))
+            .lookingAt()) {
+      tunnel = connection.openTunnel();
+      targets[offset].put(tunnel.envelopeHead());
+    }
+    return receive(source, targets[offset], HandshakeStatus.FINISHED);
+  }
+
+  private SSLEngineResult receive(ByteBuffer source, ByteBuffer target, HandshakeStatus handshake) {
+    SSLEngineResult result = copy(source, target, handshake);
+    receivedBytes += result.bytesConsumed();
+    return result;
   }
 
   @Override
   public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer target) {
-    return copy(sources[offset], target, getHandshakeStatus());
+    ByteBuffer source = sources[offset];
+    if (tunnel == null || isClosed) {
+      return copy(source, target, getHandshakeStatus());
+    }
+    // Discard the response to the envelope.
+    connection.endOutput();
+    int bytes = source.remaining();
+    source.position(source.limit());
+    return new SSLEngineResult(Status.OK, HandshakeStatus.NOT_HANDSHAKING, bytes, 0);
   }
 
   private SSLEngineResult copy(ByteBuffer source, ByteBuffer target, HandshakeStatus handshake) {
@@ -95,7 +126,11 @@ final class PlaintextEngine extends ForwardingEngine {
 
   @Override
   public void closeInbound() {
-    isClosed = true;
+    if (tunnel == null) {
+      isClosed = true;
+    } else {
+      tunnel.inputBytes().complete(receivedBytes);
+    }
   }
 
   @Override
@@ -105,11 +140,13 @@ final class PlaintextEngine extends ForwardingEngine {
 
   @Override
   public boolean isInboundDone() {
-    return isClosed;
+    return isOutboundDone();
   }
 
+  /** After the end of the input, Akka keeps the socket open until this is true. */
   @Override
   public boolean isOutboundDone() {
-    return isClosed;
+    return isClosed
+        || (tunnel != null && tunnel.inputBytes().isDone() && connection.hasOutputEnded());
   }
 }

@@ -82,13 +82,18 @@ final class TrafficMeter {
     if (isHttp2) {
       outbound.read(bytes, from, to);
     } else if (from < to && !isUpgraded) {
-      hasResponded = true;
-      bytesSinceResponse = 0;
+      responded();
       isUpgraded = bytes.slice(from, Math.min(to - from, UPGRADED.limit())).equals(UPGRADED);
       if (isUpgraded && sawEarlyPreface) {
         violation = Violation.EARLY_UPGRADE;
       }
     }
+  }
+
+  /** Records that a part of an HTTP/1 response was sent. */
+  void responded() {
+    hasResponded = true;
+    bytesSinceResponse = 0;
   }
 
   @Nullable

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -74,6 +75,18 @@ final class ConnectionGuardTest {
     for (SocketChannel each : channels) {
       each.close();
     }
+  }
+
+  @Test
+  void connection_isClosedOnceItHasBeenIdleLongEnough() throws IOException {
+    ConnectionGuard guard = guard(false);
+    Client client = new Client(guard);
+
+    guard.closeIdle(Duration.ofHours(1));
+    assertThat(client.isClosed()).isFalse();
+
+    guard.closeIdle(Duration.ZERO);
+    assertThat(client.isClosed()).isTrue();
   }
 
   @Test

@@ -104,6 +104,11 @@ public final class Committing implements Core<Consumer<Committing>>, Storage.Com
     runner.tell(Committing::startMaintenance);
   }
 
+  @Override
+  public void execute(Runnable task) {
+    runner.tell(own -> task.run());
+  }
+
   private void commitNow(long minGapMs) {
     long waitMs = begunMs + minGapMs - clock.steadyMillis();
     if (failing) {

@@ -53,6 +53,11 @@ public final class Storage implements AutoCloseable {
 
     /** Has only {@link #maintain} called. */
     void maintain();
+
+    /** Runs a task on the thread that commits. */
+    default void execute(Runnable task) {
+      task.run();
+    }
   }
 
   /** The number of commits that wrote something, and their total duration. */
@@ -388,6 +393,16 @@ public final class Storage implements AutoCloseable {
   private void commitNow(boolean endsWaiting) {
     if (asked.getAndSet(NOW) != NOW || endsWaiting) {
       tellCommitter(Committer::now);
+    }
+  }
+
+  /** Runs a task once the committer is free, without causing a commit. */
+  public void runBetweenCommits(Runnable task) {
+    Committer current = committer;
+    if (current == null) {
+      task.run();
+    } else {
+      current.execute(task);
     }
   }
 

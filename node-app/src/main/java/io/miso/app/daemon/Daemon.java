@@ -69,14 +69,14 @@ public final class Daemon {
               system, connections, settings.grpcHost(), settings.managementPort(), metrics, page));
           // Kubernetes stops the old node once the new one is ready, and some nodes do not hand
           // over before that.
-          NodeHealth.of(system.classicSystem()).readyAfter(withheld, () -> false, () -> true);
+          var unused = withheld.thenRun(NodeHealth.of(system.classicSystem())::reportReady);
           Rehearsal.beforeTakingOver(settings.storage(), system);
         },
         () -> withheld.complete(null));
     Optional<RedisPort> redis = startRedis(node);
     tellWhereDataIs(settings.storage());
     NodeHealth.of(node.system().classicSystem())
-        .readyAfter(node.firstRound(), node::isFull, node::leadsToANode);
+        .follow(node::livenessFailure, node::readinessFailure, node::isFull);
     redis.ifPresent(metrics::include);
     metrics.areOf(node);
     page.shows(node);

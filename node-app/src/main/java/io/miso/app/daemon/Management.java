@@ -1,22 +1,18 @@
 package io.miso.app.daemon;
 
 import akka.actor.typed.ActorSystem;
-import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.japi.function.Function;
 import akka.management.javadsl.AkkaManagement;
-import akka.stream.TLSProtocol.SessionBytes;
-import akka.stream.TLSProtocol.SslTlsInbound;
-import akka.stream.TLSProtocol.SslTlsOutbound;
-import akka.stream.javadsl.BidiFlow;
-import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Sink;
-import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import io.miso.app.console.NodePage;
 import io.miso.app.terminal.UserFailure;
+import io.miso.node.endpoint.HeadRequests;
+import io.miso.node.transport.Http1Server;
 import io.miso.surroundings.Address;
 import java.time.Duration;
 import java.util.Optional;
@@ -93,15 +89,12 @@ final class Management {
       ServerSettings settings,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
       ActorSystem<?> system) {
-    Flow.of(HttpRequest.class)
-        .mapAsync(1, handler)
-        .join(Http.get(system)
-            .serverLayer(settings, Optional.of(connection.remoteAddress()))
-            .atop(BidiFlow.fromFlows(
-                Flow.of(SslTlsOutbound.class),
-                Flow.<SessionBytes, SslTlsInbound>fromFunction(bytes -> bytes)))
-            .atop(TLSPlacebo.getInstance())
-            .atop(RequestSizeLimit.create()))
+    Http1Server.flow(
+            HeadRequests.asGet(handler),
+            Optional.of(connection.remoteAddress()),
+            settings,
+            system.classicSystem())
+        .join(RequestSizeLimit.create())
         .join(connection.flow())
         .run(system);
   }
@@ -119,12 +112,22 @@ final class Management {
       if (NodePage.has(request.getUri().path())) {
         return page.answer(request);
       }
-      CompletionStage<HttpResponse> answered = checks.apply(request);
-      return request.getUri().path().equals("/ready")
-          ? answered.thenApply(answer ->
-              answer.status().isSuccess() && health.isFull() ? answer.withEntity(FULL) : answer)
-          : answered;
+      return checks.apply(request).thenApply(answer -> switch (request.getUri().path()) {
+        case "/alive" -> explained(answer, health.livenessFailure());
+        case "/ready" ->
+          answer.status().isSuccess() && health.isFull()
+              ? answer.withEntity(FULL)
+              : explained(answer, health.readinessFailure());
+        default -> answer;
+      });
     };
+  }
+
+  /** Akka Management names only the class of a failed check. */
+  private static HttpResponse explained(HttpResponse answer, Optional<String> failure) {
+    return answer.status().equals(StatusCodes.INTERNAL_SERVER_ERROR) && failure.isPresent()
+        ? answer.withEntity("Not Healthy: " + failure.get())
+        : answer;
   }
 
   private static Throwable innermost(Throwable failure) {

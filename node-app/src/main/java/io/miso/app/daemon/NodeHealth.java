@@ -4,6 +4,7 @@ import akka.actor.AbstractExtensionId;
 import akka.actor.ActorSystem;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -16,36 +17,63 @@ import java.util.function.Supplier;
 final class NodeHealth implements Extension {
   private static final Id ID = new Id();
 
+  /** Each failure is the reason for a probe's response; empty if the probe succeeds. */
   private record Conditions(
-      CompletionStage<?> firstRound, BooleanSupplier full, BooleanSupplier answered) {}
+      Supplier<Optional<String>> livenessFailure,
+      Supplier<Optional<String>> readinessFailure,
+      BooleanSupplier full) {}
+
+  private static final Optional<String> STARTING = Optional.of("the node is starting");
 
   private volatile Conditions conditions =
-      new Conditions(new CompletableFuture<>(), () -> false, () -> true);
+      new Conditions(Optional::empty, () -> STARTING, () -> false);
 
   static NodeHealth of(ActorSystem system) {
     return ID.get(system);
   }
 
+  /** Makes a node that is still starting report ready. */
+  void reportReady() {
+    follow(Optional::empty, Optional::empty, () -> false);
+  }
+
   /**
-   * Sets the conditions under which {@code /ready} returns 200.
+   * Sets the sources of the probes' results.
    *
-   * @param full whether the heap is full; the response then says so but is still 200, because data
+   * @param full whether the heap is full; {@code /ready} then says so but is still 200, because data
    *     cannot be deleted from a node that gets no calls
-   * @param answered whether this node or its successor serves clients
    */
-  void readyAfter(CompletionStage<?> firstRound, BooleanSupplier full, BooleanSupplier answered) {
-    conditions = new Conditions(firstRound, full, answered);
+  void follow(
+      Supplier<Optional<String>> livenessFailure,
+      Supplier<Optional<String>> readinessFailure,
+      BooleanSupplier full) {
+    conditions = new Conditions(livenessFailure, readinessFailure, full);
   }
 
   boolean isFull() {
     return conditions.full().getAsBoolean();
   }
 
-  private boolean isReady() {
-    CompletableFuture<?> round = conditions.firstRound().toCompletableFuture();
-    return round.isDone()
-        && !round.isCompletedExceptionally()
-        && conditions.answered().getAsBoolean();
+  Optional<String> livenessFailure() {
+    return conditions.livenessFailure().get();
+  }
+
+  Optional<String> readinessFailure() {
+    return conditions.readinessFailure().get();
+  }
+
+  /** The liveness check, named in {@code reference.conf} and created by Akka Management. */
+  public static final class Alive implements Supplier<CompletionStage<Boolean>> {
+    private final NodeHealth health;
+
+    public Alive(ActorSystem system) {
+      this.health = NodeHealth.of(system);
+    }
+
+    @Override
+    public CompletionStage<Boolean> get() {
+      return CompletableFuture.completedFuture(health.livenessFailure().isEmpty());
+    }
   }
 
   /** The readiness check, named in {@code reference.conf} and created by Akka Management. */
@@ -58,7 +86,7 @@ final class NodeHealth implements Extension {
 
     @Override
     public CompletionStage<Boolean> get() {
-      return CompletableFuture.completedFuture(health.isReady());
+      return CompletableFuture.completedFuture(health.readinessFailure().isEmpty());
     }
   }
 

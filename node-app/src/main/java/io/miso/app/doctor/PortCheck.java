@@ -2,13 +2,16 @@ package io.miso.app.doctor;
 
 import io.miso.surroundings.Address;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -96,6 +99,12 @@ record PortCheck(NodeQuestion question, Duration limit) {
     }
   }
 
+  private static boolean isUnhealthyNode(HttpURLConnection probe) throws IOException {
+    byte[] expected = "Not Healthy".getBytes(StandardCharsets.US_ASCII);
+    InputStream body = probe.getErrorStream();
+    return body != null && Arrays.equals(body.readNBytes(expected.length), expected);
+  }
+
   private boolean isNode(Address address) {
     NodeQuestion.Answer answer = question.askWithoutToken(address);
     return answer instanceof NodeQuestion.Answer.Told
@@ -110,7 +119,7 @@ record PortCheck(NodeQuestion question, Duration limit) {
       connection.setReadTimeout((int) limit.toMillis());
       connection.setInstanceFollowRedirects(false);
       try {
-        return connection.getResponseCode() == HTTP_OK;
+        return connection.getResponseCode() == HTTP_OK || isUnhealthyNode(connection);
       } finally {
         connection.disconnect();
       }

@@ -1,5 +1,6 @@
 package io.miso.app.daemon;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,12 +10,13 @@ import akka.http.javadsl.settings.ServerSettings;
 import io.miso.app.console.NodePage;
 import io.miso.node.settings.NodeSettings;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,9 +24,7 @@ import org.junit.jupiter.api.Test;
 
 final class ManagementTest {
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "management");
-  private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
   private final AtomicBoolean full = new AtomicBoolean();
-  private final AtomicBoolean answered = new AtomicBoolean(true);
   private String address;
 
   @BeforeEach
@@ -36,7 +36,11 @@ final class ManagementTest {
         0,
         new Metrics(true),
         new NodePage(NodeSettings.defaults()));
-    NodeHealth.of(system.classicSystem()).readyAfter(firstRound, full::get, answered::get);
+  }
+
+  private void nodeHas(Optional<String> livenessFailure, Optional<String> readinessFailure) {
+    NodeHealth.of(system.classicSystem())
+        .follow(() -> livenessFailure, () -> readinessFailure, full::get);
   }
 
   @AfterEach
@@ -46,12 +50,12 @@ final class ManagementTest {
   }
 
   @Test
-  void ready_answers500UntilTheFirstRoundIsOver() throws Exception {
+  void ready_answers500UntilTheNodeHasStarted() throws Exception {
     full.set(true);
     assertThat(get("/ready").statusCode()).isEqualTo(500);
     assertThat(get("/alive").statusCode()).isEqualTo(200);
 
-    firstRound.complete(null);
+    nodeHas(Optional.empty(), Optional.empty());
     full.set(false);
     assertThat(get("/ready").statusCode()).isEqualTo(200);
     assertThat(get("/ready").body()).isEqualTo("OK");
@@ -59,7 +63,7 @@ final class ManagementTest {
 
   @Test
   void ready_saysThatTheHeapIsFull_andStaysReady() throws Exception {
-    firstRound.complete(null);
+    nodeHas(Optional.empty(), Optional.empty());
     full.set(true);
 
     assertThat(get("/ready").statusCode()).isEqualTo(200);
@@ -68,12 +72,34 @@ final class ManagementTest {
   }
 
   @Test
-  void ready_answers500_whileNobodyAnswersCallers() throws Exception {
-    firstRound.complete(null);
-    answered.set(false);
+  void probes_failIndependently_andSayWhy() throws Exception {
+    full.set(true);
+    nodeHas(Optional.empty(), Optional.of("no disk"));
+    assertThat(halfClosed("GET /ready")).startsWith("HTTP/1.1 500").endsWith("no disk");
+    assertThat(halfClosed("GET /alive")).startsWith("HTTP/1.1 200");
 
-    assertThat(get("/ready").statusCode()).isEqualTo(500);
-    assertThat(get("/alive").statusCode()).isEqualTo(200);
+    nodeHas(Optional.of("stuck"), Optional.empty());
+    assertThat(halfClosed("GET /alive")).startsWith("HTTP/1.1 500").endsWith("stuck");
+  }
+
+  @Test
+  void head_hasTheStatusOfGet_andNoBody() throws Exception {
+    for (String path : new String[] {"/alive", "/ready", "/metrics", "/console"}) {
+      assertThat(halfClosed("HEAD " + path))
+          .startsWith("HTTP/1.1 " + get(path).statusCode())
+          .endsWith("\r\n\r\n");
+    }
+  }
+
+  private String halfClosed(String request) throws IOException {
+    URI server = URI.create("http://" + address);
+    try (Socket socket = new Socket(server.getHost(), server.getPort())) {
+      socket
+          .getOutputStream()
+          .write((request + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(UTF_8));
+      socket.shutdownOutput();
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
   }
 
   @Test

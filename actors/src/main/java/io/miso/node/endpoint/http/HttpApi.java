@@ -205,9 +205,13 @@ public final class HttpApi {
     }
   }
 
-  private static HttpResponse wrongMethod(HttpRequest request, List<HttpMethod> allowed) {
+  private static HttpResponse wrongMethod(HttpRequest request, List<HttpMethod> routed) {
+    List<HttpMethod> allowed = new ArrayList<>(routed);
+    if (routed.contains(HttpMethods.GET)) {
+      allowed.add(HttpMethods.HEAD);
+    }
     String detail = "this route does not support " + request.method().value() + "; use "
-        + String.join(" or ", allowed.stream().map(HttpMethod::value).toList());
+        + String.join(" or ", routed.stream().map(HttpMethod::value).toList());
     return new Problem(ProblemType.METHOD_NOT_ALLOWED, detail)
         .response()
         .addHeader(Allow.create(allowed.toArray(HttpMethod[]::new)));

@@ -96,6 +96,8 @@ final class Watches {
     ContentType type = MediaTypes.TEXT_EVENT_STREAM.toContentType();
     return HttpResponse.create()
         .addHeader(RawHeader.create("Cache-Control", "no-store"))
+        // Otherwise nginx holds the events back until its buffer is full.
+        .addHeader(RawHeader.create("X-Accel-Buffering", "no"))
         .withEntity(
             request.http().protocol().equals(HttpProtocols.HTTP_1_0)
                 ? HttpEntities.createCloseDelimited(type, events)
