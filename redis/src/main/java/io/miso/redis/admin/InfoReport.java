@@ -175,6 +175,7 @@ record InfoReport(
   private void miso(InfoText text) {
     text.add("miso_node", context.node().settings().nodeName())
         .add("miso_function", client.function())
+        .add("miso_stream_import", true)
         .add("miso_max_value_bytes", context.node().settings().limits().valueBytes())
         .add(
             "miso_keys_only_on_disk",

@@ -26,6 +26,9 @@ final class Append {
 
   private boolean hasSequence;
 
+  /** The option {@code IMPORT} accepts the last id again, because entries from different nodes can share an id. */
+  private boolean isImport;
+
   private Append(Call call) {
     this.call = call;
     this.trimming = new Trimming(call);
@@ -43,6 +46,9 @@ final class Append {
       int next = trimming.parse(index);
       if (next == index && call.option(index).equals("nomkstream")) {
         mayCreate = false;
+        next++;
+      } else if (next == index && call.option(index).equals("import")) {
+        isImport = true;
         next++;
       } else if (next == index) {
         parseId(call.text(index));
@@ -87,7 +93,10 @@ final class Append {
 
   /** Makes one mutation of both steps, so that the limit for elements applies to the trimmed stream. */
   private Mutation<AppendLog> appendAndTrim(AppendLog log, ReplicaId writer, Value fields) {
-    Mutation<AppendLog> appended = log.append(writer, id(log, writer), fields);
+    LogId id = id(log, writer);
+    Mutation<AppendLog> appended = isImport
+        ? log.appendCopy(writer, new AppendLog.Entry(id, fields))
+        : log.append(writer, id, fields);
     int count = trimming.count(appended.state());
     if (count == 0) {
       return appended;
@@ -100,6 +109,9 @@ final class Append {
     long ms = requested == null ? call.db().nowMs() : requested.ms();
     LogId id = hasSequence ? requested : log.nextId(writer, ms, call.db().hasPeers());
     LogId last = log.lastId();
+    if (isImport && last.equals(id)) {
+      return last;
+    }
     if (id == null || last.equals(LogId.MAX)) {
       throw new RedisException(
           "ERR The stream has exhausted the last possible ID, unable to add more items");

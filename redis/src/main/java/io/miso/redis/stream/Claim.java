@@ -36,6 +36,9 @@ final class Claim {
   /** The pending ids whose entries no longer exist. */
   private final Set<LogId> dropped = new LinkedHashSet<>();
 
+  /** The option {@code IMPORT} also claims ids whose entries were deleted. */
+  private boolean isImport;
+
   private long deliveredMs;
   private long deliveries = -1;
   private boolean isForced;
@@ -93,6 +96,8 @@ final class Claim {
       String option = call.option(at);
       if (option.equals("force")) {
         isForced = true;
+      } else if (option.equals("import")) {
+        isImport = true;
       } else if (option.equals("justid")) {
         returnsIds = true;
       } else if (index == call.size() || !parseValue(option, index++)) {
@@ -156,7 +161,7 @@ final class Claim {
   /** Claims an id if the options allow it. */
   private void examine(AppendLog log, LogId id, LogGroup.@Nullable Pending pending) {
     List<AppendLog.Entry> found = log.entries(id, id);
-    if (found.isEmpty()) {
+    if (found.isEmpty() && !isImport) {
       if (pending != null) {
         dropped.add(id);
       }
@@ -164,7 +169,7 @@ final class Claim {
       long before = pending == null ? 1 : pending.deliveries();
       long after = deliveries >= 0 ? deliveries : before + (returnsIds ? 0 : 1);
       claimed.put(id, new LogGroup.Pending(id, consumer, deliveredMs, after));
-      entries.addAll(returnsIds ? found.subList(0, 1) : found);
+      entries.addAll(returnsIds ? StreamReplies.first(1, found) : found);
     }
   }
 

@@ -46,14 +46,17 @@ public final class StreamCommands {
             writer, to.stamp(), log.lastId(), log.entriesAdded(), log.maxDeletedId()));
     for (LogGroup original : log.groups()) {
       ConsumerGroup copy = new ConsumerGroup(to, key, original.name());
-      copy.create(readUpTo(original), original.entriesRead());
+      LogId position = readUpTo(original);
+      copy.create(
+          position,
+          position.equals(original.lastRead()) ? original.entriesRead() : LogGroup.UNKNOWN);
       original.consumers().forEach(copy::put);
       copy.putPending(original.pending());
     }
   }
 
   /** Returns an id up to which a group has read everything. A copy must not skip an unread entry that arrived late. */
-  private static LogId readUpTo(LogGroup group) {
+  static LogId readUpTo(LogGroup group) {
     List<AppendLog.Entry> next = group.unread(1);
     return next.isEmpty() || next.get(0).id().isAfter(group.lastRead())
         ? group.lastRead()
@@ -221,5 +224,11 @@ public final class StreamCommands {
         "Describes the consumer groups of a stream.");
     group.read(
         "xinfo|consumers", 4, SECOND, StreamInfo::consumers, "Describes the consumers of a group.");
+    group.read(
+        "xinfo|position",
+        4,
+        SECOND,
+        StreamInfo::position,
+        "Returns an ID up to which a group has read every entry. Only MISO has this command.");
   }
 }

@@ -38,6 +38,12 @@ final class StreamInfo {
             .reply());
   }
 
+  static Reply position(Call call) {
+    existing(call);
+    return StreamReplies.id(
+        StreamCommands.readUpTo(ConsumerGroup.ofSubcommand(call).state()));
+  }
+
   private static long since(long timeMs, long nowMs) {
     return timeMs == LogGroup.UNKNOWN ? timeMs : Math.max(0, nowMs - timeMs);
   }

@@ -31,6 +31,23 @@ class StreamCommandsTest {
   }
 
   @Test
+  void importOption_repeatsTheLastId_andClaimsADeletedEntry() {
+    Transcript.check("""
+        XADD s IMPORT 5-1 f a => 5-1
+        XADD s IMPORT 5-1 f a => 5-1
+        XADD s IMPORT 5-0 f a => %s
+        XGROUP CREATE s g 0 => OK
+        XREADGROUP GROUP g c COUNT 1 NOACK STREAMS s > => [[s, [[5-1, [f, a]]]]]
+        XINFO POSITION s g => 5-0
+        XREADGROUP GROUP g c NOACK STREAMS s > => [[s, [[5-1, [f, a]]]]]
+        XINFO POSITION s g => 5-1
+        XCLAIM s g c 0 1-1 FORCE JUSTID => []
+        XCLAIM s g c 0 2-1 FORCE JUSTID IMPORT => []
+        XPENDING s g => [1, 2-1, 2-1, [[c, 1]]]
+        """.formatted(TOO_LOW));
+  }
+
+  @Test
   void rangesAndReads_selectEntriesById() {
     Transcript.check("""
         XADD s 1-1 a 1 => 1-1
