@@ -82,6 +82,7 @@
     <dnsjava.version>3.6.3</dnsjava.version>
     <h2.mvstore.version>2.4.240</h2.mvstore.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <jedis.version>7.5.3</jedis.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.6.0</jline.version>
     <fabric8.version>8.0.0</fabric8.version>

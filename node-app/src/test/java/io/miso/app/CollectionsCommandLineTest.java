@@ -139,7 +139,7 @@ final class CollectionsCommandLineTest {
       object.getList("list").popFront();
       object.getLog("log").append("extra");
       object.getHyperLogLog("visitors").add("extra");
-      assertThat(miso("import " + file)).contains("'list' stays as it is");
+      assertFails(1, "'list' stays as it is", "import " + file);
       assertThat(object.getLog("log").size()).isEqualTo(41);
       assertThat(miso("import --exact " + file)).contains("4 changed");
       miso("export saved -o " + again);

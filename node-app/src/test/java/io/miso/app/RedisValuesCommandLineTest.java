@@ -210,7 +210,7 @@ final class RedisValuesCommandLineTest {
         file(
             directory,
             "partly",
-            "'name':'bad','type':'Redis','value':[['ZADD','1','a'],['ZADD','high','b']]",
+            "'name':'bad','type':'Redis','value':[['ZADD','1','a'],['RPUSH','b']]",
             "'name':'good','type':'Redis','value':[['RPUSH','a']]"));
 
     assertThat(result.status()).isEqualTo(1);
@@ -218,8 +218,38 @@ final class RedisValuesCommandLineTest {
     assertThat(node.client("partly").call("KEYS", "*")).isEqualTo(List.of("good"));
   }
 
+  @Test
+  void refusedLine_leavesTheLiveKey_andAHandwrittenTtlIsKept(@TempDir Path directory)
+      throws IOException {
+    RedisNode.Client redis = node.client("live");
+    redis.call("MSET", "stream", "a", "text", "b", "timed", "c");
+    String file = file(
+        directory,
+        "live",
+        "'name':'stream','type':'Redis','value':[['XADD','2-0','f','v'],['XADD','1-0','f','v']]",
+        "'name':'text','type':'Redis','value':[['SET','two','words']]",
+        "'name':'timed','type':'Redis','value':[['SET','new','EXAT','4000000000']]");
+
+    assertThat(miso("import", "--exact", file).output()).contains("1 changed", "2 refused");
+    assertThat(redis.call("MGET", "stream", "text", "timed")).isEqualTo(List.of("a", "b", "new"));
+    assertThat(redis.call("EXPIRETIME", "timed")).isEqualTo(4_000_000_000L);
+    assertThat(redis.call("DBSIZE")).isEqualTo(3L);
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"[['FLUSHALL']]", "[['XGROUP']]", "[[]]", "[]", "[['SET',1]]", "'a'"})
+  @ValueSource(
+      strings = {
+        "[['FLUSHALL']]",
+        "[['XGROUP']]",
+        "[[]]",
+        "[]",
+        "[['SET',1]]",
+        "[['SET']]",
+        "[['HSET','f']]",
+        "[['ZADD','12,5','a']]",
+        "[['ZADD','1']]",
+        "'a'"
+      })
   void fileWithAnInvalidRedisValue_changesNothing(String value, @TempDir Path directory)
       throws IOException {
     CommandResult result = miso(

@@ -12,7 +12,7 @@ import java.util.Set;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** Reads the certificate of a TLS server whose clients have none. */
+/** Reads a certificate and its key for TLS on the Redis protocol. */
 public final class ServerCertificate {
 
   private static final char[] NO_PASSWORD = {};
@@ -25,15 +25,10 @@ public final class ServerCertificate {
    * @throws InvalidSettingsException if a PEM file is unusable, or if the key does not match the certificate
    */
   public static SSLContext read(Path certificate, Path key) {
-    List<X509Certificate> chain = Credentials.certificates(certificate);
-    PrivateKey privateKey = Credentials.key(key, Set.of(chain.get(0).getPublicKey()));
     try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      store.setKeyEntry("server", privateKey, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
       KeyManagerFactory keys =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, NO_PASSWORD);
+      keys.init(keyStore(certificate, key, NO_PASSWORD), NO_PASSWORD);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keys.getKeyManagers(), null, null);
       return context;
@@ -41,5 +36,20 @@ public final class ServerCertificate {
       throw new InvalidSettingsException(
           "cannot use " + certificate + " for TLS: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Returns a PKCS #12 store with a certificate chain and its key.
+   *
+   * @throws InvalidSettingsException as {@link #read} does
+   */
+  public static KeyStore keyStore(Path certificate, Path key, char[] password)
+      throws GeneralSecurityException, IOException {
+    List<X509Certificate> chain = Credentials.certificates(certificate);
+    PrivateKey privateKey = Credentials.key(key, Set.of(chain.get(0).getPublicKey()));
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("own", privateKey, password, chain.toArray(X509Certificate[]::new));
+    return store;
   }
 }

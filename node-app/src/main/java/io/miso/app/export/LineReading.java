@@ -126,6 +126,10 @@ final class LineReading {
       throw new Malformed(
           line, where + " must be one of the commands " + String.join(", ", RedisValue.COMMANDS));
     }
+    Optional<String> mistake = RedisValue.mistake(words);
+    if (mistake.isPresent()) {
+      throw new Malformed(line, where + ": " + mistake.get());
+    }
     return words;
   }
 

@@ -1,10 +1,14 @@
 package io.miso.app.export;
 
+import io.miso.redis.resp.Numbers;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The value of a Redis key, as the commands that create it.
@@ -28,6 +32,15 @@ public record RedisValue(
   static final List<String> COMMANDS = List.of(
       "SET", "PFMERGE", "HSET", "SADD", "ZADD", "RPUSH", "XADD", "XSETID", "XGROUP", "XCLAIM");
 
+  private static final Set<String> ZADD_OPTIONS = Set.of("NX", "XX", "GT", "LT", "CH", "INCR");
+
+  /** Returns true if the value is one {@code SET} without options. */
+  public boolean isPlainString() {
+    return commands.size() == 1
+        && nameOf(commands.get(0)).equals("SET")
+        && commands.get(0).size() == 2;
+  }
+
   /** Returns the words of a command without its key. */
   public static List<byte[]> withoutKey(List<byte[]> command) {
     List<byte[]> words = new ArrayList<>(command);
@@ -49,11 +62,42 @@ public record RedisValue(
         && command.size() >= keyPosition(command);
   }
 
+  /** Finds the usual mistakes of editing in an allowed command. The node checks the rest. */
+  static Optional<String> mistake(List<byte[]> command) {
+    String name = nameOf(command);
+    if (command.size() == 1 && !name.equals("PFMERGE")) {
+      return Optional.of(name + " has no arguments");
+    }
+    if (name.equals("HSET") && command.size() % 2 == 0) {
+      return Optional.of("HSET needs a value for each field");
+    }
+    return name.equals("ZADD") ? mistakeInScores(command) : Optional.empty();
+  }
+
+  private static Optional<String> mistakeInScores(List<byte[]> command) {
+    List<byte[]> pairs = command.stream()
+        .skip(1)
+        .dropWhile(word -> ZADD_OPTIONS.contains(text(word).toUpperCase(Locale.ROOT)))
+        .toList();
+    if (pairs.size() % 2 != 0) {
+      return Optional.of("ZADD needs a score before each member");
+    }
+    return IntStream.range(0, pairs.size() / 2)
+        .mapToObj(i -> pairs.get(2 * i))
+        .filter(score -> Double.isNaN(Numbers.parseDouble(score)))
+        .findFirst()
+        .map(score -> "the score '" + text(score) + "' must be a number such as 1234.5");
+  }
+
   private static int keyPosition(List<byte[]> command) {
     return nameOf(command).equals("XGROUP") ? 2 : 1;
   }
 
   private static String nameOf(List<byte[]> command) {
-    return new String(command.get(0), StandardCharsets.UTF_8);
+    return text(command.get(0));
+  }
+
+  private static String text(byte[] word) {
+    return new String(word, StandardCharsets.UTF_8);
   }
 }

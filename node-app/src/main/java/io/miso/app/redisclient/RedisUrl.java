@@ -76,6 +76,11 @@ public record RedisUrl(
         database);
   }
 
+  /** Returns the URL of another server with the same login and database. */
+  public RedisUrl at(Address other) {
+    return new RedisUrl(isTls, user, password, other, database);
+  }
+
   @Override
   public String toString() {
     return address.toString();

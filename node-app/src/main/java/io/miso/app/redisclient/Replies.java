@@ -6,6 +6,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Takes replies apart. Every method throws {@link UnexpectedReplyException} for an error reply, or a reply of another kind. */
 public final class Replies {
@@ -25,15 +27,33 @@ public final class Replies {
 
   private Replies() {}
 
+  /** Converts a RESP2 result of Jedis, which does not distinguish simple from bulk strings, nor the two kinds of null. */
+  static Reply of(@Nullable Object result) {
+    if (result == null) {
+      return Reply.NULL;
+    }
+    if (result instanceof byte[] bytes) {
+      return new Reply.Bulk(bytes);
+    }
+    if (result instanceof Long number) {
+      return new Reply.Int(number);
+    }
+    if (result instanceof List<?> elements) {
+      return new Reply.Array(elements.stream().map(Replies::of).toList());
+    }
+    return new Reply.Failure(
+        result instanceof JedisDataException error
+            ? String.valueOf(error.getMessage())
+            : "the server's reply is not RESP2");
+  }
+
   public static byte[] bytes(Reply reply) {
     return as(Reply.Bulk.class, reply).bytes();
   }
 
   /** Returns a simple or bulk string, with one character per byte. */
   public static String text(Reply reply) {
-    return reply instanceof Reply.Status status
-        ? status.text()
-        : new String(bytes(reply), StandardCharsets.ISO_8859_1);
+    return new String(bytes(reply), StandardCharsets.ISO_8859_1);
   }
 
   public static long number(Reply reply) {
@@ -63,12 +83,14 @@ public final class Replies {
     return fields;
   }
 
+  /** Returns one of the {@link #fields} as {@link #text}. */
+  public static String field(Reply reply, String name) {
+    return text(fields(reply).getOrDefault(name, Reply.NULL));
+  }
+
   private static <T extends Reply> T as(Class<T> kind, Reply reply) {
     if (kind.isInstance(reply)) {
       return kind.cast(reply);
-    }
-    if (reply.equals(ReplyReader.TOO_LARGE)) {
-      throw new UnexpectedReplyException("it has a value that is larger than the node accepts");
     }
     throw new UnexpectedReplyException(
         reply instanceof Reply.Failure failure

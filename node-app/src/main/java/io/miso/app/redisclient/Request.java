@@ -1,15 +1,11 @@
 package io.miso.app.redisclient;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A command with its arguments. */
 public final class Request {
-  private static final byte[] LINE_END = {'\r', '\n'};
-
   private final List<byte[]> words = new ArrayList<>();
 
   /** Creates a request from byte arrays, and from strings and numbers, which are sent as UTF-8. */
@@ -36,18 +32,12 @@ public final class Request {
     return words.stream().mapToInt(word -> word.length).max().orElse(0);
   }
 
-  void writeTo(OutputStream out) throws IOException {
-    writeHeader('*', words.size(), out);
-    for (byte[] word : words) {
-      writeHeader('$', word.length, out);
-      out.write(word);
-      out.write(LINE_END);
-    }
+  /** Returns the length of all words. */
+  public long bytes() {
+    return words.stream().mapToLong(word -> word.length).sum();
   }
 
-  private static void writeHeader(char kind, int length, OutputStream out) throws IOException {
-    out.write(kind);
-    out.write(Integer.toString(length).getBytes(StandardCharsets.US_ASCII));
-    out.write(LINE_END);
+  public String name() {
+    return new String(words.get(0), StandardCharsets.UTF_8);
   }
 }

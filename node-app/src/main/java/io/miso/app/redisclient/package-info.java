@@ -1,4 +1,4 @@
-/** The command line's blocking client for the Redis protocol. */
+/** Adapts Jedis to the command line: its URLs, PEM files and error messages. */
 @NullMarked
 package io.miso.app.redisclient;
 

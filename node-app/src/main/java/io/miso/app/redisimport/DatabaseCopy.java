@@ -4,13 +4,16 @@ import io.miso.app.process.Stopwatch;
 import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.Replies;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
-import io.miso.app.redisclient.ReplyReader;
 import io.miso.app.redisclient.Request;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the selected database of the source. It holds one page of keys and one page of elements at a time. */
@@ -22,22 +25,42 @@ final class DatabaseCopy {
 
   private static final long MISSING = -2;
 
-  private record Planned(SourceKey key, Paging paging) {}
+  /** How Redis 7.4 and Valkey 9 count the hashes that have fields with a TTL. */
+  private static final Pattern EXPIRING_FIELDS =
+      Pattern.compile("(?:subexpiry|keys_with_volatile_items)=([0-9]+)");
+
+  /** @param bytes the source's estimate of the key's size, or 0 if it gives none */
+  private record Planned(SourceKey key, Paging paging, long bytes) {}
 
   private final RedisConnection source;
+  private final Map<String, String> server;
   private final KeySink writer;
   private final int elementsPerPage;
   private final boolean hasExpiringFields;
   private final boolean knowsExpiryTimes;
 
-  /** @param hasExpiringFields whether a hash may have fields with their own TTL */
+  /** @param server the fields of the source's {@code INFO}; none if it refuses that command */
   DatabaseCopy(
-      RedisConnection source, KeySink writer, boolean hasExpiringFields, int elementsPerPage) {
+      RedisConnection source, Map<String, String> server, KeySink writer, int elementsPerPage) {
+    this.server = server;
     this.elementsPerPage = elementsPerPage;
     this.source = source;
     this.writer = writer;
-    this.hasExpiringFields = hasExpiringFields;
+    this.hasExpiringFields = mayHaveExpiringFields(source, server);
     this.knowsExpiryTimes = source.call(Request.of("PEXPIRETIME", "")) instanceof Reply.Int;
+  }
+
+  private static boolean mayHaveExpiringFields(RedisConnection source, Map<String, String> server) {
+    List<String> counts = EXPIRING_FIELDS
+        .matcher(String.join(" ", server.values()))
+        .results()
+        .map(match -> match.group(1))
+        .toList();
+    if (!counts.isEmpty() || NodeClient.isNode(server)) {
+      return counts.stream().anyMatch(count -> !count.equals("0"));
+    }
+    return !(source.call(Request.of("HPTTL", "", "FIELDS", 1, "")) instanceof Reply.Failure failure)
+        || failure.text().startsWith("NOPERM");
   }
 
   /**
@@ -52,8 +75,12 @@ final class DatabaseCopy {
     do {
       List<Reply> page =
           Replies.array(source.call(Request.of("SCAN", cursor, "COUNT", KEYS_PER_PAGE)), 2);
-      List<byte[]> names =
-          Replies.array(page.get(1)).stream().map(Replies::bytes).toList();
+      // SCAN can repeat a key, and two copies of one key must not interleave.
+      Set<String> seen = new HashSet<>();
+      List<byte[]> names = Replies.array(page.get(1)).stream()
+          .filter(name -> seen.add(Replies.text(name)))
+          .map(Replies::bytes)
+          .toList();
       copy(names);
       writer.flush();
       scanned += names.size();
@@ -69,20 +96,17 @@ final class DatabaseCopy {
       source.send(Request.of(knowsExpiryTimes ? "PEXPIRETIME" : "PTTL", name));
       source.send(Request.of("MEMORY", "USAGE", name));
     }
-    List<Planned> pipelined = new ArrayList<>();
-    List<Planned> alone = new ArrayList<>();
+    List<Planned> keys = new ArrayList<>();
     for (byte[] name : names) {
-      Optional<Planned> planned = plan(name, source.receive(), source.receive());
-      boolean isLarge =
-          source.receive() instanceof Reply.Int usage && usage.value() > MAX_PIPELINED_BYTES;
-      planned.ifPresent(each -> (isLarge || needsCalls(each) ? alone : pipelined).add(each));
+      plan(name, source.receive(), source.receive(), source.receive()).ifPresent(keys::add);
     }
-    copyPipelined(pipelined);
-    alone.forEach(each -> copyRest(each, Paging.START));
+    writer.begin(keys.stream().map(Planned::key).toList());
+    copyPipelined(keys.stream().filter(each -> !needsCalls(each)).toList());
+    keys.stream().filter(this::needsCalls).forEach(each -> copyRest(each, Paging.START));
   }
 
   /** Returns nothing if the key no longer exists, or cannot be imported. */
-  private Optional<Planned> plan(byte[] name, Reply type, Reply expiry) {
+  private Optional<Planned> plan(byte[] name, Reply type, Reply expiry, Reply usage) {
     try {
       long time = Replies.number(expiry);
       String typeName = Replies.text(type);
@@ -94,16 +118,20 @@ final class DatabaseCopy {
       long expiryMs = knowsExpiryTimes || time == SourceKey.NO_EXPIRY
           ? time
           : Stopwatch.now().toEpochMilli() + time;
-      return Optional.of(new Planned(new SourceKey(name, expiryMs), paging));
+      return Optional.of(new Planned(
+          new SourceKey(name, expiryMs, paging == Paging.STRING),
+          paging,
+          usage instanceof Reply.Int bytes ? bytes.value() : 0));
     } catch (UnexpectedReplyException e) {
-      writer.fail(new SourceKey(name, SourceKey.NO_EXPIRY), e.reason());
+      writer.fail(new SourceKey(name, SourceKey.NO_EXPIRY, false), e.reason());
       return Optional.empty();
     }
   }
 
-  /** Returns true if copying the key takes other requests than those for its pages. */
+  /** Returns true if the key is large, or copying it takes other requests than those for its pages. */
   private boolean needsCalls(Planned planned) {
-    return planned.paging() == Paging.STREAM
+    return planned.bytes() > MAX_PIPELINED_BYTES
+        || planned.paging() == Paging.STREAM
         || (planned.paging() == Paging.HASH && hasExpiringFields);
   }
 
@@ -112,10 +140,7 @@ final class DatabaseCopy {
         each -> source.send(each.paging().read(each.key().name, Paging.START, elementsPerPage)));
     List<Runnable> unfinished = new ArrayList<>();
     for (Planned each : keys) {
-      Reply reply = source.receive(writer.maxPageBytes());
-      String next = reply.equals(ReplyReader.TOO_LARGE)
-          ? Paging.START
-          : write(each, Paging.START, elementsPerPage, reply);
+      String next = write(each, Paging.START, elementsPerPage, source.receive());
       if (next == null) {
         writer.end(each.key());
       } else {
@@ -128,20 +153,19 @@ final class DatabaseCopy {
   /** Copies a key from a cursor on. A page that is too large is read again with fewer elements. */
   private void copyRest(Planned planned, String from) {
     SourceKey key = planned.key();
-    int count = elementsPerPage;
+    int count = pageSize(planned);
     String cursor = from;
     while (cursor != null && !key.hasFailed) {
-      source.send(planned.paging().read(key.name, cursor, count));
-      Reply reply = source.receive(writer.maxPageBytes());
-      if (reply.equals(ReplyReader.TOO_LARGE) && count > 1 && planned.paging() != Paging.STRING) {
+      String next = write(
+          planned, cursor, count, source.call(planned.paging().read(key.name, cursor, count)));
+      if (cursor.equals(next)) {
         count = Math.max(1, count / 8);
-      } else {
-        cursor = write(planned, cursor, count, reply);
       }
+      cursor = next;
     }
     if (planned.paging() == Paging.STREAM && !key.hasFailed) {
       try {
-        new StreamState(source, writer, key).copy();
+        new StreamState(source, server, writer, key).copy();
       } catch (UnexpectedReplyException e) {
         writer.fail(key, e.reason());
       }
@@ -149,11 +173,36 @@ final class DatabaseCopy {
     writer.end(key);
   }
 
-  /** Writes one page. Returns the cursor of the next, or null if the key is complete or has failed. */
+  /** Returns how many elements probably fit into a page, because Jedis holds a whole reply in memory. Fails a string that does not fit. */
+  private int pageSize(Planned planned) {
+    long maxBytes = writer.maxPageBytes();
+    if (planned.bytes() > maxBytes
+        && source.call(Request.of(planned.paging().lengthCommand, planned.key().name))
+            instanceof Reply.Int length) {
+      if (planned.paging() == Paging.STRING && length.value() > maxBytes) {
+        writer.fail(
+            planned.key(),
+            "its " + length.value()
+                + " bytes are more than the node accepts (miso.limits.value-bytes)");
+      }
+      return (int)
+          Math.max(1, Math.min(elementsPerPage, length.value() * maxBytes / planned.bytes()));
+    }
+    return elementsPerPage;
+  }
+
+  /** Writes one page. Returns the cursor of the next, the same cursor if the page is too large, or null if the key is complete or has failed. */
   private @Nullable String write(Planned planned, String cursor, int count, Reply reply) {
     SourceKey key = planned.key();
     try {
       Paging.Page page = planned.paging().page(key.name, cursor, count, reply);
+      if (page.bytes() > writer.maxPageBytes()) {
+        if (count == 1 || planned.paging() == Paging.STRING) {
+          throw new UnexpectedReplyException(
+              "it has a value that is larger than the node accepts (miso.limits.value-bytes)");
+        }
+        return cursor;
+      }
       if (planned.paging() == Paging.HASH && hasExpiringFields && !page.writes().isEmpty()) {
         requirePermanentFields(key, Replies.array(Replies.array(reply).get(1)));
       }

@@ -9,6 +9,9 @@ interface KeySink {
   /** Returns the size limit for a page of the source. */
   long maxPageBytes();
 
+  /** Announces the keys whose pages follow. */
+  default void begin(List<SourceKey> keys) {}
+
   /** Takes the commands of one page. The first page that has any sets {@link SourceKey#isStarted}. */
   void write(SourceKey key, List<Request> page);
 

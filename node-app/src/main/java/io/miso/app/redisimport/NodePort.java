@@ -5,6 +5,7 @@ import io.miso.app.connection.Proof;
 import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.RedisUrl;
 import io.miso.app.redisclient.Request;
+import io.miso.app.redisclient.TlsFiles;
 import io.miso.app.terminal.UserFailure;
 import io.miso.app.terminal.UserFailure.Misuse;
 import io.miso.grpc.node.v1.RedisStatus;
@@ -39,9 +40,6 @@ public record NodePort(@Nullable RedisUrl chosen, List<Path> authorities) {
 
   private static final String ADVICE = "Name the node's Redis port with --redis";
 
-  /** A connection that is logged in, and has a database selected. */
-  record Selected(RedisConnection connection, long maxValueBytes) {}
-
   /**
    * Parses the option {@code --redis}.
    *
@@ -63,20 +61,19 @@ public record NodePort(@Nullable RedisUrl chosen, List<Path> authorities) {
    * @param mustBeNode false to accept any MISO node that the user has chosen, which needs no operator token
    * @throws UserFailure if the port is off or unreachable, refuses the login, or is not that of the node
    */
-  Selected open(NodeConnection node, ObjectKey database, boolean mustBeNode) throws IOException {
+  NodeClient open(NodeConnection node, ObjectKey database, boolean mustBeNode) throws IOException {
     StatusResponse status = chosen == null || mustBeNode
         ? node.ask(stub -> stub.status(StatusRequest.getDefaultInstance()))
         : StatusResponse.getDefaultInstance();
     RedisUrl url = chosen == null ? reported(node.address(), status) : chosen;
-    RedisConnection connection = RedisImportOptions.open(
+    RedisConnection connection = RedisConnection.open(
         url.withDefaults(database.function(), Proof.token(url.address(), System.getenv())),
-        authorities,
+        TlsFiles.trusting(authorities),
         ADVICE);
     try {
       connection.logIn("Set MISO_TOKEN_FILE to a token for the function");
       Map<String, String> info = connection.info();
-      String maxValueBytes = info.get(RedisImport.MAX_VALUE_BYTES);
-      if (maxValueBytes == null
+      if (!NodeClient.isNode(info)
           || !info.getOrDefault("run_id", "").startsWith(status.getNode().getNodeId())) {
         throw new UserFailure(
             url + " is not the Redis port of the node at " + node.address() + ". " + ADVICE);
@@ -85,7 +82,7 @@ public record NodePort(@Nullable RedisUrl chosen, List<Path> authorities) {
           instanceof Reply.Failure failure) {
         throw new UserFailure(url + " refuses SELECT: " + failure.text());
       }
-      return new Selected(connection, Long.parseLong(maxValueBytes));
+      return new NodeClient(connection, info);
     } catch (RuntimeException e) {
       connection.close();
       throw e;

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** How each Redis type is read in pages, and which commands write a page. */
 enum Paging {
-  STRING,
-  HASH,
-  SET,
-  ZSET,
-  LIST,
-  STREAM;
+  STRING("STRLEN"),
+  HASH("HLEN"),
+  SET("SCARD"),
+  ZSET("ZCARD"),
+  LIST("LLEN"),
+  STREAM("XLEN");
 
   /** The cursor of the first page. */
   static final String START = "0";
@@ -27,7 +27,37 @@ enum Paging {
    *
    * @param next the cursor of the next page, or null after the last page
    */
-  record Page(List<Request> writes, @Nullable String next) {}
+  record Page(List<Request> writes, @Nullable String next) {
+    long bytes() {
+      return writes.stream().mapToLong(Request::bytes).sum();
+    }
+  }
+
+  /** The id at which a page of a stream starts, and how many entries with that id were read already. In MISO, entries can share an id. */
+  private record StreamCursor(String id, int read) {
+    static StreamCursor parse(String cursor) {
+      int slash = cursor.lastIndexOf('/');
+      return slash < 0
+          ? new StreamCursor(cursor, 0)
+          : new StreamCursor(
+              cursor.substring(0, slash), Integer.parseInt(cursor.substring(slash + 1)));
+    }
+
+    StreamCursor after(String entry) {
+      return new StreamCursor(entry, entry.equals(id) ? read + 1 : 1);
+    }
+
+    String text() {
+      return id + "/" + read;
+    }
+  }
+
+  /** The command that returns the number of elements, or of a string's bytes. */
+  final String lengthCommand;
+
+  Paging(String lengthCommand) {
+    this.lengthCommand = lengthCommand;
+  }
 
   /** Returns the paging for a result of {@code TYPE}, or nothing for another type, such as that of a module. */
   static Optional<Paging> of(String type) {
@@ -44,7 +74,10 @@ enum Paging {
       case SET -> Request.of("SSCAN", key, cursor, "COUNT", count);
       case ZSET -> Request.of("ZSCAN", key, cursor, "COUNT", count);
       case LIST -> Request.of("LRANGE", key, cursor, Long.parseLong(cursor) + count - 1);
-      case STREAM -> Request.of("XRANGE", key, cursor, "+", "COUNT", count);
+      case STREAM -> {
+        StreamCursor from = StreamCursor.parse(cursor);
+        yield Request.of("XRANGE", key, from.id(), "+", "COUNT", from.read() + count);
+      }
     };
   }
 
@@ -66,7 +99,7 @@ enum Paging {
             write(Request.of("RPUSH", key), elements),
             elements.size() < count ? null : Long.toString(Long.parseLong(cursor) + count));
       }
-      case STREAM -> entries(key, count, Replies.array(reply));
+      case STREAM -> entries(key, StreamCursor.parse(cursor), count, Replies.array(reply));
     };
   }
 
@@ -88,19 +121,25 @@ enum Paging {
     return swapped;
   }
 
-  private static Page entries(byte[] key, int count, List<Reply> entries) {
+  private static Page entries(byte[] key, StreamCursor from, int count, List<Reply> entries) {
     List<Request> writes = new ArrayList<>(entries.size());
-    String id = START;
+    StreamCursor at = new StreamCursor(from.id(), 0);
     for (Reply entry : entries) {
       List<Reply> parts = Replies.array(entry, 2);
-      id = Replies.text(parts.get(0));
-      writes.addAll(write(Request.of("XADD", key, id), Replies.array(parts.get(1))));
+      at = at.after(Replies.text(parts.get(0)));
+      if (!at.id().equals(from.id()) || at.read() > from.read()) {
+        writes.add(withArguments(Request.of("XADD", key, at.id()), Replies.array(parts.get(1))));
+      }
     }
-    return new Page(writes, entries.size() < count ? null : StreamState.idAfter(id));
+    return new Page(writes, entries.size() < from.read() + count ? null : at.text());
   }
 
   private static List<Request> write(Request command, List<Reply> arguments) {
+    return arguments.isEmpty() ? List.of() : List.of(withArguments(command, arguments));
+  }
+
+  private static Request withArguments(Request command, List<Reply> arguments) {
     arguments.forEach(argument -> command.add((Object) Replies.bytes(argument)));
-    return arguments.isEmpty() ? List.of() : List.of(command);
+    return command;
   }
 }

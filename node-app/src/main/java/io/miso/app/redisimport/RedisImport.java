@@ -1,5 +1,6 @@
 package io.miso.app.redisimport;
 
+import io.miso.app.process.Stopwatch;
 import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.Replies;
 import io.miso.app.redisclient.Replies.UnexpectedReplyException;
@@ -8,97 +9,92 @@ import io.miso.app.terminal.Plural;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
 import io.miso.node.operation.ObjectKey;
+import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.Reply;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** One import: checks the two servers, and copies one database after the other. */
+/** One import: copies the databases and Lua libraries of one source after the other. */
 public final class RedisImport {
 
   /**
    * The outcome of an import.
    *
    * @param failed the number of keys that were not imported; each was reported
+   * @param problems the number of other reported reasons why the node may lack data
    */
-  public record Result(long imported, long failed) {
+  public record Result(long imported, long failed, long problems) {
+
+    public boolean isComplete() {
+      return failed == 0 && problems == 0;
+    }
 
     /** Returns the summary for the user. */
     public String line() {
       return "imported " + Plural.of(imported, "key")
-          + (failed == 0 ? "" : "; could not import " + Plural.of(failed, "key"));
+          + (failed == 0 ? "" : "; could not import " + Plural.of(failed, "key"))
+          + (problems == 0 ? "" : "; the import is incomplete");
     }
   }
-
-  /** Only MISO has this field in {@code INFO}. */
-  static final String MAX_VALUE_BYTES = "miso_max_value_bytes";
 
   private static final Pattern DATABASE = Pattern.compile("db[0-9]{1,9}");
 
-  /** How Redis 7.4 and Valkey 9 count the hashes that have fields with a TTL. */
-  private static final Pattern EXPIRING_FIELDS =
-      Pattern.compile("(subexpiry|keys_with_volatile_items)=[1-9]");
-
+  private static final Pattern EXPIRING_KEYS = Pattern.compile("expires=[1-9]");
+  private static final long MAX_CLOCK_SKEW_SECONDS = 60;
   private static final int ELEMENTS_PER_PAGE = 500;
   private static final int PROBE_WAIT_MS = 2_000;
+  private static final Duration PEER_PROBE_WAIT = Duration.ofSeconds(30);
   private static final int PROBE_TTL_MS = 60_000;
 
-  private final RedisConnection source;
   private final RedisConnection node;
+  private final Map<String, String> nodeInfo;
   private final ProgressLine progress;
   private long imported;
   private long failed;
+  private long problems;
 
-  RedisImport(RedisConnection source, RedisConnection node, ProgressLine progress) {
-    this.source = source;
+  /** The connection must be logged in. */
+  RedisImport(RedisConnection node, ProgressLine progress) {
     this.node = node;
+    this.nodeInfo = node.info();
     this.progress = progress;
-  }
-
-  /** Compares the addresses, which needs no login. */
-  void requireDifferentServers() {
-    if (source.remoteAddress().equals(node.remoteAddress())) {
-      throw new UserFailure("the source and the target are the same server, " + node.url()
-          + ". Start the node with another MISO_REDIS_PORT, and name that port with --to");
-    }
-  }
-
-  /** Copies the databases. Both connections must be logged in. */
-  Result run() {
-    Map<String, String> nodeInfo = node.info();
-    String maxValueBytes = nodeInfo.get(MAX_VALUE_BYTES);
-    if (maxValueBytes == null) {
+    if (!NodeClient.isNode(nodeInfo)) {
       throw new UserFailure(node.url() + " is not a MISO node, so nothing was written to it."
           + " Name the node's Redis port with --to");
     }
-    Map<String, String> sourceInfo = source.info();
-    if ("1".equals(sourceInfo.get("cluster_enabled"))) {
-      progress.note(source.url() + " is one shard of a Redis Cluster. Import from each primary");
-    }
-    for (int database : databases(sourceInfo)) {
+  }
+
+  Result result() {
+    return new Result(imported, failed, problems);
+  }
+
+  /** Reports a reason why the node may lack data. */
+  void problem(String reason) {
+    problems++;
+    progress.note(reason);
+  }
+
+  /** Copies the data of a server that is logged in. */
+  void copy(RedisConnection source) {
+    new Topology(source).replicationProblem().ifPresent(this::problem);
+    Map<String, String> info = source.info();
+    for (int database : databases(source, info)) {
       try {
-        long keys = select(source, database);
-        int target = node.url().database().orElse(database);
-        if (target >= ObjectKey.DATABASES) {
-          failed += keys;
-          progress.note("database " + database + " was not imported: MISO has databases 0 to "
-              + (ObjectKey.DATABASES - 1) + ". Name it in --from, and another one in --to");
-          continue;
-        }
-        select(node, target);
-        if (sourceInfo.containsKey(MAX_VALUE_BYTES)) {
-          requireSeparateData(nodeInfo);
-        }
-        copy(database, keys, Long.parseLong(maxValueBytes), sourceInfo);
+        copyDatabase(source, info, database);
       } catch (UnexpectedReplyException e) {
         throw new UserFailure("cannot import database " + database + ": " + e.reason(), e);
       }
     }
-    return new Result(imported, failed);
+    if (source.url().database().isEmpty()) {
+      copyLibraries(source, info);
+    }
   }
 
-  private List<Integer> databases(Map<String, String> info) {
+  private static List<Integer> databases(RedisConnection source, Map<String, String> info) {
     if (source.url().database().isPresent()) {
       return List.of(source.url().database().getAsInt());
     }
@@ -106,14 +102,16 @@ public final class RedisImport {
       throw new UserFailure(source.url() + " refuses INFO, so its databases are unknown."
           + " Add a database to --from, such as /0");
     }
-    return info.keySet().stream()
+    List<Integer> listed = info.keySet().stream()
         .filter(DATABASE.asMatchPredicate())
         .map(name -> Integer.valueOf(name.substring(2)))
         .sorted()
         .toList();
+    // A proxy may have keys and list no database.
+    return listed.isEmpty() ? List.of(0) : listed;
   }
 
-  /** Selects a database, and returns its number of keys; 0 if the server does not say. */
+  /** Selects a database of a source, and returns its number of keys; 0 if the server does not say. */
   private static long select(RedisConnection server, int database) {
     // Database 0 comes first and is selected already. Some servers have no SELECT.
     if (database != 0) {
@@ -123,30 +121,87 @@ public final class RedisImport {
   }
 
   /** Replacing a key on a node that replicates to the source would delete the pages that have not been read. */
-  private void requireSeparateData(Map<String, String> nodeInfo) {
+  private void requireSeparateData(RedisConnection source, boolean isPeer) {
     String probe = "miso-import-probe-" + UUID.randomUUID();
     Replies.text(node.call(Request.of("SET", probe, 1, "PX", PROBE_TTL_MS)));
     node.call(
         Request.of("WAIT", nodeInfo.getOrDefault("miso_reachable_peers", "0"), PROBE_WAIT_MS));
-    Reply exists = source.call(Request.of("EXISTS", probe));
+    // A busy peer can take longer than WAIT allows.
+    boolean hasArrived = Stopwatch.await(
+        isPeer ? PEER_PROBE_WAIT : Duration.ZERO,
+        () -> Replies.number(source.call(Request.of("EXISTS", probe))) > 0);
     node.call(Request.of("DEL", probe));
-    if (Replies.number(exists) > 0) {
+    if (hasArrived) {
       throw new UserFailure(source.url() + " and " + node.url()
           + " are the same node or replicate this database, so there is nothing to import");
     }
   }
 
-  private void copy(int database, long keys, long maxValueBytes, Map<String, String> sourceInfo) {
-    KeyWriter writer = new KeyWriter(node, maxValueBytes, (key, reason) -> {
+  /** Compares names, which need not be unique. */
+  private boolean isPeerWithSameFunction(Map<String, String> info) {
+    String peer = "name=" + info.get("miso_node") + ",";
+    return Objects.equals(info.get("miso_function"), nodeInfo.get("miso_function"))
+        && nodeInfo.values().stream().anyMatch(line -> line.startsWith(peer));
+  }
+
+  private void copyDatabase(RedisConnection source, Map<String, String> info, int database) {
+    long keys = select(source, database);
+    int target = node.url().database().orElse(database);
+    if (target >= ObjectKey.DATABASES) {
+      failed += keys;
+      problem("database " + database + " was not imported: MISO has databases 0 to "
+          + (ObjectKey.DATABASES - 1) + ". Name it in --from, and another one in --to");
+      return;
+    }
+    Replies.text(node.call(Request.of("SELECT", target)));
+    if (NodeClient.isNode(info)) {
+      requireSeparateData(source, database == target && isPeerWithSameFunction(info));
+    }
+    if (EXPIRING_KEYS.matcher(info.getOrDefault("db" + database, "")).find()) {
+      compareClocks(source);
+    }
+    KeyWriter writer = new KeyWriter(new NodeClient(node, nodeInfo), (key, reason) -> {
       failed++;
       progress.note("key " + key + " of database " + database + " was not imported: " + reason);
     });
-    boolean hasExpiringFields =
-        EXPIRING_FIELDS.matcher(sourceInfo.getOrDefault("db" + database, "")).find();
     String label = "importing the keys of database " + database + ":";
-    new DatabaseCopy(source, writer, hasExpiringFields, ELEMENTS_PER_PAGE)
+    new DatabaseCopy(source, info, writer, ELEMENTS_PER_PAGE)
         .run(scanned -> progress.count(label, scanned, Math.max(keys, scanned)));
     progress.end();
     imported += writer.written();
+  }
+
+  /** Expiry times are absolute, so a node whose clock is ahead discards keys as they arrive. */
+  private void compareClocks(RedisConnection source) {
+    if (source.call(Request.of("TIME")) instanceof Reply.Array time) {
+      long skew = Math.abs(seconds(time) - seconds(node.call(Request.of("TIME"))));
+      if (skew > MAX_CLOCK_SKEW_SECONDS) {
+        problem("the clocks of " + source.url() + " and the node differ by " + skew
+            + " s, so keys expire too early or too late. Correct the clock, and import again");
+      }
+    }
+  }
+
+  private static long seconds(Reply time) {
+    return Numbers.parseLong(Replies.bytes(Replies.array(time, 1).get(0)))
+        .orElseThrow(() -> new UnexpectedReplyException("the server sent an invalid time"));
+  }
+
+  private void copyLibraries(RedisConnection source, Map<String, String> info) {
+    Reply libraries = source.call(Request.of("FUNCTION", "LIST", "WITHCODE"));
+    if (libraries instanceof Reply.Failure failure) {
+      if (!info.getOrDefault("number_of_libraries", "0").equals("0")) {
+        problem("the Lua libraries were not imported: " + failure.text());
+      }
+      return;
+    }
+    for (Reply library : Replies.array(libraries)) {
+      byte[] code = Replies.bytes(Replies.fields(library).getOrDefault("library_code", Reply.NULL));
+      if (node.call(Request.of("FUNCTION", "LOAD", "REPLACE", code))
+          instanceof Reply.Failure failure) {
+        problem("the Lua library '" + Replies.field(library, "library_name")
+            + "' was not imported: " + failure.text());
+      }
+    }
   }
 }

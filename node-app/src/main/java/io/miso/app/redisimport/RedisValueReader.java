@@ -28,7 +28,7 @@ public final class RedisValueReader implements Closeable {
   /** A value that fits into one page is a snapshot. */
   private static final int ELEMENTS_PER_PAGE = 10_000;
 
-  private final NodePort.Selected port;
+  private final NodeClient port;
   private final ObjectKey database;
 
   /**
@@ -54,7 +54,10 @@ public final class RedisValueReader implements Closeable {
       Consumer<RedisValue> values,
       BiConsumer<String, String> failures) {
     new DatabaseCopy(
-            port.connection(), new Collector(sketches, values, failures), false, ELEMENTS_PER_PAGE)
+            port.connection(),
+            port.info(),
+            new Collector(sketches, values, failures),
+            ELEMENTS_PER_PAGE)
         .copy(names.stream().map(name -> new Key(name).bytes()).toList());
   }
 
@@ -78,7 +81,7 @@ public final class RedisValueReader implements Closeable {
 
     @Override
     public long maxPageBytes() {
-      return KeyWriter.maxPageBytes(port.maxValueBytes());
+      return port.maxPageBytes();
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +25,7 @@ public final class RedisValueWriter implements Closeable {
 
   private static final int BYTES_PER_TRANSACTION = 1 << 20;
 
-  private final NodePort.Selected port;
+  private final NodeClient port;
 
   /**
    * Connects to a database.
@@ -40,26 +40,22 @@ public final class RedisValueWriter implements Closeable {
   /**
    * Replaces keys, and returns once the node has answered.
    *
-   * @param failures receives each value that the node refuses, with the reason. No part of it remains on the node
+   * @param failures receives each value that the node refuses, with the reason. Its key stays as it was
    */
   public void write(List<RedisValue> values, BiConsumer<RedisValue, String> failures) {
-    Map<SourceKey, RedisValue> written = new HashMap<>();
+    Map<SourceKey, RedisValue> written = new LinkedHashMap<>();
     KeyWriter writer = new KeyWriter(
-        port.connection(),
-        port.maxValueBytes(),
-        (key, reason) -> failures.accept(Objects.requireNonNull(written.get(key)), reason));
+        port, (key, reason) -> failures.accept(Objects.requireNonNull(written.get(key)), reason));
     for (RedisValue value : values) {
       SourceKey key = new SourceKey(
           new Key(value.name()).bytes(),
-          value.expiresAt().map(Instant::toEpochMilli).orElse(SourceKey.NO_EXPIRY));
+          value.expiresAt().map(Instant::toEpochMilli).orElse(SourceKey.NO_EXPIRY),
+          value.isPlainString());
       written.put(key, value);
-      try {
-        write(writer, key, value.commands());
-      } catch (UnexpectedReplyException e) {
-        writer.fail(key, e.reason());
-      }
     }
     try {
+      writer.begin(List.copyOf(written.keySet()));
+      written.forEach((key, value) -> write(writer, key, value.commands()));
       writer.flush();
     } catch (UnexpectedReplyException e) {
       throw new UserFailure("cannot import Redis values: " + e.reason(), e);
@@ -82,6 +78,7 @@ public final class RedisValueWriter implements Closeable {
       }
     }
     writer.write(key, page);
+    writer.end(key);
   }
 
   @Override

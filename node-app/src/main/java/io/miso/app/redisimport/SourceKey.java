@@ -14,13 +14,17 @@ final class SourceKey {
   /** Unix time in milliseconds, or {@link #NO_EXPIRY}. */
   final long expiryMs;
 
-  /** True once a write has replaced the key in the target. */
+  /** True if the value is one {@code SET} without options. */
+  final boolean isPlainString;
+
+  /** True once a page of the key was written. */
   boolean isStarted;
 
   /** True once the key was reported as not imported. */
   boolean hasFailed;
 
-  SourceKey(byte[] name, long expiryMs) {
+  SourceKey(byte[] name, long expiryMs, boolean isPlainString) {
+    this.isPlainString = isPlainString;
     this.name = name;
     this.expiryMs = expiryMs;
   }

@@ -10,12 +10,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Copies what a stream has beside its entries: its counters, consumer groups, consumers and pending entries. */
-record StreamState(RedisConnection source, KeySink writer, SourceKey key) {
+/**
+ * Copies what a stream has beside its entries: its counters, consumer groups, consumers and pending entries.
+ *
+ * @param server the fields of the source's {@code INFO}
+ */
+record StreamState(
+    RedisConnection source, Map<String, String> server, KeySink writer, SourceKey key) {
   private static final int PAGE = 500;
 
   /** Returns the smallest id after an id, or null if there is none. Servers before Redis 6.2 have no exclusive ranges. */
-  static @Nullable String idAfter(String id) {
+  private static @Nullable String idAfter(String id) {
     int dash = id.indexOf('-');
     try {
       long ms = Long.parseUnsignedLong(id.substring(0, Math.max(0, dash)));
@@ -29,11 +34,9 @@ record StreamState(RedisConnection source, KeySink writer, SourceKey key) {
     }
   }
 
-  /** Copies the state. The entries must have been written, because only an existing entry can be pending. */
+  /** Copies the state. The entries must have been written. */
   void copy() {
-    source.send(Request.of("XINFO", "STREAM", key.name));
-    // The reply has the first and the last entry.
-    Reply info = source.receive(2 * writer.maxPageBytes());
+    Reply info = source.call(Request.of("XINFO", "STREAM", key.name));
     if (info instanceof Reply.Failure failure && failure.text().startsWith("ERR no such key")) {
       return;
     }
@@ -60,9 +63,11 @@ record StreamState(RedisConnection source, KeySink writer, SourceKey key) {
 
   private void copyGroup(Map<String, Reply> info) {
     byte[] group = bytes(info, "name");
-    Request create =
-        Request.of("XGROUP", "CREATE", key.name, group, bytes(info, "last-delivered-id"));
-    if (info.get("entries-read") instanceof Reply.Int read) {
+    String last = Replies.text(info.getOrDefault("last-delivered-id", Reply.NULL));
+    String position =
+        position(group, last, info.get("lag") instanceof Reply.Int lag ? lag.value() : 0);
+    Request create = Request.of("XGROUP", "CREATE", key.name, group, position);
+    if (position.equals(last) && info.get("entries-read") instanceof Reply.Int read) {
       create.add("ENTRIESREAD", read.value());
     }
     writer.write(key, List.of(create));
@@ -75,6 +80,27 @@ record StreamState(RedisConnection source, KeySink writer, SourceKey key) {
     while (from != null) {
       from = copyPending(group, from);
     }
+  }
+
+  /** Returns an id up to which a group has read every entry. In MISO, an unread entry can arrive from a peer below the last delivered id. */
+  private String position(byte[] group, String last, long unread) {
+    if (NodeClient.hasStreamImport(server)) {
+      return Replies.text(source.call(Request.of("XINFO", "POSITION", key.name, group)));
+    }
+    // Release 0.3 shows only that there is such an entry.
+    return NodeClient.isNode(server) && entriesAfter(last) < unread ? "0-0" : last;
+  }
+
+  private long entriesAfter(String id) {
+    long entries = 0;
+    String cursor = idAfter(id);
+    while (cursor != null) {
+      Reply reply = source.call(Paging.STREAM.read(key.name, cursor, PAGE));
+      Paging.Page page = Paging.STREAM.page(key.name, cursor, PAGE, reply);
+      entries += page.writes().size();
+      cursor = page.next();
+    }
+    return entries;
   }
 
   /** Copies one page of pending entries. Returns the start of the next page, or null after the last. */

@@ -63,6 +63,17 @@ final class Difference {
     };
   }
 
+  /** Returns whether an exact import removes a part of a value before it writes. */
+  static boolean removesFirst(CrdtKind kind, Content present, Content wanted) {
+    if (present instanceof Content.Entries there && wanted instanceof Content.Entries all) {
+      return there.all().entrySet().stream().anyMatch(field -> {
+        Content staying = all.all().get(field.getKey());
+        return staying == null || removesFirst(field.getKey().kind(), field.getValue(), staying);
+      });
+    }
+    return needsDeletion(kind, present, wanted);
+  }
+
   /** The location of a value, under a name or a map key, with the approximate bytes of its path. */
   private record At<K>(Function<ObjectCrdts, Crdts<K>> around, K key, CrdtKind kind, long weight) {
 

@@ -96,7 +96,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     RedisImport.Result result = redis.run(System.getenv(), ProgressLine.ofProcess());
     System.out.println(result.line());
-    return result.failed() == 0 ? 0 : 1;
+    return result.isComplete() ? 0 : 1;
   }
 
   private int importFile() {
@@ -128,7 +128,7 @@ public final class ImportCommand implements Callable<Integer> {
             line -> System.out.println(Printable.of(line)));
         ImportTally tally = importer.apply(reader, all);
         System.out.println(tally.line(isDryRun));
-        return tally.refused == 0 ? 0 : 1;
+        return tally.refused + tally.incomplete == 0 ? 0 : 1;
       }
     } catch (IOException e) {
       progress.end();

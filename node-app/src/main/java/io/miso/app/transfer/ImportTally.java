@@ -10,20 +10,24 @@ final class ImportTally {
   long deleted;
   long refused;
 
+  /** The CRDTs that cannot take the whole value of the file. */
+  long incomplete;
+
   long done() {
-    return changed + same + expired + refused;
+    return changed + same + expired + incomplete + refused;
   }
 
   /** Returns the summary. For a dry run it describes the planned changes. */
   String line(boolean isDryRun) {
     return String.format(
         Locale.ROOT,
-        "%,d in the file: %,d %s, %,d already the same%s%s%s",
+        "%,d in the file: %,d %s, %,d already the same%s%s%s%s",
         done(),
         changed,
         isDryRun ? "to change" : "changed",
         same,
         some(expired, "expired"),
+        some(incomplete, "incomplete"),
         some(refused, "refused"),
         deleted == 0
             ? ""

@@ -58,6 +58,7 @@ final class ObjectImport implements Closeable {
 
   private final List<ExportedCrdt> waiting = new ArrayList<>();
   private final Set<String> refused = new HashSet<>();
+  private final Set<String> incomplete = new HashSet<>();
   private long bytes;
 
   /**
@@ -146,62 +147,87 @@ final class ObjectImport implements Closeable {
   }
 
   private void apply() throws IOException {
-    Map<String, Shown> present = present();
+    Set<String> ofOtherType = new HashSet<>();
+    Map<String, Shown> present = present(ofOtherType);
+    Set<String> changed = choice.isExact() ? deleteReplaced(present, ofOtherType) : new HashSet<>();
+    present.keySet().removeAll(changed);
     Changes changes = new Changes(object, this::refuse);
-    List<ExportedCrdt> changed = new ArrayList<>();
-    for (ExportedCrdt crdt : waiting) {
-      if (refused.contains(crdt.name())) {
-        continue;
-      }
-      int[] found = {0};
-      @Nullable Shown shown = present.get(crdt.name());
-      @Nullable Content now = shown == null ? null : shown.content();
-      if (choice.isExact()
-          && now != null
-          && Difference.needsDeletion(crdt.kind(), now, crdt.content())) {
-        delete(crdt.name());
-        now = null;
-        found[0]++;
-      }
-      Difference difference = new Difference(
-          choice.isExact(),
-          change -> {
-            found[0]++;
-            if (!choice.isDryRun()) {
-              changes.add(crdt, change);
-            }
-          },
-          note -> notes.accept("line " + crdt.line() + ": '" + crdt.name() + "' " + note));
-      Expiry expiry = shown == null ? Expiry.NONE : shown.expiry();
-      if (ValueLines.isCollection(crdt.kind())) {
-        difference.ofCollection(new CollectionAccess(stored), crdt, now, expiry);
-      } else {
-        difference.of(crdt, now, expiry);
-      }
-      if (found[0] == 0) {
-        tally.same++;
-      } else {
-        changed.add(crdt);
-      }
+    for (ExportedCrdt crdt : accepted()) {
+      compare(crdt, present.get(crdt.name()), change -> {
+        changed.add(crdt.name());
+        if (!choice.isDryRun()) {
+          changes.add(crdt, change);
+        }
+      });
     }
     changes.apply();
+    accepted().forEach(crdt -> count(crdt.name(), changed.contains(crdt.name())));
     waiting.clear();
+    incomplete.clear();
     bytes = 0;
-    for (ExportedCrdt crdt : changed) {
-      if (!refused.contains(crdt.name())) {
-        tally.changed++;
-        if (choice.isDryRun()) {
-          planned.accept("change " + place(crdt.name()));
+  }
+
+  private List<ExportedCrdt> accepted() {
+    return waiting.stream().filter(crdt -> !refused.contains(crdt.name())).toList();
+  }
+
+  /** Deletes the values that cannot be changed into those of the file, if the node accepts their replacements. Returns their names. */
+  private Set<String> deleteReplaced(Map<String, Shown> present, Set<String> ofOtherType) {
+    Set<String> replaced = new HashSet<>(ofOtherType);
+    List<ExportedCrdt> destructive = new ArrayList<>();
+    for (ExportedCrdt crdt : accepted()) {
+      @Nullable Shown shown = present.get(crdt.name());
+      if (ofOtherType.contains(crdt.name())) {
+        destructive.add(crdt);
+      } else if (shown != null
+          && Difference.removesFirst(crdt.kind(), shown.content(), crdt.content())) {
+        destructive.add(crdt);
+        if (Difference.needsDeletion(crdt.kind(), shown.content(), crdt.content())) {
+          replaced.add(crdt.name());
         }
       }
+    }
+    if (!choice.isDryRun()) {
+      TrialWrite.run(stored, destructive, this::refuse);
+    }
+    replaced.removeAll(refused);
+    replaced.forEach(this::delete);
+    return replaced;
+  }
+
+  private void compare(ExportedCrdt crdt, @Nullable Shown shown, Consumer<Changes.Change> changes) {
+    Difference difference = new Difference(choice.isExact(), changes, note -> {
+      incomplete.add(crdt.name());
+      notes.accept("line " + crdt.line() + ": '" + crdt.name() + "' " + note);
+    });
+    @Nullable Content now = shown == null ? null : shown.content();
+    Expiry expiry = shown == null ? Expiry.NONE : shown.expiry();
+    if (ValueLines.isCollection(crdt.kind())) {
+      difference.ofCollection(new CollectionAccess(stored), crdt, now, expiry);
+    } else {
+      difference.of(crdt, now, expiry);
+    }
+  }
+
+  private void count(String name, boolean isChanged) {
+    if (incomplete.contains(name)) {
+      tally.incomplete++;
+    } else if (isChanged) {
+      tally.changed++;
+    } else {
+      tally.same++;
+    }
+    if (isChanged && choice.isDryRun()) {
+      planned.accept("change " + place(name));
     }
   }
 
   /**
-   * Reads the node's values of the pending CRDTs, except those deleted or refused because of their
-   * type.
+   * Reads the node's values of the pending CRDTs that have the same type there.
+   *
+   * @param ofOtherType receives the names that have another type, if the import is exact. Otherwise they are refused
    */
-  private Map<String, Shown> present() throws IOException {
+  private Map<String, Shown> present(Set<String> ofOtherType) throws IOException {
     Set<String> redisValues = new HashSet<>();
     Map<String, CrdtKind> kinds = ObjectSnapshot.kinds(
         stored.find(waiting.stream().map(ExportedCrdt::name).collect(Collectors.toSet())),
@@ -215,7 +241,7 @@ final class ObjectImport implements Closeable {
       @Nullable CrdtKind kind = kinds.get(crdt.name());
       boolean isRedisValue = kind == null && redisValues.contains(crdt.name());
       if (isRedisValue && choice.isExact()) {
-        delete(crdt.name());
+        ofOtherType.add(crdt.name());
       } else if (isRedisValue) {
         refuse(
             crdt,
@@ -225,7 +251,7 @@ final class ObjectImport implements Closeable {
         (ValueLines.isCollection(crdt.kind()) ? collections : reading)
             .put(crdt.name(), crdt.kind());
       } else if (kind != null && choice.isExact()) {
-        delete(crdt.name());
+        ofOtherType.add(crdt.name());
       } else if (kind != null) {
         refuse(
             crdt,

@@ -3,6 +3,8 @@ package io.miso.app.redisimport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.miso.app.process.Stopwatch;
+import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.Request;
 import io.miso.app.terminal.ProgressLine;
 import io.miso.app.terminal.UserFailure;
@@ -12,6 +14,7 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +91,7 @@ final class RedisImportTest {
     target.client("types").call("SET", "list", "another type");
 
     for (int i = 0; i < 2; i++) {
-      assertThat(run("types")).isEqualTo(new RedisImport.Result(7, 0));
+      assertThat(run("types")).isEqualTo(new RedisImport.Result(7, 0, 0));
 
       assertSame("types", "MGET", BINARY, "count");
       assertSame("types", "PEXPIRETIME", BINARY);
@@ -110,16 +113,90 @@ final class RedisImportTest {
     from.call("XGROUP", "CREATE", "s", "workers", "0");
     from.call("XREADGROUP", "GROUP", "workers", "ada", "COUNT", 600, "STREAMS", "s", ">");
     from.call("XACK", "s", "workers", "5-2");
+    from.call("XDEL", "s", "5-3");
     from.call("XGROUP", "CREATECONSUMER", "s", "workers", "idle");
     from.call("XGROUP", "CREATE", "empty", "g", "$", "MKSTREAM");
 
-    assertThat(run("streams")).as("%s", notes).isEqualTo(new RedisImport.Result(2, 0));
+    assertThat(run("streams")).as("%s", notes).isEqualTo(new RedisImport.Result(2, 0, 0));
 
     assertSame("streams", "XRANGE", "s", "-", "+");
     assertSame("streams", "XINFO", "STREAM", "s");
     assertSame("streams", "XINFO", "GROUPS", "s");
     assertSame("streams", "XPENDING", "s", "workers");
     assertSame("streams", "XINFO", "GROUPS", "empty");
+  }
+
+  @Test
+  void entriesWithOneId_areAllCopied_andStayUnread() {
+    RedisNode.Client from = source.client("twins");
+    from.call("EVAL", "for i = 1, 499 do redis.call('xadd', 's', '1-' .. i, 'n', i) end", 0);
+    // The first page ends between these.
+    IntStream.range(0, 3).forEach(i -> from.call("XADD", "s", "IMPORT", "5-1", "n", "twin"));
+    from.call("XGROUP", "CREATE", "s", "g", "0");
+    from.call("XREADGROUP", "GROUP", "g", "ada", "COUNT", 500, "NOACK", "STREAMS", "s", ">");
+    RedisNode.Client to = target.client("twins");
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(run("twins")).as("%s", notes).isEqualTo(new RedisImport.Result(1, 0, 0));
+
+      assertSame("twins", "XRANGE", "s", "-", "+");
+      assertThat(to.call("XREADGROUP", "GROUP", "g", "ada", "STREAMS", "s", ">"))
+          .isEqualTo(List.of(List.of("s", from.call("XRANGE", "s", "5-1", "+"))));
+    }
+  }
+
+  @Test
+  void refusedKeys_keepTheirValuesOnTheNode() {
+    RedisNode.Client from = source.client("kept");
+    from.call(withNumbers("RPUSH", "long", 2_000, 1));
+    from.call(withNumbers("RPUSH", "late", 600, 1));
+    from.call("RPUSH", "late", "x".repeat(MAX_VALUE_BYTES + 1));
+    from.call("SET", "large", "x".repeat(MAX_VALUE_BYTES + 1));
+    RedisNode.Client to = target.client("kept");
+    to.call("MSET", "long", "a", "late", "b", "large", "c");
+    to.call("PEXPIREAT", "long", FAR_MS);
+
+    assertThat(run("kept")).as("%s", notes).isEqualTo(new RedisImport.Result(0, 3, 0));
+
+    assertThat(to.call("MGET", "long", "late", "large")).isEqualTo(List.of("a", "b", "c"));
+    assertThat(to.call("PEXPIRETIME", "long")).isEqualTo(FAR_MS);
+    assertThat(to.call("DBSIZE")).isEqualTo(3L);
+  }
+
+  @Test
+  void replacementThatIsUnfinishedOrHasExpired_leavesTheKeyAlone() {
+    RedisNode.Client to = target.client("unfinished");
+    to.call("SET", BINARY, "live");
+    RedisConnection node = target.connect("unfinished");
+    List<String> failures = new ArrayList<>();
+    KeyWriter writer =
+        new KeyWriter(new NodeClient(node, node.info()), (key, why) -> failures.add(why));
+    SourceKey expired = new SourceKey(BINARY, 1, false);
+
+    writer.begin(List.of(expired));
+    writer.write(expired, List.of(Request.of("RPUSH", BINARY, "first")));
+    writer.flush();
+    assertThat((Long) to.call("TTL", ((List<?>) to.call("KEYS", "miso-import:*")).get(0)))
+        .isPositive();
+    writer.end(expired);
+    writer.flush();
+
+    assertThat(to.call("GET", BINARY)).isEqualTo("live");
+    assertThat(to.call("DBSIZE")).isEqualTo(1L);
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void luaLibraries_areCopied() {
+    source
+        .client("lua")
+        .call(
+            "FUNCTION",
+            "LOAD",
+            "#!lua name=l\nredis.register_function('f', function() return 7 end)");
+
+    assertThat(run("lua").isComplete()).isTrue();
+    assertSame("lua", "FCALL", "f", 0);
   }
 
   @Test
@@ -145,7 +222,7 @@ final class RedisImportTest {
     from.call(withNumbers("RPUSH", "long", 2_000, 1));
     IntStream.range(0, 80).forEach(i -> from.call("RPUSH", "heavy", "x".repeat(MAX_VALUE_BYTES)));
 
-    assertThat(run("limits")).as("%s", notes).isEqualTo(new RedisImport.Result(2, 3));
+    assertThat(run("limits")).as("%s", notes).isEqualTo(new RedisImport.Result(2, 3, 0));
 
     assertThat(notes.toString(StandardCharsets.UTF_8)).contains("'large'", "'huge'", "'long'");
     assertThat(target.client("limits").call("DBSIZE")).isEqualTo(2L);
@@ -154,8 +231,10 @@ final class RedisImportTest {
 
   @Test
   void firstPageOfAKey_hasTheTtlAlready() {
-    KeyWriter writer = new KeyWriter(target.connect("pages"), MAX_VALUE_BYTES, (key, why) -> {});
-    writer.write(new SourceKey(BINARY, FAR_MS), List.of(Request.of("RPUSH", BINARY, "first")));
+    RedisConnection node = target.connect("pages");
+    KeyWriter writer = new KeyWriter(new NodeClient(node, node.info()), (key, why) -> {});
+    writer.write(
+        new SourceKey(BINARY, FAR_MS, false), List.of(Request.of("RPUSH", BINARY, "first")));
     writer.flush();
 
     assertThat(target.client("pages").call("PEXPIRETIME", BINARY)).isEqualTo(FAR_MS);
@@ -174,6 +253,10 @@ final class RedisImportTest {
     String seed = "127.0.0.1:" + source.node().peerPort();
     try (RedisNode peer = new RedisNode(Map.of("miso.discovery.seeds", List.of(seed)))) {
       source.client("redis").call("RPUSH", "list", "a");
+      RedisNode.Client replica = peer.client("redis");
+      assertThat(Stopwatch.await(
+              Duration.ofMinutes(1), () -> replica.call("LLEN", "list").equals(1L)))
+          .isTrue();
 
       assertThatThrownBy(() -> run(source.url("redis"), peer.url("redis")))
           .hasMessageContaining("replicate this database");

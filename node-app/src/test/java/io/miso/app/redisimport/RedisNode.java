@@ -5,12 +5,12 @@ import io.miso.app.redisclient.RedisConnection;
 import io.miso.app.redisclient.RedisUrl;
 import io.miso.app.redisclient.Replies;
 import io.miso.app.redisclient.Request;
+import io.miso.app.redisclient.TlsFiles;
 import io.miso.node.MisoNode;
 import io.miso.node.settings.NodeSettings;
 import io.miso.redis.RedisPort;
 import io.miso.redis.resp.Reply;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,15 +57,11 @@ public final class RedisNode implements AutoCloseable {
   }
 
   RedisConnection connect(String function) {
-    try {
-      RedisConnection connection = RedisConnection.open(
-          RedisUrl.parse("url", url(function)), () -> Authorities.trusting(List.of()));
-      connections.add(connection);
-      connection.logIn("");
-      return connection;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    RedisConnection connection = RedisConnection.open(
+        RedisUrl.parse("url", url(function)), TlsFiles.trusting(List.of()), "");
+    connections.add(connection);
+    connection.logIn("");
+    return connection;
   }
 
   private static Object plain(Reply reply) {

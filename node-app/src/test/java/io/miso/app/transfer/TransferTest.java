@@ -213,7 +213,7 @@ final class TransferTest {
                 "{\"name\":\"other\",\"type\":\"PNCounter\",\"value\":5}",
                 "{\"name\":\"set\",\"type\":\"ORSet\",\"value\":[\"new\"]}",
                 "{\"name\":\"two\",\"type\":\"MVRegister\",\"value\":[\"a\",\"b\"]}")));
-    assertThat(told).endsWith(", 1 refused");
+    assertThat(told).endsWith(", 2 incomplete, 1 refused");
     assertThat(notes)
         .containsExactly(
             "miso: line 4: 'other' is a GCounter on the node and a PNCounter in the file. Use --exact to replace it",
@@ -225,6 +225,25 @@ final class TransferTest {
       assertThat(object.getORSet("set").getValue()).isEqualTo(Set.of("there", "new"));
       assertThat(object.getMVRegister("two").getValue()).isEqualTo(Set.of("a"));
     }
+  }
+
+  @Test
+  void exact_keepsTheValuesWhoseReplacementsAreRefused() throws IOException {
+    String map =
+        "{'name':'NAME','type':'ORMap','value':[{'key':'KEY','type':'GCounter','value':1}]}"
+            .replace('\'', '"');
+    String live = file(
+        "live",
+        List.of(map.replace("NAME", "a"), "{\"name\":\"b\",\"type\":\"GCounter\",\"value\":9}"));
+    give(target, USUAL, live);
+    String tooLong = map.replace("KEY", "k".repeat(2_000));
+
+    assertThat(give(
+            target,
+            EXACT,
+            file("live", List.of(tooLong.replace("NAME", "a"), tooLong.replace("NAME", "b")))))
+        .isEqualTo("2 in the file: 0 changed, 0 already the same, 2 refused");
+    assertThat(taken(target, "live")).isEqualTo(live);
   }
 
   /** The function counts after the import looked, and before it adds the difference. */
