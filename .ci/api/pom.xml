@@ -19,13 +19,13 @@
             <configurationFile><path>${jars}/released/crdt.jar</path></configurationFile>
             <configurationFile><path>${jars}/released/sdk.jar</path></configurationFile>
             <configurationFile><path>${jars}/released/actors.jar</path></configurationFile>
-            <configurationFile><path>${jars}/released/simulation.jar</path></configurationFile>
+            <configurationFile><path>${jars}/released/testing.jar</path></configurationFile>
           </oldVersions>
           <newVersions>
             <configurationFile><path>${jars}/this/crdt.jar</path></configurationFile>
             <configurationFile><path>${jars}/this/sdk.jar</path></configurationFile>
             <configurationFile><path>${jars}/this/actors.jar</path></configurationFile>
-            <configurationFile><path>${jars}/this/simulation.jar</path></configurationFile>
+            <configurationFile><path>${jars}/this/testing.jar</path></configurationFile>
           </newVersions>
           <parameter>
             <skipPomModules>false</skipPomModules>
@@ -33,36 +33,21 @@
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>
             <excludes>
-              <!-- Internal packages, by their released names. No type in them is reachable from MisoNode, LocalNode, NodeMetrics,
-                   NodeTracing, EmbeddedMiso or SimulatedCluster. -->
+              <!-- Internal packages. MisoNode.databases and MisoNode.broadcasts expose some of their types, for the module redis. -->
               <exclude>io.miso.node.actor</exclude>
               <exclude>io.miso.node.codec</exclude>
-              <exclude>io.miso.node.comparison</exclude>
-              <exclude>io.miso.node.conversation</exclude>
-              <exclude>io.miso.node.copy</exclude>
-              <exclude>io.miso.node.core</exclude>
-              <exclude>io.miso.node.debounce</exclude>
-              <exclude>io.miso.node.digest</exclude>
               <exclude>io.miso.node.discovery</exclude>
-              <exclude>io.miso.node.dropping</exclude>
               <exclude>io.miso.node.endpoint</exclude>
-              <exclude>io.miso.node.exchange</exclude>
-              <exclude>io.miso.node.forgotten</exclude>
-              <exclude>io.miso.node.heap</exclude>
-              <exclude>io.miso.node.mdns</exclude>
-              <exclude>io.miso.node.object</exclude>
-              <exclude>io.miso.node.outbox</exclude>
-              <exclude>io.miso.node.overlay</exclude>
-              <exclude>io.miso.node.peer</exclude>
-              <exclude>io.miso.node.replication</exclude>
-              <exclude>io.miso.node.rights</exclude>
-              <exclude>io.miso.node.rules</exclude>
-              <exclude>io.miso.node.session</exclude>
-              <exclude>io.miso.node.transport</exclude>
-              <exclude>io.miso.node.watch</exclude>
-              <!-- Internal, and newer than the release. japicmp reports new records that implement a new sealed interface as a break. -->
               <exclude>io.miso.node.engine</exclude>
-              <!-- The internal classes beside FunctionView, Inventory, Disk and DiskException. -->
+              <exclude>io.miso.node.mdns</exclude>
+              <exclude>io.miso.node.membership</exclude>
+              <exclude>io.miso.node.replication</exclude>
+              <exclude>io.miso.node.runtime</exclude>
+              <exclude>io.miso.node.session</exclude>
+              <exclude>io.miso.node.socket</exclude>
+              <exclude>io.miso.node.storage.store</exclude>
+              <exclude>io.miso.node.transport</exclude>
+              <!-- The internal classes beside FunctionView, Disk and DiskException. -->
               <exclude>io.miso.node.function.Endings</exclude>
               <exclude>io.miso.node.function.Endings$*</exclude>
               <exclude>io.miso.node.function.FunctionDirectory</exclude>
@@ -78,26 +63,16 @@
               <exclude>io.miso.node.function.OwnRow$*</exclude>
               <exclude>io.miso.node.function.RowExchange</exclude>
               <exclude>io.miso.node.function.RowExchange$*</exclude>
-              <exclude>io.miso.node.state.AsideCopies</exclude>
-              <exclude>io.miso.node.state.AsideCopies$*</exclude>
-              <exclude>io.miso.node.state.CrdtHandle</exclude>
-              <exclude>io.miso.node.state.CrdtHandle$*</exclude>
-              <exclude>io.miso.node.state.CrdtTable</exclude>
-              <exclude>io.miso.node.state.Durability</exclude>
-              <exclude>io.miso.node.state.Durability$*</exclude>
-              <exclude>io.miso.node.state.Intake</exclude>
-              <exclude>io.miso.node.state.Intake$*</exclude>
-              <exclude>io.miso.node.state.Replication</exclude>
-              <exclude>io.miso.node.state.SavedCopies</exclude>
-              <exclude>io.miso.node.state.SavedCrdt</exclude>
-              <exclude>io.miso.node.state.Unsaved</exclude>
-              <exclude>io.miso.node.state.Unsaved$*</exclude>
               <exclude>io.miso.node.storage.Committing</exclude>
-              <exclude>io.miso.node.storage.KeptNode</exclude>
-              <exclude>io.miso.node.storage.MvDisk</exclude>
-              <exclude>io.miso.node.storage.MvDisk$*</exclude>
-              <exclude>io.miso.node.storage.Records</exclude>
-              <exclude>io.miso.node.storage.Records$*</exclude>
+              <exclude>io.miso.node.storage.Committing$*</exclude>
+              <exclude>io.miso.node.storage.DiskStore</exclude>
+              <exclude>io.miso.node.storage.DiskStore$*</exclude>
+              <exclude>io.miso.node.storage.Journal</exclude>
+              <exclude>io.miso.node.storage.Journal$*</exclude>
+              <exclude>io.miso.node.storage.JournalEntry</exclude>
+              <exclude>io.miso.node.storage.JournalEntry$*</exclude>
+              <exclude>io.miso.node.storage.StoredNode</exclude>
+              <exclude>io.miso.node.storage.StoredNode$*</exclude>
               <exclude>io.miso.node.storage.Storage</exclude>
               <exclude>io.miso.node.storage.Storage$*</exclude>
               <exclude>io.miso.node.storage.Turns</exclude>
@@ -105,16 +80,6 @@
               <!-- What is behind the interfaces that functions use. -->
               <exclude>io.miso.sdk.binding</exclude>
               <exclude>io.miso.sdk.remote</exclude>
-              <!-- Sealed interfaces, which no program can implement. -->
-              <exclude>io.miso.crdt.Crdt#deadlines()</exclude>
-              <exclude>io.miso.crdt.Crdt#isEmptyWithDeadline()</exclude>
-              <exclude>io.miso.crdt.Crdt#purgeDueMs(boolean)</exclude>
-              <exclude>io.miso.crdt.Crdt#purged(long,boolean)</exclude>
-              <exclude>io.miso.crdt.Crdt#withMetadata(io.miso.crdt.Deadlines,io.miso.crdt.WriteTimes)</exclude>
-              <exclude>io.miso.crdt.Crdt#writeTimes()</exclude>
-              <exclude>io.miso.node.operation.OperationResult#accept(io.miso.node.operation.ResultVisitor)</exclude>
-              <!-- A default method, which implementations need not have. japicmp takes it for abstract because it overrides another new default method. -->
-              <exclude>io.miso.sdk.StatefulObject#withTtl(java.time.Duration)</exclude>
             </excludes>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

@@ -10,8 +10,9 @@ import java.util.*;
  */
 public final class EachType {
   public static void main(String[] args) {
+    Duration timeout = Duration.ofMinutes(1);
     try (Miso miso =
-        Miso.builder().function("neighbours").callTimeout(Duration.ofSeconds(20)).connect()) {
+        Miso.builder().function("neighbours").connectTimeout(timeout).callTimeout(timeout).connect()) {
       if (args[0].equals("write")) {
         write(miso.statefulObject("all"), args[1]);
       } else {
@@ -40,6 +41,10 @@ public final class EachType {
     all.getMinRegister("first", ElementType.NUMBER).assign(who.hashCode());
     all.getEWFlag("open").assign(true);
     all.getDWFlag("healthy").assign(true);
+    all.getSortedSet("scores").add(who, who.length());
+    all.getList("queue").pushBack(who);
+    all.getLog("events").append(who);
+    all.getHyperLogLog("distinct").add(who);
     ORMap<String> map = all.getORMap("users");
     map.getPNCounter(who).add(7);
     map.getORSet("tags").add(who);
@@ -69,6 +74,13 @@ public final class EachType {
     values.put("first", all.getMinRegister("first", ElementType.NUMBER).getValue());
     values.put("open", all.getEWFlag("open").getValue());
     values.put("healthy", all.getDWFlag("healthy").getValue());
+    values.put("scores", all.getSortedSet("scores").top(10));
+    values.put("scores-size", all.getSortedSet("scores").size());
+    values.put("queue", all.getList("queue").first(10));
+    values.put("queue-size", all.getList("queue").size());
+    values.put("events", all.getLog("events").latest(10));
+    values.put("events-size", all.getLog("events").size());
+    values.put("distinct-size", all.getHyperLogLog("distinct").count());
     MapValue<String> map = all.getORMap("users").getValue();
     Map<String, Object> users = new TreeMap<>();
     for (String who : all.getGSet("seen").getValue()) {
