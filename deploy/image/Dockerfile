@@ -23,6 +23,8 @@ LABEL org.opencontainers.image.title="MISO node"
 LABEL org.opencontainers.image.licenses="Apache-2.0"
 ENV PATH=/opt/miso/java/bin:/usr/bin:/bin
 ENV LC_ALL=C.UTF-8
+# Otherwise glibc creates eight arenas per core of the host, and each keeps the memory that it once used.
+ENV MALLOC_ARENA_MAX=1
 ENV MISO_DATA_DIR=/var/lib/miso
 ENV MISO_GRPC_HOST=0.0.0.0
 ENV MISO_DIRECT_PORT=5004
