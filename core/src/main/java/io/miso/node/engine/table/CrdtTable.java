@@ -400,6 +400,7 @@ public final class CrdtTable {
   /** Removes a written replica. Returns true if it was the function's last. */
   public boolean drop(ObjectReplicas object, CrdtHandle replica) {
     object.remove(replica);
+    watches.dropped(replica);
     object.function().digests.note(replica.key());
     if (replica.namesakes().stream().noneMatch(each -> !each.equals(replica) && isWritten(each))) {
       names.remove(replica.key());

@@ -51,6 +51,11 @@ public final class Mark implements Watch.Entry {
     return watch;
   }
 
+  /** Reports that the replica has left the table. */
+  void dropped() {
+    watch.dropped(set.get());
+  }
+
   /** Sets the mark. Every change calls this, so it costs only a read if the reader is slow. */
   void set() {
     if (!set.get() && set.compareAndSet(false, true)) {

@@ -28,10 +28,15 @@ public final class Marks {
       }
     }
     Mark mark = new Mark(watch, copy);
+    watch.account(Watch.MARK_BYTES);
     List<Mark> more = new ArrayList<>(marks);
     more.add(mark);
     marks = List.copyOf(more);
     return mark;
+  }
+
+  void dropped() {
+    marks.forEach(Mark::dropped);
   }
 
   synchronized void remove(Watch watch) {

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,16 +15,30 @@ import org.jspecify.annotations.Nullable;
  * reader takes them.
  */
 public final class Watch implements Watched {
+  // The estimated heap usage of a watch with its reader's state, of a mark, and of a dropped
+  // replica.
+  static final int WATCH_BYTES = 640;
+  static final int MARK_BYTES = 128;
+  private static final int REPLICA_BYTES = 600;
+
+  private static final long ENDED = -1;
+
   private final ObjectKey object;
   private final WatchedNames names;
   private final Watches watches;
   private final Runnable ready;
 
   /** An entry of the queue. */
-  sealed interface Entry permits Mark, Begun {}
+  sealed interface Entry permits Mark, Begun, Dropped {}
 
   /** Follows the initial marks in the queue. */
   private record Begun() implements Entry {}
+
+  /** Follows the mark of a dropped replica, which only this queue keeps in memory. */
+  private record Dropped() implements Entry {}
+
+  /** The estimated heap usage, or {@link #ENDED}. */
+  private final AtomicLong bytes = new AtomicLong();
 
   private final Queue<Entry> marked = new ConcurrentLinkedQueue<>();
 
@@ -78,6 +93,40 @@ public final class Watch implements Watched {
     wake();
   }
 
+  /** Ends the watch, and frees its queue without waiting for the reader. */
+  void evict(Throwable why) {
+    end(why);
+    // A reader that misses initial marks must not see the watch as complete.
+    marked.remove(new Begun());
+    marked.clear();
+  }
+
+  long bytes() {
+    return bytes.get();
+  }
+
+  /** Counts a change in the heap usage, unless the watch has ended. */
+  void account(long growth) {
+    if (bytes.getAndUpdate(before -> before == ENDED ? ENDED : before + growth) != ENDED) {
+      watches.account(growth);
+    }
+  }
+
+  /** Stops counting the heap usage. */
+  void release() {
+    watches.account(-Math.max(0, bytes.getAndSet(ENDED)));
+  }
+
+  /** Stops counting the mark of a dropped replica, as soon as the reader has taken it. */
+  void dropped(boolean isQueued) {
+    if (isQueued) {
+      account(REPLICA_BYTES);
+      marked.add(new Dropped());
+    } else {
+      account(-MARK_BYTES);
+    }
+  }
+
   boolean isOver() {
     return closed || failure != null;
   }
@@ -97,6 +146,8 @@ public final class Watch implements Watched {
         if (seen != null) {
           return seen;
         }
+      } else if (next instanceof Dropped) {
+        account(-MARK_BYTES - REPLICA_BYTES);
       } else if (next == null) {
         told.set(false);
         // A mark added since the poll did not notify the reader, because the flag was still set.
@@ -112,8 +163,7 @@ public final class Watch implements Watched {
   @Override
   public boolean isComplete() {
     if (!complete && marked.peek() instanceof Begun) {
-      marked.remove();
-      complete = true;
+      complete = marked.remove(new Begun());
     }
     return complete;
   }

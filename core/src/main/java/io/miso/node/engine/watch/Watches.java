@@ -2,14 +2,17 @@ package io.miso.node.engine.watch;
 
 import io.miso.crdt.CrdtType;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.TypeViews;
 import io.miso.node.operation.WatchedNames;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -20,6 +23,10 @@ import java.util.function.Function;
  * here before it searches for replicas. At least one therefore finds the other.
  */
 public final class Watches {
+  private static final int SHARE_OF_HEAP = 4;
+
+  private final long maxBytes;
+  private final AtomicLong bytes = new AtomicLong();
   private final Function<Watch, Collection<? extends Watchable>> copies;
   private final Set<Watch> open = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<CrdtKey, Set<Watch>> ofOne = new ConcurrentHashMap<>();
@@ -32,15 +39,24 @@ public final class Watches {
    * @param copies returns the replicas that a watch covers
    */
   public Watches(Function<Watch, Collection<? extends Watchable>> copies) {
+    this(copies, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
+  }
+
+  Watches(Function<Watch, Collection<? extends Watchable>> copies, long maxBytes) {
     this.copies = copies;
+    this.maxBytes = maxBytes;
   }
 
   /** Returns a watch that has not started; see {@link Watch}. */
   public Watch open(ObjectKey object, WatchedNames names, Runnable ready) {
     Watch watch = new Watch(object, names, this, ready);
+    String name = names instanceof WatchedNames.Prefix prefix ? prefix.prefix() : names.oneName();
+    watch.account((long) Watch.WATCH_BYTES + object.objectId().length() + name.length());
     open.add(watch);
     if (over) {
       watch.end(NodeLeftException.startedOver());
+    } else if (!hasRoomFor(0)) {
+      watch.end(tooLarge());
     }
     return watch;
   }
@@ -65,7 +81,12 @@ public final class Watches {
     // Search only after the watch is registered; see the class invariant.
     watches.computeIfPresent(key, (same, known) -> {
       if (known.contains(watch)) {
-        copies.apply(watch).forEach(copy -> markedBy(watch, copy));
+        Collection<? extends Watchable> covered = copies.apply(watch);
+        if (!hasRoomFor(covered.size())) {
+          // Watch.beginAfter ends the watch.
+          throw tooLarge();
+        }
+        covered.forEach(copy -> markedBy(watch, copy));
         watch.begun();
       }
       return known;
@@ -73,6 +94,7 @@ public final class Watches {
   }
 
   void end(Watch watch) {
+    watch.release();
     open.remove(watch);
     if (watch.names() instanceof WatchedNames.One one) {
       end(ofOne, key(watch, one), watch);
@@ -101,6 +123,7 @@ public final class Watches {
       came(ofOne, new CrdtKey(key.object(), key.name(), view), copy);
     }
     came(ofMany, copy.key().object(), copy);
+    enforceLimit();
   }
 
   private static <K> void came(ConcurrentHashMap<K, Set<Watch>> watches, K key, Watchable copy) {
@@ -112,6 +135,36 @@ public final class Watches {
       }
       return known;
     });
+  }
+
+  /** Reports that a replica was dropped from the table. */
+  public void dropped(Watchable copy) {
+    if (!open.isEmpty()) {
+      copy.marks().dropped();
+      enforceLimit();
+    }
+  }
+
+  void account(long growth) {
+    bytes.addAndGet(growth);
+  }
+
+  private boolean hasRoomFor(long marks) {
+    return bytes.get() + marks * Watch.MARK_BYTES <= maxBytes;
+  }
+
+  private void enforceLimit() {
+    while (!hasRoomFor(0) && !open.isEmpty()) {
+      open.stream()
+          .max(Comparator.comparingLong(Watch::bytes))
+          .ifPresent(largest -> largest.evict(tooLarge()));
+    }
+  }
+
+  private static LimitException tooLarge() {
+    return new LimitException(
+        "watch limit reached: the watches of this node would take more than a quarter of its heap. Use fewer watches or longer prefixes,"
+            + " read their changes sooner, or give the node more memory");
   }
 
   /**

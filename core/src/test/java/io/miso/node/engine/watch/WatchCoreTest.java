@@ -9,6 +9,7 @@ import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.FilledTable;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.LimitException;
 import io.miso.node.operation.NodeLeftException;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Watched;
@@ -28,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -284,6 +286,51 @@ final class WatchCoreTest {
         }
       }
     }
+  }
+
+  @Test
+  void watchBeyondTheMemoryLimit_isRefused_untilAnotherOneCloses() {
+    List<CrdtHandle> all =
+        IntStream.range(0, 100).mapToObj(i -> put("c" + i, 1)).toList();
+    Watches watches = new Watches(watch -> all, 150 * Watch.MARK_BYTES);
+    Watch first = watchAll(watches);
+
+    Watch refused = watchAll(watches);
+
+    assertThat(refused.failure()).hasCauseInstanceOf(LimitException.class);
+    assertThat(taken(refused)).isEmpty();
+    assertThat(refused.isComplete()).isFalse();
+    assertThat(first.failure()).isNull();
+    first.close();
+    assertThat(taken(watchAll(watches))).hasSize(100);
+  }
+
+  @Test
+  void shortLivedNames_endOnlyTheWatchThatIsNotRead() {
+    Watches watches = new Watches(watch -> List.of(), 150 * Watch.MARK_BYTES);
+    Watch read = watchAll(watches);
+    Watch unread = watchAll(watches);
+
+    for (int i = 0; i < 1000; i++) {
+      CrdtHandle replica = put("c" + i, 1);
+      watches.came(replica);
+      assertThat(taken(read)).hasSize(1);
+      if (i % 2 == 0) {
+        replica.publish(deleted(2), null);
+      }
+      watches.dropped(replica);
+      assertThat(taken(read)).hasSize(1 - i % 2);
+    }
+
+    assertThat(read.failure()).isNull();
+    assertThat(unread.failure()).isInstanceOf(LimitException.class);
+    assertThat(taken(unread)).isEmpty();
+  }
+
+  private Watch watchAll(Watches watches) {
+    Watch watch = watches.open(OBJECT, new Everything(), told::incrementAndGet);
+    watch.beginAfter(RESTORED);
+    return watch;
   }
 
   private Watch watch(WatchedNames names) {
