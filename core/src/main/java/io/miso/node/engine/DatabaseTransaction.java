@@ -31,6 +31,9 @@ public final class DatabaseTransaction {
 
   private static final int FEW_RUNS = 4;
 
+  /** Until its commit, a new replica takes about as much heap as a value of this size with all its copies. */
+  private static final int NEW_NAME_WEIGHT = 80;
+
   private static final Update DELETE = new Update.Delete();
 
   private record EvictedNames(ObjectKey object) {}
@@ -171,8 +174,8 @@ public final class DatabaseTransaction {
       Crdt<?> before,
       @Nullable Refused refused) {
     require(refused);
-    countGrowth(replica.visible().weight() - before.weight());
     boolean wasLive = before.isLive();
+    countGrowth(replica.visible().weight() - before.weight() + (wasLive ? 0 : NEW_NAME_WEIGHT));
     changes.count(wasLive, replica);
     if (wasLive && !replica.visible().isLive()) {
       delete(changes, name);
@@ -304,6 +307,11 @@ public final class DatabaseTransaction {
   public void retryWhenReady(Runnable action) {
     endRun();
     waits().retryWhenReady(action);
+  }
+
+  /** Returns the estimated heap usage of the waits for names so far. Loaded states count towards the heap limit instead. */
+  public long waitingBytes() {
+    return waits == null ? 0 : waits.waitingBytes();
   }
 
   /** Discards the changes, and ends the transaction. A pending retry is cancelled. */

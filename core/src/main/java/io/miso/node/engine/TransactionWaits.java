@@ -37,7 +37,10 @@ final class TransactionWaits {
   private static final Refused TOO_LARGE = new Refused(
       Reason.LIMIT,
       "",
-      "the command or transaction needs more keys from disk than this node's heap can hold at once; nothing was applied. Split it, or give the node more memory");
+      "the command or transaction needs more keys from disk or peers than this node's heap can hold at once; nothing was applied. Split it, or give the node more memory");
+
+  /** The estimated heap usage of waiting for a name, here and in the {@link Backlog}, without its characters. */
+  private static final int NAME_BYTES = 320;
 
   private record Name(ObjectCore object, String name) {}
 
@@ -58,6 +61,7 @@ final class TransactionWaits {
   private boolean isStartingLoads;
   private int loads;
   private long loadedBytes;
+  private long waitingBytes;
   private int retries;
   private int pending;
   private boolean isClosed;
@@ -76,6 +80,10 @@ final class TransactionWaits {
     if (!awaited.isEmpty() && awaited.contains(new Name(object, name))) {
       return false;
     }
+    if (waitingBytes > 0 && !shard.scope.heap().hasRoomToPin(waitingBytes)) {
+      refused = TOO_LARGE;
+      return false;
+    }
     Admission admission = new Admission(name, writes, isBlind);
     pending++;
     if (Backlog.isOffHeap(object, name)) {
@@ -87,7 +95,13 @@ final class TransactionWaits {
       return true;
     }
     awaited.add(new Name(object, name));
+    waitingBytes += NAME_BYTES + name.length();
     return false;
+  }
+
+  /** See {@link DatabaseTransaction#waitingBytes}. */
+  long waitingBytes() {
+    return waitingBytes;
   }
 
   private void startLoads() {
@@ -221,6 +235,11 @@ final class TransactionWaits {
 
   void close() {
     isClosed = true;
+    // Pending loads and fetches still refer to this object.
+    retry = null;
+    admitted.clear();
+    awaited.clear();
+    results.clear();
     queuedLoads.clear();
     unpins.forEach(Runnable::run);
     unpins.clear();

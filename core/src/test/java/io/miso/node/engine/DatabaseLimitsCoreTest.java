@@ -51,6 +51,16 @@ final class DatabaseLimitsCoreTest {
   }
 
   @Test
+  void transactionThatCreatesTooManySmallKeys_isRefused() {
+    Update assign = new Update.RegisterAssign(Value.of(1));
+
+    CompletableFuture<String> result = run(each -> IntStream.range(0, 25_000)
+        .forEach(i -> each.update(DATABASE, "key " + i, CrdtType.LWW_REGISTER, assign)));
+
+    assertThat(result.getNow("")).contains("free heap");
+  }
+
+  @Test
   void transactionThatLoadsTooMuch_isRefused_andASmallerOneSucceeds() throws IOException {
     List<String> names = IntStream.range(0, 60).mapToObj(i -> "key " + i).toList();
     Value value = Value.of("x".repeat(100_000));
@@ -92,6 +102,18 @@ final class DatabaseLimitsCoreTest {
     answerFetches(result);
 
     assertThat(result).isCompletedWithValue(COMMITTED);
+  }
+
+  @Test
+  void transactionThatWaitsForTooManyNames_isRefused() {
+    node.replication.isAlone = false;
+    List<String> names = IntStream.range(0, 10_000).mapToObj(i -> "key " + i).toList();
+
+    CompletableFuture<String> result = run(each -> each.prepare(DATABASE, names));
+    List.copyOf(node.replication.asked).forEach(fetch -> fetch.proceed().run());
+
+    assertThat(node.replication.asked).hasSizeLessThan(names.size());
+    assertThat(result.getNow("")).contains("more keys from disk or peers");
   }
 
   @Test
