@@ -5,14 +5,15 @@ import io.miso.redis.command.Flag;
 import io.miso.redis.context.RuntimeConfig;
 import io.miso.redis.context.ServerContext;
 import io.miso.redis.keyspace.Glob;
+import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import io.miso.redis.resp.ReplyMap;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** {@code CONFIG}. Each function has its own values, on this node and until it restarts. */
@@ -64,9 +65,13 @@ final class ConfigCommands {
     if (call.size() - 2 > MAX_PATTERNS) {
       throw new RedisException("ERR too many patterns; the limit is " + MAX_PATTERNS);
     }
-    List<Glob> patterns = IntStream.range(2, call.size())
-        .mapToObj(i -> Glob.ignoringCase(call.arg(i)))
-        .toList();
+    WorkingMemory memory = new WorkingMemory();
+    List<Glob> patterns = new ArrayList<>();
+    for (int i = 2; i < call.size(); i++) {
+      Glob pattern = Glob.ignoringCase(call.arg(i));
+      memory.reserve(1, pattern.heapBytes());
+      patterns.add(pattern);
+    }
     ReplyMap values = new ReplyMap();
     Stream.concat(config.names().stream(), Parameters.ALIASES.keySet().stream().sorted())
         .filter(name -> patterns.stream()

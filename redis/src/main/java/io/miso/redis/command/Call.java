@@ -50,6 +50,13 @@ public interface Call {
   /** Runs an action once the transaction has committed. It does not run if the transaction is discarded. */
   void afterCommit(Runnable action);
 
+  /**
+   * Announces memory that the client will {@linkplain Client#retain retain} after the commit.
+   *
+   * @throws DiscardedException if the client would hold too much
+   */
+  void reserve(long bytes);
+
   /** Returns the one instance of a class that all commands in this run of the transaction share. The first call creates it. */
   <T> T attachment(Class<T> type, Supplier<T> factory);
 

@@ -29,6 +29,9 @@ public interface Client {
   /** Records the numbers of subscriptions. A RESP2 client with any is restricted to the commands of subscribed mode. */
   void setSubscriptions(int channels, int patterns, int shardChannels);
 
+  /** Counts memory that the server keeps for this client between commands, or releases it if negative. {@link Call#reserve} checks the limit. */
+  void retain(long bytes);
+
   /** Runs an action once, when the client disconnects, sends {@code RESET} or changes its function. */
   void onReset(Runnable action);
 

@@ -21,6 +21,10 @@ public final class Glob {
 
   private static final int BYTE_VALUES = 256;
 
+  // The estimated heap usage of an empty pattern, and of a character class.
+  private static final int BASE_BYTES = 128;
+  private static final int CLASS_BYTES = 80;
+
   // A token is a byte value, one of these two, or BYTE_VALUES plus the index of a class.
   private static final int ANY = -1;
   private static final int STAR = -2;
@@ -147,6 +151,11 @@ public final class Glob {
     return token == value
         || token == ANY
         || (token >= BYTE_VALUES && classes.get(token - BYTE_VALUES).get(value));
+  }
+
+  /** Returns the estimated heap usage. */
+  public long heapBytes() {
+    return BASE_BYTES + (long) Integer.BYTES * tokens.length + (long) CLASS_BYTES * classes.size();
   }
 
   /** Returns true if the pattern matches every text. */

@@ -9,7 +9,15 @@ public final class WorkingMemory {
   /** The estimated heap usage of a string in addition to its bytes, including its place in lists and maps. */
   private static final int STRING_OVERHEAD = 64;
 
-  private long spareBytes = Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP;
+  /** The estimated heap usage of the objects that a command makes from one argument, such as a key and its part of the reply. */
+  private static final int ARGUMENT_BYTES = 256;
+
+  private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP;
+
+  /** The maximum number of arguments of a command. */
+  public static final long MAX_ARGUMENTS = MAX_BYTES / ARGUMENT_BYTES;
+
+  private long spareBytes = MAX_BYTES;
 
   /**
    * Counts copies of a string before they are made.

@@ -27,6 +27,16 @@ public final class Connection implements SocketLoop.Handler {
   /** The JDK copies a whole heap buffer for each write, even if the socket takes only a part. */
   private static final int WRITE_BYTES = 256 * 1024;
 
+  /** The estimated heap usage of an idle client: its socket, parser, session and login. */
+  private static final int BASE_BYTES = 2048;
+
+  /** A client that only writes for this long, although both buffers are full, would wait forever. */
+  private static final int MAX_STALLED_SECONDS = 10;
+
+  private static final Reply PIPELINE_TOO_LONG = new Reply.Failure(
+      "ERR the pipeline is too long (setting miso.redis.client-buffer), so this command and all later ones were not executed."
+          + " Send shorter pipelines, or read replies while sending");
+
   private static final Reply NOT_DURABLE = new Reply.Failure(
       "MISCONF the node cannot write to its disk, so the result of the last commands is unknown");
 
@@ -50,6 +60,8 @@ public final class Connection implements SocketLoop.Handler {
   private long receivedBytes;
   private long sentBytes;
   private @Nullable DiskWait diskWait;
+  private int stalledSeconds;
+  private boolean hasDiscardedInput;
   private boolean isScheduled;
   private boolean isServing;
 
@@ -157,6 +169,39 @@ public final class Connection implements SocketLoop.Handler {
     }
   }
 
+  /** Ends the deadlock with a client that reads only after it has sent more than the buffers hold. Runs once per second. */
+  void checkProgress() {
+    if (!isWaitingForReader()) {
+      return;
+    }
+    stalledSeconds++;
+    // The selector reports a writable socket only after a slow reader has freed much of its buffer.
+    takeTurn();
+    if (stalledSeconds < MAX_STALLED_SECONDS) {
+      return;
+    }
+    stalledSeconds = 0;
+    if (!isClosing && send(PIPELINE_TOO_LONG, 2)) {
+      owner.refusedPipeline();
+      hasDiscardedInput = true;
+      closeAfterReplies();
+    } else {
+      evict();
+    }
+  }
+
+  private boolean isWaitingForReader() {
+    return isClosing
+        ? hasDiscardedInput && heldBytes == 0
+        : handler.isReady()
+            && Math.min(input.size(), output.size()) >= maxQueuedBytes()
+            && hasSendableOutput();
+  }
+
+  private boolean hasSendableOutput() {
+    return output.size() > heldBytes || transport.hasUnsentBytes();
+  }
+
   @Override
   public void ready(SelectionKey selected) {
     if (serve(wantsInput() && selected.isReadable(), true)) {
@@ -214,7 +259,7 @@ public final class Connection implements SocketLoop.Handler {
     } finally {
       isServing = false;
     }
-    account();
+    enforceMemoryLimit();
     return false;
   }
 
@@ -227,7 +272,10 @@ public final class Connection implements SocketLoop.Handler {
   }
 
   private void handleInput(ByteBuffer received) {
-    if (input.isEmpty()) {
+    if (isClosing) {
+      hasDiscardedInput |= received.hasRemaining();
+      input.discard();
+    } else if (input.isEmpty()) {
       handleRequests(received);
       if (!isClosing) {
         input.add(received);
@@ -265,11 +313,11 @@ public final class Connection implements SocketLoop.Handler {
     return !isClosing && handler.isReady() && output.size() < maxQueuedBytes();
   }
 
-  /** A blocked client is still read, so that its disconnection is noticed. */
+  /** A blocked client is still read, so that its disconnection is noticed. So is a closing one, which may read only after it has sent everything. */
   private boolean wantsInput() {
-    return !isClosing
+    return !isClosed
         && !isInputOver
-        && (!hasBacklog || (!acceptsRequests() && input.size() < maxQueuedBytes()));
+        && (isClosing || !hasBacklog || (!acceptsRequests() && input.size() < maxQueuedBytes()));
   }
 
   private int maxQueuedBytes() {
@@ -281,7 +329,7 @@ public final class Connection implements SocketLoop.Handler {
       diskWait = new DiskWait(heldBytes, new CompletableFuture<>());
       owner.whenDurable(diskWait.result()::complete, isDurable -> serve(false));
     }
-    boolean hasMore = output.size() > heldBytes || transport.hasUnsentBytes();
+    boolean hasMore = hasSendableOutput();
     while (hasMore) {
       int count = Math.min(output.size() - heldBytes, WRITE_BYTES);
       ByteBuffer bytes = output.head(count);
@@ -289,6 +337,7 @@ public final class Connection implements SocketLoop.Handler {
       int sent = count - bytes.remaining();
       output.removeFirst(sent);
       sentBytes += sent;
+      stalledSeconds = sent > 0 ? 0 : stalledSeconds;
       owner.statistics().outputBytes.add(sent);
       hasMore = !bytes.hasRemaining() && output.size() > heldBytes;
     }
@@ -316,12 +365,18 @@ public final class Connection implements SocketLoop.Handler {
       isClosing = true;
     }
     if (isClosing && output.isEmpty() && !transport.hasUnsentBytes()) {
-      transport.shutdown();
-      abort();
-      return;
+      if (!channel.socket().isOutputShutdown()) {
+        transport.shutdown();
+      }
+      if (isInputOver || !hasDiscardedInput) {
+        abort();
+        return;
+      }
+      // Closing a socket with unread input resets it, and the client would lose the last replies.
+      channel.shutdownOutput();
     }
     boolean reads = wantsInput();
-    boolean writes = output.size() > heldBytes || transport.hasUnsentBytes();
+    boolean writes = hasSendableOutput();
     int interests = (reads ? SelectionKey.OP_READ : 0) | (writes ? SelectionKey.OP_WRITE : 0);
     if (key.interestOps() != interests) {
       key.interestOps(interests);
@@ -331,10 +386,17 @@ public final class Connection implements SocketLoop.Handler {
     }
   }
 
+  /** Counts this client's memory, and frees that of the largest clients if all together hold too much. Must not run within a command. */
+  public void enforceMemoryLimit() {
+    account();
+    owner.releaseEvicted();
+  }
+
   private void account() {
     long bytes = isClosed
         ? 0
-        : requests.bufferedBytes()
+        : BASE_BYTES
+            + requests.bufferedBytes()
             + handler.bufferedBytes()
             + transport.bufferedBytes()
             + input.capacity()
@@ -353,11 +415,10 @@ public final class Connection implements SocketLoop.Handler {
     }
   }
 
-  /** Closes the connection because of a limit on buffers. The handler learns of it in a later task, as the caller may be iterating over clients. */
+  /** Closes the connection because of a limit on buffers. The handler learns of it after the running command, as the caller may be iterating over clients. */
   public void evict() {
     if (close()) {
-      owner.evicted();
-      owner.loop().tryExecute(handler::closed);
+      owner.evicted(handler);
     }
   }
 
@@ -377,7 +438,9 @@ public final class Connection implements SocketLoop.Handler {
     isClosed = true;
     isClosing = true;
     Connections.close(channel);
-    output.truncate(0);
+    input.discard();
+    output.discard();
+    requests.discard();
     heldBytes = 0;
     owner.closed(this);
     account();

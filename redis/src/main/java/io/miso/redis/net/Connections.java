@@ -14,11 +14,13 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +36,9 @@ public final class Connections implements SocketLoop.Handler {
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
   static final int READ_BYTES = 64 * 1024;
+
+  /** The part of the heap above its limit is smaller than the default for all clients, and commands need some of it too. */
+  private static final long MAX_BYTES_ON_FULL_HEAP = Runtime.getRuntime().maxMemory() / 8;
 
   private static final int ACCEPTS_PER_TURN = 64;
   private static final byte[] TOO_MANY =
@@ -58,6 +63,10 @@ public final class Connections implements SocketLoop.Handler {
   private final ByteBuffer noInput = ByteBuffer.allocate(0);
   private final RejectionLog evictions = new RejectionLog(LOG, "disconnected a Redis client");
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+  /** The handlers of evicted connections whose memory no longer counts, but is not yet free. */
+  private final Queue<RequestHandler> evicted = new ArrayDeque<>();
+
   private boolean isPolling;
 
   /** Starts to accept connections on a bound socket. */
@@ -108,14 +117,16 @@ public final class Connections implements SocketLoop.Handler {
       }
       List<Connection> others = new ArrayList<>(open);
       others.remove(interrupted);
-      others.forEach(Connection::poll);
+      // Evicting frees no memory before the command ends, so further requests have to wait.
+      others.stream().takeWhile(each -> evicted.isEmpty()).forEach(Connection::poll);
     } finally {
       isPolling = false;
     }
   }
 
-  /** Accepts connections again after a failure. */
-  public void resumeAccepting() {
+  /** Ends stalled pipelines, and accepts connections again after a failure. Must run once per second. */
+  public void tick() {
+    List.copyOf(open).forEach(Connection::checkProgress);
     if (key.isValid()) {
       key.interestOps(SelectionKey.OP_ACCEPT);
     }
@@ -136,9 +147,11 @@ public final class Connections implements SocketLoop.Handler {
       KeepAlive.enable(channel);
       Transport transport =
           tls == null ? new Transport.Plain(channel) : new TlsTransport(channel, tls, tlsScratch);
-      open.add(new Connection(this, channel, transport));
+      Connection connection = new Connection(this, channel, transport);
+      open.add(connection);
       statistics().acceptedConnections.add(1);
       statistics().connectedClients.add(1);
+      connection.enforceMemoryLimit();
     } catch (IOException e) {
       LOG.debug("a new Redis connection failed: {}", e.toString());
       close(channel);
@@ -180,15 +193,34 @@ public final class Connections implements SocketLoop.Handler {
   /** Records a change in a connection's buffers. Disconnects the largest client if all together exceed their limit. */
   void account(long growth) {
     statistics().bufferedBytes.add(growth);
-    while (growth > 0 && statistics().bufferedBytes.get() > settings.totalBufferBytes()) {
+    while (growth > 0 && statistics().bufferedBytes.get() > maxTotalBytes()) {
       Collections.max(open, Comparator.comparingLong(Connection::bufferedBytes)).evict();
     }
   }
 
-  void evicted() {
+  private long maxTotalBytes() {
+    long configured = settings.totalBufferBytes();
+    return context.node().isFull() ? Math.min(configured, MAX_BYTES_ON_FULL_HEAP) : configured;
+  }
+
+  void refusedPipeline() {
+    evictions.warn(
+        "its pipeline is too long, and it does not read the replies (setting miso.redis.client-buffer)");
+  }
+
+  /** Frees the state of evicted clients. A later task would be too late, because one poll of the sockets can fill the heap many times. */
+  void releaseEvicted() {
+    while (!isPolling && !evicted.isEmpty()) {
+      evicted.remove().closed();
+    }
+  }
+
+  void evicted(RequestHandler handler) {
+    evicted.add(handler);
+    loop.tryExecute(this::releaseEvicted);
     statistics().evictedClients.add(1);
     evictions.warn(
-        "it does not read its replies or sends too much (settings miso.redis.client-buffer and miso.redis.total-buffer)");
+        "it does not read its replies, sends too much, or waits for too many keys or channels (settings miso.redis.client-buffer and miso.redis.total-buffer)");
   }
 
   RequestHandler newHandler(Connection connection) {

@@ -32,9 +32,7 @@ final class ReadAhead {
     if (next < batch.size()) {
       byte[][] request = batch.get(next++);
       if (next == batch.size()) {
-        batch.clear();
-        next = 0;
-        batchBytes = 0;
+        clearBatch();
       }
       return request;
     }
@@ -47,6 +45,18 @@ final class ReadAhead {
     }
     fill(input);
     return hasNext() ? next(input) : null;
+  }
+
+  private void clearBatch() {
+    batch.clear();
+    next = 0;
+    batchBytes = 0;
+  }
+
+  /** Frees the requests that the handler has not received. */
+  void discard() {
+    clearBatch();
+    parser.reset();
   }
 
   /** Parses ahead, as {@link #next} would. Returns true if the input was exactly one request. */

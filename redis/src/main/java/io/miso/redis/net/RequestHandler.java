@@ -17,7 +17,7 @@ public interface RequestHandler extends RequestParser.Limits {
 
   void handle(byte[][] request);
 
-  /** Returns the heap usage of requests that the handler has queued. */
+  /** Returns the heap usage of all state that the client can grow, such as queued commands and subscriptions. */
   long bufferedBytes();
 
   /** Releases the client's state. The connection calls this once. */

@@ -4,7 +4,6 @@ import io.miso.node.replication.broadcast.Broadcasts;
 import io.miso.node.replication.broadcast.Topic;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Client;
-import io.miso.redis.keyspace.Glob;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ final class SubscriptionChanges {
         .mapToObj(index -> family.validTopic(call, index))
         .toList();
     changes.reserve(
-        topics.stream().distinct().filter(topic -> !changes.has(topic)).toList());
+        call, topics.stream().distinct().filter(topic -> !changes.has(topic)).toList());
     return changes.apply(call, family, topics, true);
   }
 
@@ -72,7 +71,8 @@ final class SubscriptionChanges {
         .toList();
   }
 
-  private void reserve(List<Topic> topics) {
+  private void reserve(Call call, List<Topic> topics) {
+    long bytes = 0;
     long weight = addedWeight;
     long cost = addedMatchingCost;
     for (Topic topic : topics) {
@@ -87,10 +87,10 @@ final class SubscriptionChanges {
           throw new RedisException(
               "ERR too many patterns: matching each message against them would take too long");
         }
-        // Compiling checks the limits of a single pattern.
-        var unused = Glob.of(topic.name().toByteArray());
       }
+      bytes += Subscriptions.heapBytes(topic);
     }
+    call.reserve(bytes);
     addedWeight = weight;
     addedMatchingCost = cost;
   }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -26,6 +27,9 @@ final class Subscriptions {
   private static final int SEARCH_FACTOR = 16;
 
   private static final int COST_PER_PATTERN = 8;
+
+  /** The estimated heap usage of a subscription's entries in the tables here and in those for the peers. */
+  private static final int SUBSCRIPTION_OVERHEAD = 480;
 
   /** The subscriptions of one function. */
   private static final class OfFunction {
@@ -65,6 +69,14 @@ final class Subscriptions {
     long stars =
         IntStream.range(0, pattern.size()).filter(i -> pattern.byteAt(i) == '*').count();
     return COST_PER_PATTERN + (long) pattern.size() * (stars > 1 ? SEARCH_FACTOR : 1);
+  }
+
+  /** Returns the estimated heap usage of a subscription. Throws if a pattern exceeds a limit. */
+  static long heapBytes(Topic topic) {
+    long compiled = Family.of(topic) == Family.PATTERNS
+        ? Glob.of(topic.name().toByteArray()).heapBytes()
+        : 0;
+    return SUBSCRIPTION_OVERHEAD + compiled + topic.name().size();
   }
 
   /** Returns a client's topics, oldest first. The caller must not modify them. */
@@ -116,6 +128,7 @@ final class Subscriptions {
     }
     subscribers.add(client);
     weight += topic.weight();
+    client.retain(heapBytes(topic));
     changed(client, topic, subscribers.size());
   }
 
@@ -129,7 +142,12 @@ final class Subscriptions {
     }
     subscribers.remove(client);
     of(client, family).remove(topic);
+    if (of(client, family).isEmpty()) {
+      // A hash table never shrinks.
+      Objects.requireNonNull(clients.get(client)).remove(family);
+    }
     weight -= topic.weight();
+    client.retain(-heapBytes(topic));
     if (subscribers.isEmpty()) {
       all.of(family).remove(topic.name());
       if (family == Family.PATTERNS) {

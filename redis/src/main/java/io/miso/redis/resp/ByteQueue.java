@@ -48,6 +48,13 @@ public final class ByteQueue {
     removeFirst(0);
   }
 
+  /** Removes all bytes, and frees the array. */
+  public void discard() {
+    bytes = NO_BYTES;
+    start = 0;
+    end = 0;
+  }
+
   public void add(ByteBuffer source) {
     int count = source.remaining();
     reserve(count);

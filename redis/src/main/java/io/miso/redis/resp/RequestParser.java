@@ -18,7 +18,7 @@ public final class RequestParser {
 
   private static final int UNAUTHENTICATED_ARGUMENTS = 10;
   private static final int UNAUTHENTICATED_BULK_BYTES = 16 * 1024;
-  private static final int INITIAL_ARGUMENTS = 1024;
+  private static final int INITIAL_ARGUMENTS = 32;
   private static final int MAX_DIGITS = 18;
   private static final long INCOMPLETE = Long.MIN_VALUE;
   private static final long INVALID = Long.MAX_VALUE;
@@ -83,7 +83,8 @@ public final class RequestParser {
     return request;
   }
 
-  private void reset() {
+  /** Forgets the incomplete request. */
+  public void reset() {
     args = NO_ARGUMENTS;
     bulk = NO_BYTES;
     bulkLength = -1;

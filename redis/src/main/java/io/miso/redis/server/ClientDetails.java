@@ -19,7 +19,6 @@ final class ClientDetails {
   int channels;
   int patterns;
   int shardChannels;
-  long watchedBytes;
   long commands;
   boolean isNoEvict;
   boolean isNoTouch;
@@ -29,6 +28,10 @@ final class ClientDetails {
     connectedAt = now;
     activeAt = now;
     resetAt = now;
+  }
+
+  int labelBytes() {
+    return name.length() + libraryName.length() + libraryVersion.length();
   }
 
   boolean isSubscriber() {

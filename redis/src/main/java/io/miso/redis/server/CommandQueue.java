@@ -13,7 +13,7 @@ final class CommandQueue {
   @SuppressWarnings("ArrayRecordComponent") // never compared, and copies would be slow
   record Queued(CommandIndex.Entry entry, byte[][] args) {}
 
-  private final List<Queued> commands = new ArrayList<>();
+  private List<Queued> commands = new ArrayList<>();
   private long bytes;
   private boolean isAborted;
 
@@ -30,7 +30,7 @@ final class CommandQueue {
   /** Makes {@code EXEC} fail. */
   void abort() {
     isAborted = true;
-    commands.clear();
+    commands = List.of();
     bytes = 0;
   }
 

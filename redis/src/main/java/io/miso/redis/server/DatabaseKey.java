@@ -11,6 +11,14 @@ record DatabaseKey(ObjectKey database, Key key) implements Comparable<DatabaseKe
       .thenComparing(each -> each.database.function())
       .thenComparing(each -> each.database.objectId());
 
+  /** The estimated heap usage of a key and its entries in the tables of {@link Blocking} or {@link WatchedKeys}, without its name. */
+  private static final int OVERHEAD = 360;
+
+  /** Returns the estimated heap usage of watching this key or blocking on it. */
+  long heapBytes() {
+    return OVERHEAD + (long) Character.BYTES * key.name().length();
+  }
+
   /** See {@link Key#compareTo}. */
   @Override
   public int compareTo(DatabaseKey other) {

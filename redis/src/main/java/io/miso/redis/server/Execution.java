@@ -54,7 +54,7 @@ final class Execution {
   }
 
   long bytes() {
-    return CommandQueue.bytesOf(args);
+    return CommandQueue.bytesOf(args) + (transaction == null ? 0 : transaction.waitingBytes());
   }
 
   boolean isBlocked() {
@@ -68,6 +68,14 @@ final class Execution {
 
   /** Makes one attempt to execute the command. */
   void run() {
+    attempt();
+    if (hasWaited) {
+      // Many waiting commands can continue before any of their connections has a turn.
+      session.connection.enforceMemoryLimit();
+    }
+  }
+
+  private void attempt() {
     DatabaseTransaction current =
         transaction == null ? server.databases().transaction() : transaction;
     transaction = null;
@@ -172,6 +180,7 @@ final class Execution {
       args = request.retryArgs();
       server.statistics.blockedClients.add(1);
       server.blocking.add(this, request.keys());
+      session.retain(request.heapBytes());
       if (request.timeoutMs() > 0) {
         timer = server.context.schedule(request.timeoutMs(), () -> unblock(null));
       }
@@ -237,6 +246,10 @@ final class Execution {
     entry.counters().calls().add(1);
     if (reply instanceof Reply.Failure failure) {
       entry.counters().failed().add(1);
+      if (command().name().equals("watch")) {
+        // A pipelined transaction would otherwise run unguarded.
+        server.watches.markDirty(session);
+      }
       server.statistics.countError(failure.text());
     }
     if (session.queue != null && command().name().equals("exec")) {
@@ -260,9 +273,12 @@ final class Execution {
     }
     if (block != null) {
       server.blocking.remove(this, block.keys());
+      session.retain(-block.heapBytes());
     }
     if (isBlocked()) {
       server.statistics.blockedClients.add(-1);
     }
+    // Queued tasks can still refer to this object.
+    block = null;
   }
 }

@@ -4,11 +4,13 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.redis.command.Call;
 import io.miso.redis.command.Client;
 import io.miso.redis.command.Command;
+import io.miso.redis.command.DiscardedException;
 import io.miso.redis.command.EventClass;
 import io.miso.redis.command.Flag;
 import io.miso.redis.command.KeySpec;
 import io.miso.redis.keyspace.Database;
 import io.miso.redis.keyspace.Key;
+import io.miso.redis.keyspace.WorkingMemory;
 import io.miso.redis.resp.Numbers;
 import io.miso.redis.resp.RedisException;
 import io.miso.redis.resp.Reply;
@@ -64,6 +66,12 @@ final class Invocation implements Call {
 
   /** Runs the handler. The engine's exceptions pass through. */
   Reply execute() {
+    if (args.length > WorkingMemory.MAX_ARGUMENTS) {
+      throw DiscardedException.of(
+          run.session.queue != null,
+          "the command has more than " + WorkingMemory.MAX_ARGUMENTS
+              + " arguments, which is the limit for this node's heap. Split it, or give the node more memory");
+    }
     run.expect(command);
     KeySpec keys = command.keys();
     if (args.length > 2 && (keys.first() != keys.last() || keys.movable() != null)) {
@@ -89,7 +97,7 @@ final class Invocation implements Call {
     if (later.name().equals("select")) {
       long index = Numbers.parseLong(laterArgs[1]).orElse(-1);
       selected = index >= 0 && index < ObjectKey.DATABASES ? (int) index : selected;
-    } else if (!later.has(Flag.PUBSUB)) {
+    } else if (!later.has(Flag.PUBSUB) && laterArgs.length <= WorkingMemory.MAX_ARGUMENTS) {
       // Options such as NX make a blind write wait for a fetch, and only its handler knows them.
       run.transaction.expect(
           later.has(Flag.WRITE), later.has(Flag.BLIND) && !run.transaction.keepsRestarting());
@@ -168,6 +176,11 @@ final class Invocation implements Call {
   }
 
   @Override
+  public void reserve(long bytes) {
+    run.reserveRetained(bytes);
+  }
+
+  @Override
   public <T> T attachment(Class<T> type, Supplier<T> factory) {
     return run.attachment(type, factory);
   }
@@ -183,11 +196,12 @@ final class Invocation implements Call {
       return onTimeout;
     }
     ObjectKey database = db().object();
-    run.block = new Run.Block(
-        keys.stream().distinct().map(key -> new DatabaseKey(database, key)).toList(),
-        timeoutMs,
-        onTimeout,
-        retryArgs);
+    List<DatabaseKey> distinct =
+        keys.stream().distinct().map(key -> new DatabaseKey(database, key)).toList();
+    run.block = new Run.Block(distinct, timeoutMs, onTimeout, retryArgs);
+    if (!run.isUnblocking) {
+      reserve(run.block.heapBytes());
+    }
     return LATER;
   }
 

@@ -32,7 +32,11 @@ final class Run implements Database.Observer {
 
   /** The request of a handler to block. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Block(List<DatabaseKey> keys, long timeoutMs, Reply onTimeout, byte[][] retryArgs) {}
+  record Block(List<DatabaseKey> keys, long timeoutMs, Reply onTimeout, byte[][] retryArgs) {
+    long heapBytes() {
+      return keys.stream().mapToLong(DatabaseKey::heapBytes).sum();
+    }
+  }
 
   private static final class Tally {
     private int calls;
@@ -59,6 +63,7 @@ final class Run implements Database.Observer {
   private @Nullable Key lastRead;
   private boolean countsReads;
   private long effectBytes;
+  private long retainedBytes;
   private int hits;
   private int misses;
   private int changes;
@@ -138,6 +143,16 @@ final class Run implements Database.Observer {
       throw DiscardedException.of(
           session.queue != null,
           "too many keyspace events or other effects are waiting for the commit (setting miso.redis.client-buffer)");
+    }
+  }
+
+  /** See {@link Invocation#reserve}. */
+  void reserveRetained(long bytes) {
+    retainedBytes += bytes;
+    if (session.retainedBytes() + retainedBytes > server.context.settings().clientBufferBytes()) {
+      throw DiscardedException.of(
+          session.queue != null,
+          "this client would watch, block on or subscribe to too many keys or channels (setting miso.redis.client-buffer)");
     }
   }
 

@@ -128,7 +128,7 @@ public final class Server {
     var unused = context.schedule(TICK_MS, this::tick);
     seconds++;
     followRejoin();
-    connections.resumeAccepting();
+    connections.tick();
     renewLeases();
     if (logins.hasTokens()) {
       sessions.values().stream()

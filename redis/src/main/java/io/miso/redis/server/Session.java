@@ -29,7 +29,9 @@ final class Session implements Client, RequestHandler {
   private final long id;
   private final Server server;
   private final List<Runnable> resetActions = new ArrayList<>(0);
-  private final List<Reply> postponedPushes = new ArrayList<>(0);
+  private List<Reply> postponedPushes = new ArrayList<>(0);
+  private long postponedBytes;
+  private long retainedBytes;
   private Login login;
   private int protocol = 2;
   private int writtenDatabases;
@@ -103,11 +105,17 @@ final class Session implements Client, RequestHandler {
 
   @Override
   public void push(Reply message) {
-    if (postponesPushes) {
-      postponedPushes.add(message);
-    } else if (!connection.send(message, protocol)) {
+    boolean fits = postponesPushes ? postpone(message) : connection.send(message, protocol);
+    if (!fits) {
       connection.evict();
     }
+  }
+
+  /** Returns false if the postponed messages would exceed the client's limit. */
+  private boolean postpone(Reply message) {
+    int limit = server.context.settings().clientBufferBytes();
+    postponedBytes += ReplySizes.of(message, limit);
+    return postponedBytes <= limit && postponedPushes.add(message);
   }
 
   /** Makes messages wait for the next {@link #reply}. */
@@ -154,7 +162,8 @@ final class Session implements Client, RequestHandler {
     postponesPushes = false;
     if (!postponedPushes.isEmpty()) {
       postponedPushes.forEach(this::push);
-      postponedPushes.clear();
+      postponedPushes = new ArrayList<>(0);
+      postponedBytes = 0;
     }
   }
 
@@ -167,6 +176,16 @@ final class Session implements Client, RequestHandler {
 
   boolean isInSubscribedMode() {
     return protocol == 2 && details.isSubscriber();
+  }
+
+  @Override
+  public void retain(long bytes) {
+    retainedBytes += bytes;
+    assert retainedBytes >= 0 : "released more than was retained";
+  }
+
+  long retainedBytes() {
+    return retainedBytes;
   }
 
   @Override
@@ -252,7 +271,9 @@ final class Session implements Client, RequestHandler {
 
   @Override
   public long bufferedBytes() {
-    return details.watchedBytes
+    return retainedBytes
+        + details.labelBytes()
+        + function().length()
         + (queue == null ? 0 : queue.bytes())
         + (running == null ? 0 : running.bytes());
   }
@@ -263,6 +284,7 @@ final class Session implements Client, RequestHandler {
       running.cancel();
     }
     release();
+    assert retainedBytes == 0 : "a closed client still retains " + retainedBytes + " bytes";
     server.closed(this);
   }
 }

@@ -145,11 +145,15 @@ final class TransactionCommands {
 
   private static Reply watch(Call call) {
     Invocation watch = Invocation.of(call);
+    WatchedKeys watches = watch.server().watches;
     for (Key key : call.keys(1, call.size())) {
       // An expiry that is due, or the initial fetch, must not count as a later change.
       call.db().find(key);
       DatabaseKey watched = new DatabaseKey(call.db().object(), key);
-      call.afterCommit(() -> watch.server().watches.watch(watch.session(), watched));
+      if (!watches.keysOf(watch.session()).contains(watched)) {
+        call.reserve(watched.heapBytes());
+        call.afterCommit(() -> watches.watch(watch.session(), watched));
+      }
     }
     return Reply.OK;
   }

@@ -9,9 +9,6 @@ import java.util.Set;
 /** The keys that clients have passed to {@code WATCH}. */
 final class WatchedKeys {
 
-  /** The estimated heap usage of a watch in addition to its key. */
-  private static final int WATCH_OVERHEAD = 256;
-
   private final Map<DatabaseKey, Set<Session>> watchers = new HashMap<>();
   private final Map<Session, Set<DatabaseKey>> keys = new HashMap<>();
   private final Set<Session> dirty = new HashSet<>();
@@ -28,20 +25,20 @@ final class WatchedKeys {
   void watch(Session session, DatabaseKey key) {
     if (keys.computeIfAbsent(session, absent -> new HashSet<>()).add(key)) {
       watchers.computeIfAbsent(key, absent -> new HashSet<>()).add(session);
-      session.details.watchedBytes += WATCH_OVERHEAD + key.key().name().length();
+      session.retain(key.heapBytes());
       updateGauges();
     }
   }
 
   void unwatch(Session session) {
     for (DatabaseKey key : keysOf(session)) {
+      session.retain(-key.heapBytes());
       watchers.computeIfPresent(
           key,
           (same, sessions) -> sessions.remove(session) && sessions.isEmpty() ? null : sessions);
     }
     keys.remove(session);
     dirty.remove(session);
-    session.details.watchedBytes = 0;
     updateGauges();
   }
 
@@ -52,6 +49,11 @@ final class WatchedKeys {
   /** Returns true if one of the client's keys has changed since it was watched. */
   boolean isDirty(Session session) {
     return dirty.contains(session);
+  }
+
+  /** Makes the client's next {@code EXEC} fail. */
+  void markDirty(Session session) {
+    dirty.add(session);
   }
 
   void changed(DatabaseKey key) {

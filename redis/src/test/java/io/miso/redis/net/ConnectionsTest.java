@@ -1,19 +1,27 @@
 package io.miso.redis.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
 import io.miso.redis.context.Statistics;
 import io.miso.redis.resp.Reply;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits on connections and their buffers. */
 final class ConnectionsTest {
@@ -97,6 +105,38 @@ final class ConnectionsTest {
   }
 
   @Test
+  @Tag("long")
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void pipelineBeyondBothBuffers_endsWithAnError_afterTheRepliesOfAllExecutedCommands() {
+    TestClient writer = connect();
+
+    sendBeyondSocketBuffers(writer, "INCR executed\r\nECHO " + "x".repeat(10_000) + "\r\n");
+
+    int executed = 0;
+    Reply reply = writer.read();
+    for (; !(reply instanceof Reply.Failure); reply = writer.read()) {
+      executed += reply instanceof Reply.Int ? 1 : 0;
+    }
+    assertThat(TestClient.format(reply)).startsWith("ERR the pipeline is too long");
+    assertThat(writer.isClosedByServer()).isTrue();
+    assertThat(redis.call("GET executed")).isEqualTo(Integer.toString(executed));
+  }
+
+  @Test
+  @Tag("long")
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void clientThatNeverReads_isDisconnected() {
+    Stream<String> endless = Stream.generate(() -> "ECHO " + "x".repeat(100) + "\r\n");
+
+    assertThatThrownBy(() -> endless.forEach(connect()::sendRaw))
+        .isInstanceOf(UncheckedIOException.class);
+  }
+
+  private static void sendBeyondSocketBuffers(TestClient client, String requests) {
+    IntStream.range(0, (100 << 20) / requests.length()).forEach(i -> client.sendRaw(requests));
+  }
+
+  @Test
   void replyLargerThanTheBuffer_becomesAnError() {
     redis.call("SET", "large", LARGE);
 
@@ -145,6 +185,74 @@ final class ConnectionsTest {
     assertThat(largest.isClosedByServer()).isTrue();
     assertThat(redis.call("PING")).isEqualTo("PONG");
     assertThat(statistics().bufferedBytes.get()).isLessThanOrEqualTo(1 << 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "BLPOP%s 0",
+        "BZPOPMIN%s 0",
+        "XREAD BLOCK 0 STREAMS%s%s",
+        "WATCH%s",
+        "SUBSCRIBE%s",
+        "PSUBSCRIBE%s",
+        "SSUBSCRIBE%s"
+      })
+  void keysAndChannels_countTowardsBothLimits(String format) {
+    assertThat(connect().call(withNames(format, 1000))).contains("too many keys or channels");
+    long evicted = statistics().evictedClients.get();
+
+    while (clients.size() < MAX_CLIENTS) {
+      connect().send(withNames(format, 350));
+    }
+
+    redis.callUntil("PING", pong -> statistics().evictedClients.get() > evicted);
+  }
+
+  private static String withNames(String format, int count) {
+    String names = IntStream.range(0, count).mapToObj(i -> " k" + i).collect(Collectors.joining());
+    return format.formatted(names, " $".repeat(count));
+  }
+
+  @Test
+  void keysAndChannels_stopCountingWhenTheClientReleasesThem() {
+    for (int round = 0; round < 2; round++) {
+      assertThat(redis.call(withNames("BLPOP%s 0.001", 500))).isEqualTo("nil");
+      assertThat(redis.call(withNames("WATCH%s", 500))).isEqualTo("OK");
+      assertThat(redis.call(withNames("WATCH%s", 500))).isEqualTo("OK");
+      redis.call("UNWATCH");
+      redis.send(withNames("SUBSCRIBE%s", 500));
+      redis.send("UNSUBSCRIBE");
+      IntStream.range(0, 1000).forEach(i -> assertThat(redis.next()).contains("subscribe, k"));
+    }
+  }
+
+  @Test
+  void refusedWatch_failsTheTransactionThatItShouldGuard() {
+    assertThat(redis.call(withNames("WATCH%s", 1000))).startsWith("ERR");
+    Stream.of("MULTI", "SET unguarded v").forEach(redis::call);
+
+    assertThat(redis.call("EXEC")).isEqualTo("nil");
+  }
+
+  @Test
+  void pattern_countsWithItsCompiledSize() {
+    assertThat(redis.call("PSUBSCRIBE", "[a]".repeat(2000), "[b]".repeat(2000)))
+        .contains("too many keys or channels");
+  }
+
+  @Test
+  void clientName_counts() {
+    redis.call("CLIENT INFO");
+    long before = ownMemory();
+
+    redis.call("CLIENT SETNAME " + "n".repeat(1000));
+
+    assertThat(ownMemory()).isGreaterThanOrEqualTo(before + 1000);
+  }
+
+  private long ownMemory() {
+    return Long.parseLong(redis.call("CLIENT INFO").replaceAll("(?s).* tot-mem=(\\d+).*", "$1"));
   }
 
   private TestClient queue(String value) {
