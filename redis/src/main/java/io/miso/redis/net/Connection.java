@@ -51,7 +51,11 @@ public final class Connection implements SocketLoop.Handler {
   private final ByteQueue output = new ByteQueue();
   private final ReplyWriter writer;
   private final RequestHandler handler;
+  private final RequestParser parser;
   private final ReadAhead requests;
+
+  /** The limit for a request and for the output. It changes only between commands, so a reply that was checked still fits. */
+  private int maxBytes;
 
   /** The bytes at the end of the output that must wait for a commit to disk. */
   private int heldBytes;
@@ -76,10 +80,12 @@ public final class Connection implements SocketLoop.Handler {
     this.owner = owner;
     this.channel = channel;
     this.transport = transport;
-    this.writer = new ReplyWriter(output, owner.maxClientBytes());
+    this.maxBytes = owner.maxClientBytes();
+    this.writer = new ReplyWriter(output, maxBytes);
     this.key = owner.loop().register(channel, SelectionKey.OP_READ, this);
     this.handler = owner.newHandler(this);
-    this.requests = new ReadAhead(new RequestParser(handler, owner.maxClientBytes()), handler);
+    this.parser = new RequestParser(handler, maxBytes);
+    this.requests = new ReadAhead(parser, handler);
   }
 
   public String remoteAddress() {
@@ -106,6 +112,11 @@ public final class Connection implements SocketLoop.Handler {
 
   public int outputBytes() {
     return output.size();
+  }
+
+  /** Returns the size of the largest reply that fits into the output buffer now. */
+  public int spareOutputBytes() {
+    return maxBytes - output.size();
   }
 
   public long receivedBytes() {
@@ -238,6 +249,7 @@ public final class Connection implements SocketLoop.Handler {
       return false;
     }
     isServing = true;
+    updateLimit();
     try {
       releaseDurableReplies();
       ByteBuffer received = reads ? read() : owner.noInput();
@@ -261,6 +273,12 @@ public final class Connection implements SocketLoop.Handler {
     }
     enforceMemoryLimit();
     return false;
+  }
+
+  private void updateLimit() {
+    maxBytes = owner.maxClientBytes();
+    writer.setMaxBytes(maxBytes);
+    parser.setMaxRequestBytes(maxBytes);
   }
 
   private ByteBuffer read() throws IOException {
@@ -321,7 +339,7 @@ public final class Connection implements SocketLoop.Handler {
   }
 
   private int maxQueuedBytes() {
-    return handler.isAuthenticated() ? owner.maxClientBytes() / 2 : Connections.READ_BYTES;
+    return handler.isAuthenticated() ? maxBytes / 2 : Connections.READ_BYTES;
   }
 
   private void flush() throws IOException {

@@ -199,8 +199,11 @@ public final class Connections implements SocketLoop.Handler {
   }
 
   private long maxTotalBytes() {
-    long configured = settings.totalBufferBytes();
-    return context.node().isFull() ? Math.min(configured, MAX_BYTES_ON_FULL_HEAP) : configured;
+    return Math.min(settings.totalBufferBytes(), availableHeapBytes());
+  }
+
+  private long availableHeapBytes() {
+    return context.node().isFull() ? MAX_BYTES_ON_FULL_HEAP : Long.MAX_VALUE;
   }
 
   void refusedPipeline() {
@@ -240,7 +243,7 @@ public final class Connections implements SocketLoop.Handler {
   }
 
   int maxClientBytes() {
-    return settings.clientBufferBytes();
+    return (int) Math.min(settings.clientBufferBytes(), availableHeapBytes() / 2);
   }
 
   /** Returns the buffer that all connections read into. */

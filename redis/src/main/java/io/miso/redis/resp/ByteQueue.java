@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 /** A growing queue of bytes in one array. */
 public final class ByteQueue {
 
-  private static final int MIN_CAPACITY = 256;
+  private static final int MIN_SPARE = 256;
 
   /** An empty queue keeps an array of at most this size. */
   private static final int RETAINED_CAPACITY = 16 * 1024;
@@ -76,8 +76,9 @@ public final class ByteQueue {
   private void reserve(int count) {
     if (count > bytes.length - end) {
       int needed = size() + count;
-      // The spare half makes both growing and compacting amortized constant time.
-      int capacity = Math.max(MIN_CAPACITY, needed + needed / 2);
+      // The spare half makes both growing and compacting amortized constant time. It leaves
+      // out the new bytes, because a large value is usually followed only by a line end.
+      int capacity = needed + Math.max(MIN_SPARE, size() / 2);
       byte[] target = capacity <= bytes.length ? bytes : new byte[capacity];
       System.arraycopy(bytes, start, target, 0, size());
       bytes = target;

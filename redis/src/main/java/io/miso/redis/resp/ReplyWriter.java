@@ -9,13 +9,17 @@ public final class ReplyWriter {
   private static final byte[] OK = bytes("+OK\r\n");
 
   private final ByteQueue output;
-  private final int maxBytes;
+  private int maxBytes;
   private boolean isResp3;
   private boolean isFull;
 
   public ReplyWriter(ByteQueue output, int maxBytes) {
     this.output = output;
     this.maxBytes = maxBytes;
+  }
+
+  public void setMaxBytes(int bytes) {
+    maxBytes = bytes;
   }
 
   /** Appends a reply. Returns false, and appends nothing, if the queue would exceed its limit. */

@@ -34,7 +34,7 @@ public final class RequestParser {
   }
 
   private final Limits limits;
-  private final int maxRequestBytes;
+  private int maxRequestBytes;
   private byte[][] args = NO_ARGUMENTS;
   private int expected;
   private int parsed;
@@ -49,6 +49,10 @@ public final class RequestParser {
   public RequestParser(Limits limits, int maxRequestBytes) {
     this.limits = limits;
     this.maxRequestBytes = maxRequestBytes;
+  }
+
+  public void setMaxRequestBytes(int bytes) {
+    maxRequestBytes = bytes;
   }
 
   /** Returns the heap usage of the incomplete request. */

@@ -125,7 +125,7 @@ final class Session implements Client, RequestHandler {
 
   /** Returns false if a reply may not fit into the output buffer. */
   boolean hasRoomFor(Reply reply) {
-    int room = server.context.settings().clientBufferBytes() - connection.outputBytes();
+    int room = connection.spareOutputBytes();
     return reply instanceof Reply.Int
         || reply instanceof Reply.Status
         || ReplySizes.of(reply, room) <= room;
