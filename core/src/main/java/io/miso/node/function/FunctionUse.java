@@ -22,7 +22,11 @@ public final class FunctionUse {
   private volatile long lastUsedMs;
   private volatile boolean isPinned;
 
-  FunctionUse(String function, FunctionUses uses) {
+  /** True if a client of this node introduced the function, and not replication or the disk. */
+  final boolean isLocal;
+
+  FunctionUse(String function, FunctionUses uses, boolean isLocal) {
+    this.isLocal = isLocal;
     this.function = function;
     this.uses = uses;
   }

@@ -11,6 +11,7 @@ public final class FunctionUses {
   private final ConcurrentHashMap<String, FunctionUse> uses = new ConcurrentHashMap<>();
   private final NodeClock clock;
   private final int limit;
+  private volatile boolean isParent;
   private volatile Consumer<String> onActivated = function -> {};
 
   public FunctionUses(NodeClock clock, int limit) {
@@ -24,22 +25,36 @@ public final class FunctionUses {
     if (known != null) {
       return Optional.of(known);
     }
-    return uses.size() >= limit ? Optional.empty() : Optional.of(joined(function));
+    return isFull() ? Optional.empty() : Optional.of(obtain(function, true));
+  }
+
+  private boolean isFull() {
+    return uses.size() >= limit
+        && (!isParent || uses.values().stream().filter(use -> use.isLocal).count() >= limit);
+  }
+
+  /** In a parent site, the limit counts only the functions of this node's clients, so that child sites cannot use it up. */
+  void setParent(boolean isParent) {
+    this.isParent = isParent;
   }
 
   /**
    * Returns the use of a function regardless of the limit, because replication is never refused.
    */
   public FunctionUse joined(String function) {
+    return obtain(function, false);
+  }
+
+  private FunctionUse obtain(String function, boolean isLocal) {
     return uses.compute(
-        function, (name, known) -> known == null ? new FunctionUse(name, this) : known);
+        function, (name, known) -> known == null ? new FunctionUse(name, this, isLocal) : known);
   }
 
   /** Makes a function run on this node until the node stops. The limit of functions does not apply. */
   public void pin(String function) {
     // The map's lock keeps the use from being released before it is active.
     uses.compute(function, (name, known) -> {
-      FunctionUse use = known == null ? new FunctionUse(name, this) : known;
+      FunctionUse use = known == null ? new FunctionUse(name, this, true) : known;
       use.pin();
       return use;
     });

@@ -80,7 +80,7 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
         scope.settings(),
         own,
         new FunctionRows.Effects(
-            scope.directory()::publish,
+            this::publish,
             scope.strategy()::publish,
             scope.strategy()::publish,
             scope.strategy()::publish,
@@ -100,6 +100,11 @@ public final class FunctionsCore implements Core<Consumer<FunctionsCore>> {
   @Override
   public void handle(Consumer<FunctionsCore> message) {
     message.accept(this);
+  }
+
+  private void publish(FunctionView view) {
+    scope.uses().setParent(view.sites().hasHadChildren());
+    scope.directory().publish(view);
   }
 
   /** Handles the first call of a function since its lease ended. */

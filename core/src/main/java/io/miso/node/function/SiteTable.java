@@ -5,6 +5,7 @@ import com.dynatrace.hash4j.hashing.Hashing;
 import io.miso.grpc.replication.v1.SiteRecord;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.PrefixIndex;
+import io.miso.node.site.SiteNames;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -56,6 +57,11 @@ public final class SiteTable {
 
   public boolean isEmpty() {
     return entries.isEmpty();
+  }
+
+  /** Returns true if there is a record of a child site, even of a removed one. */
+  boolean hasHadChildren() {
+    return entries.size() > (entries.containsKey(SiteNames.PARENT) ? 1 : 0);
   }
 
   /** Returns true if the record of a further site would be ignored. */

@@ -169,10 +169,11 @@ public final class UplinkRows {
   }
 
   /** Returns why the other end's record is invalid, to complete "sent a record that". */
-  public Optional<String> fault(FunctionRow row) {
+  public Optional<String> fault(FunctionRow row, FunctionView site) {
     SiteOutline outline = row.getSummary().getOutline();
-    if (row.getSerializedSize() > MAX_ROW_BYTES) {
-      return Optional.of("has more than " + MAX_ROW_BYTES + " bytes");
+    int maxBytes = share(MAX_ROW_BYTES, site);
+    if (row.getSerializedSize() > maxBytes) {
+      return Optional.of("has more than " + maxBytes + " bytes");
     }
     if (row.getFunctionsCount() > settings.limits().functions()) {
       return Optional.of("has more functions than miso.limits.functions allows");
@@ -182,6 +183,16 @@ public final class UplinkRows {
       return Optional.of("omits the sender or lists more than " + MAX_MEMBERS + " nodes");
     }
     return Optional.empty();
+  }
+
+  /** Returns how many functions a child may have. It keeps those that were admitted under a higher limit. */
+  public int maxFunctions(FunctionView site) {
+    return Math.max(share(settings.limits().functions(), site), known(site).getFunctionsCount());
+  }
+
+  /** A region must stay within the same limits at its own parent, so one child gets only half of each. */
+  private int share(int limit, FunctionView site) {
+    return !link.isToParent() && site.hasParent() ? Math.max(1, limit / 2) : limit;
   }
 
   /** Merges a valid record of the other end. */
@@ -194,7 +205,12 @@ public final class UplinkRows {
 
   /** Returns the granted functions that the other end replicates. */
   public Set<String> functions() {
-    Set<String> functions = new HashSet<>(view.wantedBy(other));
+    return granted(view.wantedBy(other));
+  }
+
+  /** Returns those of some functions that the grant covers. */
+  public Set<String> granted(Set<String> wanted) {
+    Set<String> functions = new HashSet<>(wanted);
     functions.removeIf(function -> !link.grant().covers(function));
     return functions;
   }
@@ -261,7 +277,7 @@ public final class UplinkRows {
     }
     Set<String> all = new TreeSet<>(known.functions());
     all.addAll(functions);
-    return all.size() > settings.limits().functions()
+    return all.size() > maxFunctions(site)
         ? Optional.empty()
         : Optional.of(
             siteRecord().toBuilder().clearFunctions().addAllFunctions(all).build());

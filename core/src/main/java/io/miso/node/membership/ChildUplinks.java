@@ -2,6 +2,7 @@ package io.miso.node.membership;
 
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.node.function.NodeClaims;
 import io.miso.node.function.SiteTable;
 import io.miso.node.identity.NodeId;
 import io.miso.node.membership.Handshake.Verdict;
@@ -30,24 +31,36 @@ import org.slf4j.event.Level;
 final class ChildUplinks {
   private static final Logger LOG = LoggerFactory.getLogger(Notices.LOGGER_NAME);
 
-  private record Child(PeerIdentity identity, String site, long process, StreamLink link) {}
+  /** Further nodes of a site use another node of the parent, or their peers' uplinks. */
+  private static final int MAX_PER_SITE = 64;
+
+  private record Child(PeerIdentity identity, String site, long process, StreamLink link) {
+    Claimant claimant() {
+      return new Claimant(site, identity.id());
+    }
+  }
+
+  /** A node id with the site that used it, so that one site's conduct has no effect on another's node. */
+  private record Claimant(String site, NodeId node) {}
 
   private final UplinkScope scope;
   private final ParentReadiness readiness;
   private final int maxChildren;
+  private final int maxPerSite;
   private final Map<NodeId, Child> byNode = new LinkedHashMap<>();
   private final Map<StreamLink, Child> byStream = new LinkedHashMap<>();
 
   /** The nodes that violated the protocol or their grant recently. */
-  private final Set<NodeId> barred = new HashSet<>();
+  private final Set<Claimant> barred = new HashSet<>();
 
   /** The nodes that may still have an actor and a queue, longest disconnected first. */
-  private final Set<NodeId> disconnected = new LinkedHashSet<>();
+  private final Set<Claimant> disconnected = new LinkedHashSet<>();
 
   ChildUplinks(UplinkScope scope, ParentReadiness readiness) {
     this.scope = scope;
     this.readiness = readiness;
     this.maxChildren = scope.node().settings().site().maxChildren();
+    this.maxPerSite = Math.max(1, Math.min(MAX_PER_SITE, maxChildren / 2));
   }
 
   boolean isEmpty() {
@@ -86,7 +99,7 @@ final class ChildUplinks {
   private Optional<Verdict.Rejected> refusal(Child child, SiteTable sites) {
     PeerIdentity node = child.identity();
     Child before = byNode.get(node.id());
-    if (barred.contains(node.id())) {
+    if (barred.contains(child.claimant())) {
       return Optional.of(new Verdict.Rejected(
           Goodbye.Reason.MALFORMED,
           node.toString(),
@@ -97,6 +110,17 @@ final class ChildUplinks {
             || (before.process() != child.process()
                 && node.incarnation() <= before.identity().incarnation()))) {
       return Optional.of(Handshake.copied(node.toString(), "another node", node.id()));
+    }
+    if (child.link().permit().isPresent()
+        && new NodeClaims(scope.node().directory().view(), child.site())
+            .isOfOtherChild(node.id())) {
+      return Optional.of(Handshake.copied(node.toString(), "a node of another site", node.id()));
+    }
+    if (before == null && uplinksOf(child.site()) >= maxPerSite) {
+      return Optional.of(Handshake.tooMany(
+          node.toString(),
+          "limit reached: the site has " + maxPerSite
+              + " uplinks to this node of the parent; set MISO_UPLINKS on fewer nodes"));
     }
     if ((before == null && byNode.size() >= maxChildren)
         || (sites.get(child.site()) == null && sites.children().size() >= maxChildren)) {
@@ -114,6 +138,10 @@ final class ChildUplinks {
     return Optional.empty();
   }
 
+  private long uplinksOf(String site) {
+    return byNode.values().stream().filter(child -> child.site().equals(site)).count();
+  }
+
   private void refuse(StreamLink link, Verdict.Rejected rejected) {
     scope.notices().refused(link.remote(), rejected);
     link.end(Frames.goodbye(rejected.reason(), rejected.detail()));
@@ -128,7 +156,7 @@ final class ChildUplinks {
       before.link().close();
     }
     byStream.put(child.link(), child);
-    disconnected.remove(child.identity().id());
+    disconnected.remove(child.claimant());
     child.link().send(scope.handshake().acceptance(uplink));
     scope.effects().attach(child.identity(), child.link(), handled);
   }
@@ -139,8 +167,8 @@ final class ChildUplinks {
     if (child == null) {
       return;
     }
-    NodeId id = child.identity().id();
-    byNode.remove(id);
+    Claimant id = child.claimant();
+    byNode.remove(id.node());
     if (cause instanceof PeerFaultException) {
       barred.add(id);
       scope
@@ -156,13 +184,25 @@ final class ChildUplinks {
             child.identity().name(),
             child.site(),
             UplinkScope.cause(link, cause));
-    scope.removeLater(id, () -> byNode.containsKey(id));
+    keepQueue(id);
+  }
+
+  /** Keeps a disconnected node's queue for a while. A site that has too many displaces its own. */
+  private void keepQueue(Claimant id) {
+    scope.removeLater(id.site(), id.node(), () -> !disconnected.contains(id));
     disconnected.add(id);
-    if (disconnected.size() > scope.node().settings().peers().maxGone()) {
-      NodeId oldest = disconnected.iterator().next();
-      disconnected.remove(oldest);
-      scope.remove(oldest);
+    List<Claimant> ofSite =
+        disconnected.stream().filter(each -> each.site().equals(id.site())).toList();
+    if (ofSite.size() > maxPerSite) {
+      dropQueue(ofSite.get(0));
+    } else if (disconnected.size() > scope.node().settings().peers().maxGone()) {
+      dropQueue(disconnected.iterator().next());
     }
+  }
+
+  private void dropQueue(Claimant id) {
+    disconnected.remove(id);
+    scope.remove(id.site(), id.node());
   }
 
   /** Sends every child a Goodbye, so that it dials another node at once. */

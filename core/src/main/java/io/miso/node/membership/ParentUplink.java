@@ -126,7 +126,7 @@ final class ParentUplink implements StreamLink.Receiver {
 
   private void opened(StreamLink link, PeerIdentity node, Runnable handled) {
     if (last != null && !last.equals(node.id())) {
-      scope.remove(last);
+      scope.remove(SiteNames.PARENT, last);
     }
     parent = node;
     last = node.id();
@@ -171,7 +171,8 @@ final class ParentUplink implements StreamLink.Receiver {
       return;
     }
     if (lost != null) {
-      scope.removeLater(lost.id(), () -> parent != null && parent.id().equals(lost.id()));
+      scope.removeLater(
+          SiteNames.PARENT, lost.id(), () -> parent != null && parent.id().equals(lost.id()));
       boolean hasLasted = scope.node().clock().steadyMillis() - openedMs
           > Liveness.untilLost(settings.acceptablePause()).toMillis();
       failures = hasLasted ? 0 : failures;

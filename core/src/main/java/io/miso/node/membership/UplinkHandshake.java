@@ -72,7 +72,8 @@ record UplinkHandshake(Handshake handshake, NodeSettings.Site site) {
                 + " as its parent");
       });
       Prefixes wanted = Prefixes.checked(hello.getUplink().getGrant().getReadableList());
-      Grant grant = theirs.map(SitePermit::grant).orElse(Grant.ALL).within(wanted);
+      Grant grant =
+          theirs.map(SitePermit::grant).orElse(Grant.ALL).within(asMeantBy(hello, wanted));
       return new SiteLink(false, name, grant, UplinkTerms.of(hello.getUplink()));
     });
   }
@@ -92,9 +93,18 @@ record UplinkHandshake(Handshake handshake, NodeSettings.Site site) {
           own.map(SitePermit::parent).equals(Optional.of(permit.site())),
           "its certificate is for " + SiteNames.describe(permit.site())
               + ", which this node's certificate does not name as its parent"));
-      Grant grant = Grant.of(hello.getUplink().getGrant()).within(site.prefixes());
+      Grant offered = Grant.of(hello.getUplink().getGrant());
+      Grant grant = new Grant(
+              offered.functions(),
+              asMeantBy(hello, offered.readable()),
+              asMeantBy(hello, offered.writable()))
+          .within(asMeantBy(hello, site.prefixes()));
       return new SiteLink(true, hello.getSite(), grant, site.terms());
     });
+  }
+
+  private static Prefixes asMeantBy(Hello other, Prefixes prefixes) {
+    return other.getUplink().getSeparatesDatabases() ? prefixes : prefixes.literal();
   }
 
   private Verdict judge(PeerFrame first, Function<Hello, SiteLink> rules) {

@@ -28,16 +28,16 @@ record UplinkScope(
   private static final Duration QUEUE_KEPT = Duration.ofMinutes(10);
 
   /** Frees the other end's actor after a while, unless it has returned. */
-  void removeLater(NodeId other, BooleanSupplier hasReturned) {
-    effects.later(List.of("uplink", other), QUEUE_KEPT, () -> {
+  void removeLater(String siteKey, NodeId other, BooleanSupplier hasReturned) {
+    effects.later(List.of("uplink", siteKey, other), QUEUE_KEPT, () -> {
       if (!hasReturned.getAsBoolean()) {
-        remove(other);
+        remove(siteKey, other);
       }
     });
   }
 
-  void remove(NodeId other) {
-    node.peers().tell(peers -> peers.removeUplink(other));
+  void remove(String siteKey, NodeId other) {
+    node.peers().tell(peers -> peers.removeUplink(siteKey, other));
   }
 
   /** Describes why a stream ended. */

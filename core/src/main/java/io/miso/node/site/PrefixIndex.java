@@ -11,7 +11,7 @@ import java.util.function.Function;
 
 /** Finds the values whose prefixes match an object id, in a time that does not depend on the number of values. Immutable. */
 public final class PrefixIndex<T> {
-  /** For each prefix, the values of it and of all shorter prefixes that it starts with. */
+  /** For each prefix, the values of it and of all shorter prefixes that cover it. */
   private final Map<String, List<T>> matching = new HashMap<>();
 
   /** The lengths of the prefixes, longest first. */
@@ -42,7 +42,7 @@ public final class PrefixIndex<T> {
   public List<T> matching(String id) {
     for (int length : lengths) {
       List<T> found = length <= id.length() ? matching.get(id.substring(0, length)) : null;
-      if (found != null) {
+      if (found != null && Prefixes.covers(id.substring(0, length), id)) {
         return found;
       }
     }

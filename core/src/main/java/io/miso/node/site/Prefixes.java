@@ -1,13 +1,15 @@
 package io.miso.node.site;
 
+import io.miso.node.operation.ObjectKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
- * A set of object ids, given by their prefixes.
+ * A set of object ids, given by their prefixes; see {@link #covers}.
  *
  * @param list sorted, and without a prefix that another one covers
  */
@@ -17,13 +19,20 @@ public record Prefixes(List<String> list) {
 
   public static final int MAX_LENGTH = 256;
 
+  private static final String DB1 = "db1";
+
+  /** The other Redis databases whose ids start with that of database 1. */
+  private static final List<String> DB10_AND_UP = IntStream.range(10, ObjectKey.DATABASES)
+      .mapToObj(index -> ObjectKey.database("", index).objectId())
+      .toList();
+
   public static final Prefixes ALL = of("");
   public static final Prefixes NONE = new Prefixes(List.of());
 
   public Prefixes {
     List<String> minimal = new ArrayList<>();
     for (String prefix : new TreeSet<>(list)) {
-      if (minimal.isEmpty() || !prefix.startsWith(minimal.get(minimal.size() - 1))) {
+      if (!matches(minimal, prefix)) {
         minimal.add(prefix);
       }
     }
@@ -50,10 +59,32 @@ public record Prefixes(List<String> list) {
     return new Prefixes(List.copyOf(prefixes));
   }
 
+  /**
+   * Returns true if an id, or a longer prefix, starts with a prefix. As an exception, {@code db1} covers nothing that starts with the id of another Redis database,
+   * because users cannot end those ids with a separator. Invariant: of two prefixes that cover the same id, one covers the other.
+   */
+  public static boolean covers(String prefix, String id) {
+    return id.startsWith(prefix)
+        && !(prefix.equals(DB1)
+            && id.length() > DB1.length()
+            && DB10_AND_UP.stream().anyMatch(id::startsWith));
+  }
+
   public boolean matches(String id) {
-    int index = Collections.binarySearch(list, id);
-    // No prefix covers another, so only the one just before the id can match.
-    return index >= 0 || (index < -1 && id.startsWith(list.get(-index - 2)));
+    return matches(list, id);
+  }
+
+  private static boolean matches(List<String> minimal, String id) {
+    int index = Collections.binarySearch(minimal, id);
+    // No prefix covers another, so a match is just before the id, unless db10 to db15 come between.
+    return index >= 0
+        || (index < -1 && covers(minimal.get(-index - 2), id))
+        || (covers(DB1, id) && minimal.contains(DB1));
+  }
+
+  /** Returns the ids that release 0.3 means by these prefixes: it lacks the exception in {@link #covers}. */
+  public Prefixes literal() {
+    return list.contains(DB1) ? union(new Prefixes(DB10_AND_UP)) : this;
   }
 
   public boolean isAll() {

@@ -53,6 +53,7 @@ public record UplinkTerms(
         .setTimeoutMs((int) timeout.toMillis())
         .setBytesPerSecond(bytesPerSecond)
         .setCompresses(compresses)
+        .setSeparatesDatabases(true)
         .build();
   }
 }

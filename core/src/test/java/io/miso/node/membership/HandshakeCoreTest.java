@@ -18,6 +18,7 @@ import io.miso.node.site.Grant;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.SitePermit;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,32 @@ final class HandshakeCoreTest {
           assertThat(rejected.reason()).isEqualTo(Goodbye.Reason.PROTOCOL_VERSION);
           assertThat(rejected.detail()).contains("older than 0.3.0", "upgrade");
         });
+  }
+
+  @Test
+  void prefixDb1_ofAChildOfRelease03_includesDb10_unlessItsCertificateHasOnlyDb1() {
+    NodeSettings shop = TestNodes.settings("site { name = shop, prefixes = [db1] }");
+    PeerFrame current = new UplinkHandshake(new Handshake(OTHER, 1, 2, shop), shop.site())
+        .request(new Seed("10.0.0.1", 5001), true);
+    PeerFrame.Builder old = current.toBuilder();
+    old.getHelloBuilder().getUplinkBuilder().clearSeparatesDatabases();
+    Prefixes db1 = Prefixes.of("db1");
+
+    assertThat(granted(current, Prefixes.ALL)).isEqualTo(db1);
+    assertThat(granted(old.build(), Prefixes.ALL).list()).contains("db1", "db10", "db15");
+    assertThat(granted(old.build(), db1)).isEqualTo(db1);
+  }
+
+  private Prefixes granted(PeerFrame hello, Prefixes certified) {
+    Verdict verdict = new UplinkHandshake(one, SETTINGS.site())
+        .judgeChild(
+            hello,
+            Optional.of(new SitePermit("shop", "", Grant.of(certified))),
+            Optional.empty(),
+            Optional.empty());
+    return Objects.requireNonNull(((Verdict.Accepted) verdict).identity().uplink())
+        .grant()
+        .readable();
   }
 
   @Test

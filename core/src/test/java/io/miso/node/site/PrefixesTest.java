@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the searches with a scan of all prefixes. The small alphabet makes prefixes overlap. */
 final class PrefixesTest {
-  private static final List<String> LETTERS = List.of("a", "b", "/", "\uffff", "😀");
+  private static final List<String> LETTERS = List.of("d", "db1", "db10", "5", "/", "\uffff", "😀");
 
   private final Random random = new Random(1);
 
@@ -35,8 +36,8 @@ final class PrefixesTest {
       List<String> left = prefixes();
       List<String> right = prefixes();
       String id = text(0, 4);
-      boolean inLeft = left.stream().anyMatch(id::startsWith);
-      boolean inRight = right.stream().anyMatch(id::startsWith);
+      boolean inLeft = left.stream().anyMatch(prefix -> Prefixes.covers(prefix, id));
+      boolean inRight = right.stream().anyMatch(prefix -> Prefixes.covers(prefix, id));
       Prefixes one = new Prefixes(left);
       Prefixes other = new Prefixes(right);
 
@@ -47,6 +48,19 @@ final class PrefixesTest {
           .as("'%s' in %s and %s", id, left, right)
           .containsExactly(inLeft, inLeft || inRight, inLeft && inRight);
     }
+  }
+
+  @Test
+  void idOfADatabase_matchesNoOtherDatabase() {
+    List<String> databases =
+        IntStream.range(0, 16).mapToObj(index -> "db" + index).toList();
+    for (String database : databases) {
+      assertThat(databases).filteredOn(Prefixes.of(database)::matches).containsExactly(database);
+    }
+    assertThat(databases).allMatch(Prefixes.of("db")::matches);
+    assertThat(new Prefixes(databases).list()).hasSameElementsAs(databases);
+    assertThat(new Prefixes(databases).matches("db1:events")).isTrue();
+    assertThat(databases).filteredOn(Prefixes.of("db1").literal()::matches).hasSize(7);
   }
 
   @Test

@@ -120,6 +120,12 @@ final class Machine {
     fleet.observers.forEach(observer -> observer.started(started));
   }
 
+  /** Starts the first node of an empty disk with a given id. */
+  void startAs(NodeId claimed) {
+    id = claimed;
+    start();
+  }
+
   /** Ends the node without a last commit. */
   void crash(boolean keepsDisk) {
     running().end();

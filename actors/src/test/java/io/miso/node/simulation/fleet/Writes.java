@@ -150,7 +150,7 @@ final class Writes implements Activity {
         .map(element -> "the saved element " + element + " of " + key + " is lost");
   }
 
-  /** A sync is now complete, and names exactly the nodes in its scope. */
+  /** A sync now names exactly the nodes in its scope. It is complete, unless it waits for other sites to get a local object. */
   @Override
   public void checkAtRest() {
     for (SyncScope scope : SyncScope.values()) {
@@ -164,8 +164,11 @@ final class Writes implements Activity {
             .toList();
         List<String> names =
             result.acknowledged().stream().map(NodeInfo::name).sorted().toList();
+        boolean isParentMissing = scope != SyncScope.SITE
+            && origin.site.parent != null
+            && !origin.site.grant.mayRead(object);
         fleet.check(
-            result.complete() && names.equals(expected),
+            result.complete() != isParentMissing && names.equals(expected),
             "a sync at rest of {} on {} with {} must be acknowledged by {}: {}",
             object,
             origin,

@@ -218,8 +218,11 @@ public final class TableScans {
   public Iterator<CrdtHandle> replicas(String function, Prefixes prefixes) {
     return flatMap(
         prefixes.list().iterator(),
-        prefix ->
-            flatMap(objectIds(function, prefix), id -> replicas(new ObjectKey(function, id))));
+        prefix -> flatMap(
+            objectIds(function, prefix),
+            id -> Prefixes.covers(prefix, id)
+                ? replicas(new ObjectKey(function, id))
+                : Collections.emptyIterator()));
   }
 
   private Iterator<String> objectIds(String function, String prefix) {

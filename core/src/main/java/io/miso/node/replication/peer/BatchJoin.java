@@ -6,7 +6,6 @@ import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
-import io.miso.node.replication.exchange.ReceivedBatch;
 import io.miso.node.replication.log.LogEntry;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,13 +40,13 @@ final class BatchJoin {
       Intake intake,
       Peer sender,
       Executor actor,
-      ReceivedBatch batch,
+      List<List<Incoming>> parts,
       BiConsumer<BatchRefusal, Collection<Incoming>> done) {
     this.engine = engine;
     this.intake = intake;
     this.sender = sender;
     this.actor = actor;
-    this.steps = merged(batch.parts()).iterator();
+    this.steps = merged(parts).iterator();
     this.done = done;
   }
 

@@ -510,8 +510,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
     traffic.batchReceived(frame.getSerializedSize());
     ReceivedBatch batch =
         ReceivedBatch.decode(frame, scope.settings().replication().maxFrameBytes());
+    List<List<Incoming>> parts = new ArrayList<>();
     for (List<Incoming> part : batch.parts()) {
-      checkGrant(part);
+      parts.add(granted(part));
     }
     batch.countIn(traffic);
     boolean isSmall = batch.parts().stream().mapToInt(List::size).sum() < MANY_STATES;
@@ -526,7 +527,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
         peer.joined(frame, untaken, ofTombstones, now());
       }
     };
-    new BatchJoin(joins, intake, peer, task -> runner.tell(core -> task.run()), batch, joined)
+    new BatchJoin(joins, intake, peer, task -> runner.tell(core -> task.run()), parts, joined)
         .next();
   }
 
@@ -553,8 +554,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   }
 
   private List<Incoming> decode(List<CrdtUpdate> updates) throws MalformedStateException {
-    List<Incoming> states = ReceivedBatch.decode(updates);
-    checkGrant(states);
+    List<Incoming> states = granted(ReceivedBatch.decode(updates));
     for (CrdtUpdate update : updates) {
       traffic.stateReceived(
           update.getAddress().getFunction(), update.getFull(), update.getSerializedSize());
@@ -562,10 +562,8 @@ public final class PeerCore implements Core<PeerCore.Command> {
     return states;
   }
 
-  private void checkGrant(List<Incoming> states) throws MalformedStateException {
-    if (uplink != null) {
-      uplink.check(states);
-    }
+  private List<Incoming> granted(List<Incoming> states) throws MalformedStateException {
+    return uplink == null ? states : uplink.granted(states);
   }
 
   /** Lets a frame take effect, after its accepted contents have been merged or joined. */

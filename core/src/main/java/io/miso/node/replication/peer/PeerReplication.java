@@ -306,6 +306,7 @@ public final class PeerReplication implements Replication {
     private final Broadcasts broadcasts;
 
     final RemoteNodes remoteNodes = new RemoteNodes();
+    final ChildFunctions childFunctions = new ChildFunctions();
 
     /** Completes when the node has started. */
     final CompletableFuture<Fetches> fetches = new CompletableFuture<>();

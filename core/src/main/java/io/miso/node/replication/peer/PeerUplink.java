@@ -6,11 +6,13 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.GoneNode;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.SiteOutline;
 import io.miso.grpc.replication.v1.SiteRoute;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionView;
+import io.miso.node.function.NodeClaims;
 import io.miso.node.function.UnmetMembers;
 import io.miso.node.function.UplinkRows;
 import io.miso.node.function.UplinkRows.Standing;
@@ -22,9 +24,12 @@ import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.RightsExchange;
 import io.miso.node.replication.peer.PeerReplication.PeerTable;
 import io.miso.node.replication.stream.StreamLink;
+import io.miso.node.settings.Limit;
 import io.miso.node.settings.NodeSettings;
+import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -104,11 +109,13 @@ final class PeerUplink {
    */
   void heard(FunctionRow row, StreamLink stream, Peer peer, Runnable counted)
       throws MalformedStateException {
-    Optional<String> fault = rows.fault(row);
+    Optional<String> fault = rows.fault(row, scope.directory().view());
     if (fault.isPresent()) {
       throw new MalformedStateException("a record of its site that " + fault.get());
     }
-    rows.merge(row);
+    count(rows.granted(FunctionView.wantedIn(row)));
+    // Without a certificate, a child could also claim the other site's name.
+    rows.merge(link.isToParent() || stream.permit().isEmpty() ? row : withoutForeignNodes(row));
     refresh(peer);
     if (!admit(stream)) {
       counted.run();
@@ -128,6 +135,16 @@ final class PeerUplink {
     } else {
       scope.rows().neighbour(rows.siteRecord(), counted);
     }
+  }
+
+  private FunctionRow withoutForeignNodes(FunctionRow row) {
+    FunctionRow.Builder checked = row.toBuilder();
+    SiteOutline claimed =
+        row.getSummary().getOutline().toBuilder().setName(link.site()).build();
+    checked
+        .getSummaryBuilder()
+        .setOutline(new NodeClaims(scope.directory().view(), link.site()).validPart(claimed));
+    return checked.build();
   }
 
   /** Checks the other end against the removals that this site knows, and ends the stream if it fails. */
@@ -197,12 +214,37 @@ final class PeerUplink {
         peer.isBehind(nowMs));
   }
 
-  /** Refuses states that the other end may not change. */
-  void check(Collection<Incoming> states) throws MalformedStateException {
+  /**
+   * Returns the states that the other end may change. Any other state is a fault, unless a child of release 0.3 {@linkplain Prefixes#literal sees it within its grant}.
+   * Such a state is dropped, because a refusal would make that child withhold its other objects too.
+   */
+  List<Incoming> granted(List<Incoming> states) throws MalformedStateException {
+    List<Incoming> granted = new ArrayList<>(states.size());
+    Set<String> written = new HashSet<>();
     for (Incoming state : states) {
-      if (!link.mayReceive(state.key().object())) {
-        throw outsideGrant(state.key().object());
+      ObjectKey object = state.key().object();
+      if (link.mayReceive(object)) {
+        granted.add(state);
+        written.add(object.function());
+      } else if (!link.grant().covers(object.function())
+          || !link.grant().writable().literal().matches(object.objectId())) {
+        throw outsideGrant(object);
       }
+    }
+    count(written);
+    return granted;
+  }
+
+  /** Counts functions towards a child's limit. */
+  private void count(Set<String> used) throws MalformedStateException {
+    if (link.isToParent()) {
+      return;
+    }
+    int limit = rows.maxFunctions(scope.directory().view());
+    if (!table.childFunctions.admit(
+        link.site(), used, limit, scope.objects().table()::has, scope.clock().steadyMillis())) {
+      throw new MalformedStateException("function limit reached: a child site may have " + limit
+          + " functions on this parent " + scope.limits().refusedBy(Limit.FUNCTIONS));
     }
   }
 

@@ -22,6 +22,7 @@ import io.miso.node.runtime.Core;
 import io.miso.node.runtime.Mailbox;
 import io.miso.node.runtime.Runner;
 import io.miso.node.settings.Limit;
+import io.miso.node.site.SiteLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -88,7 +89,7 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
    */
   public void attach(PeerIdentity identity, StreamLink link, Runnable attached) {
     PeerIdentity before = table.identity(identity.id());
-    if (identity.uplink() != null && isOfThisSite(identity.id())) {
+    if (identity.uplink() != null && isTaken(identity.id(), identity.uplink())) {
       link.end(
           Frames.goodbye(
               Goodbye.Reason.OTHER_SITE,
@@ -111,9 +112,14 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     attached.run();
   }
 
-  private boolean isOfThisSite(NodeId node) {
+  /** Returns true if an uplink claims the id of a node of this site, or a child that of the parent's node. */
+  private boolean isTaken(NodeId node, SiteLink claimant) {
+    if (scope.directory().view().row(node) != null) {
+      return true;
+    }
     PeerIdentity known = table.identity(node);
-    return scope.directory().view().row(node) != null || (known != null && known.uplink() == null);
+    return known != null
+        && (known.uplink() == null || (known.uplink().isToParent() && !claimant.isToParent()));
   }
 
   private Mailbox<PeerCore.Command> start(PeerIdentity identity) {
@@ -142,10 +148,10 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
     table.all().values().forEach(peer -> peer.tell(new PeerCore.OwnRow(row)));
   }
 
-  /** Removes the other end of an uplink, unless its id is a peer's by now. */
-  public void removeUplink(NodeId node) {
+  /** Removes the other end of an uplink, unless its id belongs to another site by now. */
+  public void removeUplink(String siteKey, NodeId node) {
     PeerIdentity known = table.identity(node);
-    if (known != null && known.uplink() != null) {
+    if (known != null && known.uplink() != null && known.uplink().key().equals(siteKey)) {
       remove(node);
     }
   }
@@ -230,12 +236,14 @@ public final class PeersCore implements Core<Consumer<PeersCore>> {
       return;
     }
     syncs++;
-    List<String> neighbours = sites == SyncScope.SITE
-        ? List.of()
-        : SyncPlan.neighbours(
-            covered.get(0).object(), scope.directory().view(), scope.settings().site());
-    CompletableFuture<SyncReport> report =
-        start(SyncPlan.of(covered, sites, neighbours, enough, timeout), peers -> peers.syncs--);
+    SyncPlan plan = SyncPlan.of(
+        covered,
+        sites,
+        SyncPlan.otherSites(
+            covered.get(0).object(), sites, scope.directory(), scope.settings().site()),
+        enough,
+        timeout);
+    CompletableFuture<SyncReport> report = start(plan, peers -> peers.syncs--);
     var unused = report.thenAccept(done -> reply.complete(done.result()));
     var unusedCancellation = reply.whenComplete((result, failure) -> report.cancel(false));
   }

@@ -118,7 +118,9 @@ final class SyncCore implements Core<Runnable> {
       UplinkState uplink = connections.uplinkTo(key);
       List<NodeId> linked =
           uplink != null || plan.role() == Role.RELAY ? List.of() : connections.peersLinkedTo(key);
-      if (uplink != null) {
+      if (key.equals(SiteNames.PARENT) && isWithheldFromParent()) {
+        failed(List.of(key), missing);
+      } else if (uplink != null) {
         enter(key, uplink.node());
       } else if (linked.isEmpty()) {
         failed(List.of(key), unreachable);
@@ -127,6 +129,15 @@ final class SyncCore implements Core<Runnable> {
       }
     }
     viaPeers.forEach(this::relayToSites);
+  }
+
+  private boolean isWithheldFromParent() {
+    FunctionView view = scope.directory().view();
+    return plan.role() == Role.ORIGIN_FOR_OTHER_SITES
+        && view.hasParent()
+        && !SyncPlan.neighbours(
+                plan.covered().get(0).object(), view, scope.settings().site())
+            .contains(SiteNames.PARENT);
   }
 
   /** Notes the planned nodes and sites as awaited. */

@@ -1,5 +1,6 @@
 package io.miso.node.replication.peer;
 
+import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.UplinkRows;
 import io.miso.node.identity.NodeId;
@@ -49,14 +50,11 @@ record SyncPlan(
   static SyncPlan of(
       List<Covered> covered,
       SyncScope scope,
-      List<String> neighbours,
+      List<String> otherSites,
       int enough,
       Duration timeout) {
     List<String> sites = new ArrayList<>(List.of(SiteNames.OWN));
-    neighbours.stream()
-        .filter(key ->
-            scope == SyncScope.ALL || (scope == SyncScope.PARENT && key.equals(SiteNames.PARENT)))
-        .forEach(sites::add);
+    sites.addAll(otherSites);
     return new SyncPlan(
         sites.size() == 1 ? Role.ORIGIN : Role.ORIGIN_FOR_OTHER_SITES,
         covered.get(0).object().function(),
@@ -70,6 +68,25 @@ record SyncPlan(
 
   static SyncPlan ofTombstones(String function, List<String> sites, Duration timeout) {
     return new SyncPlan(Role.ORIGIN, function, List.of(), List.of(), sites, 0, 0, timeout);
+  }
+
+  /**
+   * Returns the keys of the other sites on which a sync that starts here reports. If none in its scope replicates the object, that is the parent: the caller
+   * wants the data to leave this site, and must learn that it does not.
+   */
+  static List<String> otherSites(
+      ObjectKey object, SyncScope scope, FunctionDirectory directory, NodeSettings.Site settings) {
+    if (scope == SyncScope.SITE) {
+      return List.of();
+    }
+    FunctionView view = directory.view();
+    List<String> keys = neighbours(object, view, settings).stream()
+        .filter(key -> scope == SyncScope.ALL || key.equals(SiteNames.PARENT))
+        .toList();
+    // Only a named site can have uplinks, and the nodes that this one has not met may have them.
+    boolean mayHaveParent =
+        view.hasParent() || (!settings.name().isEmpty() && directory.hasYetToMeetSite());
+    return keys.isEmpty() && mayHaveParent ? List.of(SiteNames.PARENT) : keys;
   }
 
   /** Returns the keys of the neighbouring sites that replicate an object. A parent that was never reached is assumed to. */
