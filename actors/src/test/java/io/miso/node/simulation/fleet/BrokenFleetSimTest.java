@@ -1,6 +1,7 @@
 package io.miso.node.simulation.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,9 @@ final class BrokenFleetSimTest {
   private static final int SITES = 2;
   private static final int MAX_SEEDS = 30;
 
+  /** The seeds with which a sound fleet has passed. */
+  private static final Set<Integer> CONTROLLED = ConcurrentHashMap.newKeySet();
+
   /** Collects the violations, so that one run can show several. */
   private abstract static class Broken implements Variant {
     private final Set<String> violations = new LinkedHashSet<>();
@@ -37,21 +42,28 @@ final class BrokenFleetSimTest {
     public void violated(Violation violation) {
       violations.add(String.valueOf(violation.getMessage()));
     }
-
-    @Override
-    public long maxSettlingMs() {
-      return 0;
-    }
   }
 
   /** The first seed usually shows all violations. */
   private static void assertCaught(Broken broken, String... expected) {
     List<String> missing = new ArrayList<>(List.of(expected));
     for (int seed = 0; seed < MAX_SEEDS && !missing.isEmpty(); seed++) {
+      assertSoundFleetPasses(seed);
       var unused = FleetRun.small(seed, SITES, broken, false).run();
       missing.removeIf(text -> broken.violations.stream().anyMatch(each -> each.contains(text)));
     }
     assertThat(missing).as("violations that no run shows").isEmpty();
+  }
+
+  /** The control: a violation counts only if the same run has none without the defect. */
+  private static void assertSoundFleetPasses(int seed) {
+    if (!CONTROLLED.contains(seed)) {
+      // Variant.SOUND would differ from the broken fleets, whose frames arrive inflated.
+      assertThatCode(FleetRun.small(seed, SITES, new Variant() {}, false)::run)
+          .as("the sound fleet of seed %d", seed)
+          .doesNotThrowAnyException();
+      CONTROLLED.add(seed);
+    }
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -53,8 +54,15 @@ final class FleetCost {
   /** The means over some nodes. Traffic is in bytes per second, and memory in bytes. */
   record Cost(
       double sent, double received, double sentOnUplinks, double receivedOnUplinks, double memory) {
-    List<Double> totals() {
-      return List.of(sent, received, memory);
+    static Cost mean(List<Figures> runs, Function<Figures, Cost> node) {
+      ToDoubleFunction<ToDoubleFunction<Cost>> mean =
+          figure -> runs.stream().map(node).mapToDouble(figure).average().orElseThrow();
+      return new Cost(
+          mean.applyAsDouble(Cost::sent),
+          mean.applyAsDouble(Cost::received),
+          mean.applyAsDouble(Cost::sentOnUplinks),
+          mean.applyAsDouble(Cost::receivedOnUplinks),
+          mean.applyAsDouble(Cost::memory));
     }
 
     List<Double> all() {
@@ -69,7 +77,7 @@ final class FleetCost {
   private final Site cloud = Site.cloud(2);
   private boolean isIdle;
 
-  FleetCost(int sites) {
+  FleetCost(int sites, int seed) {
     for (int i = 0; i < sites; i++) {
       String name = String.format(Locale.ROOT, "shop%04d", i);
       Grant grant =
@@ -77,11 +85,25 @@ final class FleetCost {
       int size = SITE_SIZES.get(i % SITE_SIZES.size());
       cloud.addChild(name, grant, size, GATEWAYS, Site.Limit.BOTH);
     }
-    fleet = new Fleet(cloud, "", new Random(0), Variant.SOUND, false);
+    fleet = new Fleet(
+        cloud, "", new Random(new SplittableRandom(seed).nextLong()), Variant.SOUND, false);
     fleet.machines.forEach(machine -> machine.runsFunction = true);
   }
 
-  Figures underLoad() {
+  /** Returns the means of several runs. They have the same load, and differ in node ids, start times and network delays. */
+  static Figures underLoad(int sites, int seeds) {
+    List<Figures> runs = IntStream.range(0, seeds)
+        .mapToObj(seed -> new FleetCost(sites, seed).measure())
+        .toList();
+    return new Figures(
+        sites,
+        runs.get(0).nodes(),
+        Cost.mean(runs, Figures::edge),
+        Cost.mean(runs, Figures::behindEdge),
+        Cost.mean(runs, Figures::hub));
+  }
+
+  private Figures measure() {
     warmUp();
     List<Machine> edge = cloud.children.stream()
         .limit(MEASURED_SITES)

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 final class FleetCostSimTest {
   private static final int SITES = Integer.getInteger("miso.sites", 30);
+  private static final int SEEDS = Integer.getInteger("miso.cases", 5);
   private static final double TOLERANCE = 0.1;
 
   /** The headers of gRPC, HTTP/2, TLS 1.3 and TCP/IPv4 with timestamps, and a packet that acknowledges the frame. */
@@ -24,8 +25,9 @@ final class FleetCostSimTest {
   @Test
   void edgeNodesCostTheSameInALargerFleet_andHubsGrowLinearly() {
     List<FleetCost.Figures> fleets = Stream.of(FleetCost.MEASURED_SITES, SITES / 3, SITES)
+        .filter(sites -> sites >= FleetCost.MEASURED_SITES)
         .distinct()
-        .map(sites -> new FleetCost(sites).underLoad())
+        .map(sites -> FleetCost.underLoad(sites, SEEDS))
         .toList();
     System.out.println(
         "| Node | Sites | Nodes | Sent (B/s) | Received (B/s) | Sent on uplinks (B/s) | Received on uplinks (B/s) | Memory (KiB) |");
@@ -34,13 +36,20 @@ final class FleetCostSimTest {
     print("Edge, without uplink", fleets, FleetCost.Figures::behindEdge);
     print("Hub", fleets, FleetCost.Figures::hub);
 
-    FleetCost.Figures large = fleets.get(fleets.size() - 1);
-    FleetCost.Figures smaller = fleets.get(fleets.size() - 2);
-    assertSame(fleets.get(0).edge(), large.edge());
-    assertSame(fleets.get(0).behindEdge(), large.behindEdge());
-    assertThat(large.hub().totals())
+    assertThat(fleets).hasSizeGreaterThan(1);
+    for (int i = 1; i < fleets.size(); i++) {
+      for (FleetCost.Figures smaller : fleets.subList(0, i)) {
+        assertScales(smaller, fleets.get(i));
+      }
+    }
+  }
+
+  private static void assertScales(FleetCost.Figures smaller, FleetCost.Figures large) {
+    assertSame(smaller.edge(), large.edge());
+    assertSame(smaller.behindEdge(), large.behindEdge());
+    assertThat(large.hub().all())
         .zipSatisfy(
-            smaller.hub().totals(),
+            smaller.hub().all(),
             (more, less) -> assertThat(more / large.sites())
                 .as("a hub's cost per site")
                 .isLessThan((1 + TOLERANCE) * less / smaller.sites()));
@@ -76,7 +85,7 @@ final class FleetCostSimTest {
 
   @Test
   void idleUplink_usesAtMostOneMegabyteADay() {
-    Traffic.Counts day = new FleetCost(1).idle(Duration.ofDays(1));
+    Traffic.Counts day = new FleetCost(1, 0).idle(Duration.ofDays(1));
 
     long bytes = day.sentOnUplinks + day.receivedOnUplinks;
     long withHeaders = bytes + OVERHEAD_BYTES * day.framesOnUplinks;

@@ -25,6 +25,9 @@ final class FleetRun {
   /** Longer than it takes to notice that an idle uplink is broken, and to dial again. */
   private static final long RECOVERY_MS = 20_000;
 
+  /** A node asks a site for its tombstones less often with each failure. */
+  private static final long MAX_SETTLING_MS = 15 * 60_000;
+
   private static final int MAX_SKEW_MS = 20_000;
 
   /** No fault lasts until a node is removed. The id of a lost disk is, unless its successor has replaced it earlier. */
@@ -156,7 +159,7 @@ final class FleetRun {
   }
 
   private void settle() {
-    long endMs = fleet.time.nowMs() + fleet.variant.maxSettlingMs();
+    long endMs = fleet.time.nowMs() + MAX_SETTLING_MS;
     while (fleet.time.nowMs() < endMs && unsettled().findAny().isPresent()) {
       fleet.pass(LOOK_MS);
     }

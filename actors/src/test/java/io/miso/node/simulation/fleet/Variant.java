@@ -40,9 +40,4 @@ interface Variant {
   default void violated(Violation violation) {
     throw violation;
   }
-
-  /** Returns how long a fleet may take to settle after the faults. A node asks a site for its tombstones less often with each failure. */
-  default long maxSettlingMs() {
-    return 15 * 60_000;
-  }
 }
