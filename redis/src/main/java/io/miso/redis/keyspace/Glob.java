@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * A compiled Redis pattern with {@code *}, {@code ?}, {@code [a-z]}, {@code [^a]} and backslash escapes. Matching never backtracks over a star, so it
- * needs at most {@link #MAX_INNER_RUN} comparisons per byte of the text. Immutable.
+ * needs at most {@link #MAX_INNER_RUN} comparisons per byte of the text, and only a few if the text is long. Immutable.
  */
 public final class Glob {
 
@@ -28,6 +28,9 @@ public final class Glob {
   // A token is a byte value, one of these two, or BYTE_VALUES plus the index of a class.
   private static final int ANY = -1;
   private static final int STAR = -2;
+
+  /** After a partial match of this length, a long text is searched in one pass. */
+  private static final int LONG_PARTIAL_MATCH = 8;
 
   private final List<BitSet> classes = new ArrayList<>();
   private final boolean ignoresCase;
@@ -143,8 +146,43 @@ public final class Glob {
       if (token == until) {
         return start;
       }
+      if (token - from >= LONG_PARTIAL_MATCH && latest - start >= MAX_INNER_RUN) {
+        return findInOnePass(from, until, text, start + 1);
+      }
     }
     return -1;
+  }
+
+  /** Finds a run with the Shift-And algorithm: bit i of the state is set if the run's first i + 1 tokens match up to the current byte. */
+  private int findInOnePass(int from, int until, byte[] text, int earliest) {
+    int last = until - from - 1;
+    long[] state = new long[last / Long.SIZE + 1];
+    long[][] masks = new long[BYTE_VALUES][];
+    for (int at = earliest; at < text.length; at++) {
+      int value = fold(text[at]);
+      if (masks[value] == null) {
+        masks[value] = Arrays.copyOf(accepting(from, until, value).toLongArray(), state.length);
+      }
+      long carry = 1;
+      for (int word = 0; word < state.length; word++) {
+        long before = state[word];
+        state[word] = (before << 1 | carry) & masks[value][word];
+        carry = before >>> (Long.SIZE - 1);
+      }
+      if (state[state.length - 1] >>> (last % Long.SIZE) != 0) {
+        return at - last;
+      }
+    }
+    return -1;
+  }
+
+  /** Returns the offsets of a run's tokens that accept a value. */
+  private BitSet accepting(int from, int until, int value) {
+    BitSet offsets = new BitSet(until - from);
+    for (int token = from; token < until; token++) {
+      offsets.set(token - from, accepts(tokens[token], value));
+    }
+    return offsets;
   }
 
   private boolean accepts(int token, int value) {

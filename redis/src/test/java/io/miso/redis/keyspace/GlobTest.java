@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.miso.redis.resp.RedisException;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,26 @@ class GlobTest {
       assertThat(glob(glob).matches(bytes(text)))
           .as("seed %d: %s on %s", seed, glob, text)
           .isEqualTo(Pattern.matches(regex, text));
+    }
+  }
+
+  @Test
+  void longRunsWithManyPartialMatches_matchLikeTheirRegularExpressions() {
+    for (int seed = 0; seed < 2 * Glob.MAX_INNER_RUN; seed++) {
+      Random random = new Random(seed);
+      String run = "a?".repeat(128).substring(0, seed / 2) + "c";
+      char[] text = "a".repeat(700).toCharArray();
+      random.ints(3, 0, text.length).forEach(at -> text[at] = random.nextBoolean() ? 'b' : 'c');
+      Matcher first = Pattern.compile(run.replace('?', '.')).matcher(new String(text));
+      boolean isFound = first.find();
+      String pattern = "*" + run + "*" + "?".repeat(isFound ? text.length - first.end() : 0);
+
+      assertThat(glob(pattern).matches(bytes(new String(text))))
+          .as("seed " + seed)
+          .isEqualTo(isFound);
+      assertThat(glob(pattern + "?").matches(bytes(new String(text))))
+          .as("seed " + seed)
+          .isFalse();
     }
   }
 
