@@ -76,18 +76,19 @@ final class HealthMonitor {
   }
 
   Optional<String> readinessFailure() {
-    NodeAssembly node = lives.node();
     return livenessFailure()
         .or(() -> disk.flatMap(StallDetector::stall))
-        .or(() -> node.storage().flatMap(storage -> storageFailure(storage, node)));
+        .or(() -> storageFailure(lives.node()));
   }
 
-  private static Optional<String> storageFailure(Storage storage, NodeAssembly node) {
+  static Optional<String> storageFailure(NodeAssembly node) {
     if (node.durability().isIncomplete() && !canAskAnyHolder(node)) {
       return Optional.of(
           "the node has lost data, and no peer that has the data is connected; run 'miso doctor'");
     }
-    return storage.fault().map(fault -> "the node cannot write to its disk; see its log");
+    return node.storage()
+        .flatMap(Storage::fault)
+        .map(fault -> "the node cannot write to its disk; see its log");
   }
 
   private static boolean canAskAnyHolder(NodeAssembly node) {

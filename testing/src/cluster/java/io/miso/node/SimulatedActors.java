@@ -130,6 +130,10 @@ public final class SimulatedActors {
     return current().replication().table().broadcasts();
   }
 
+  public Optional<String> storageFailure() {
+    return HealthMonitor.storageFailure(current());
+  }
+
   private NodeAssembly current() {
     return started.join().current().node();
   }

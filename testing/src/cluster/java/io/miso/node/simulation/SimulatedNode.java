@@ -151,6 +151,11 @@ public final class SimulatedNode implements LocalNode {
     return actors.broadcasts();
   }
 
+  /** Returns why the node's storage makes it not ready; empty if it does not. */
+  public Optional<String> storageFailure() {
+    return actors.storageFailure();
+  }
+
   Databases databases() {
     return actors.databases();
   }
