@@ -100,6 +100,11 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+      <version>2.2.2</version>
+    </dependency>
+    <dependency>
       <groupId>com.github.davidmoten</groupId>
       <artifactId>aws-lightweight-client-java</artifactId>
       <version>0.1.23</version>

@@ -35,6 +35,10 @@ public final class RedisServer implements AutoCloseable {
     return MeasuredProcess.output(List.of(program, "--version")).strip();
   }
 
+  public MeasuredProcess process() {
+    return process;
+  }
+
   public int port() {
     return port;
   }

@@ -58,7 +58,6 @@ final class Ledger {
         workload + "-" + window,
         keys,
         keysPerObject,
-        written.length(),
         seeds.ints(workload.callers.count(), 1, Turn.MODULUS).boxed().toList(),
         length);
   }

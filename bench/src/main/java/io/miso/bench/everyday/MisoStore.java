@@ -39,26 +39,20 @@ final class MisoStore implements Store {
 
   private MisoStore() {}
 
-  /** Starts daemons through the launcher, with the default settings, which include storage. */
-  static MisoStore daemons(int nodes) throws Exception {
+  /** Starts a daemon through the launcher, with the default settings, which include storage. */
+  static MisoStore daemon() throws Exception {
     MisoStore store = new MisoStore();
-    while (store.daemons.size() < nodes) {
-      MeasuredProcess daemon = Daemon.start(
-          new ProcessBuilder(Daemon.command()),
-          Daemon.directory(),
-          store.daemons.isEmpty()
-              ? Map.of("MISO_NODE_NAME", "first", "MISO_SEEDS", "")
-              : Map.of("MISO_NODE_NAME", "peer", "MISO_SEEDS", "127.0.0.1:" + store.port()));
-      store.daemons.add(daemon);
-      store.sessions.add(Miso.builder()
-          .environment(Map.of())
-          .host("127.0.0.1")
-          .port(daemon.port())
-          .function(FUNCTION)
-          .connectTimeout(TIMEOUT)
-          .callTimeout(TIMEOUT)
-          .connect());
-    }
+    MeasuredProcess daemon = Daemon.start(
+        new ProcessBuilder(Daemon.command()), Daemon.directory(), Map.of("MISO_SEEDS", ""));
+    store.daemons.add(daemon);
+    store.sessions.add(Miso.builder()
+        .environment(Map.of())
+        .host("127.0.0.1")
+        .port(daemon.port())
+        .function(FUNCTION)
+        .connectTimeout(TIMEOUT)
+        .callTimeout(TIMEOUT)
+        .connect());
     return store.whenConnected();
   }
 

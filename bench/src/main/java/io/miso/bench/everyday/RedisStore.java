@@ -1,12 +1,10 @@
 package io.miso.bench.everyday;
 
 import io.miso.bench.comparison.RedisServer;
-import io.miso.bench.comparison.Wait;
 import io.miso.bench.everyday.Workload.Action;
 import io.miso.bench.everyday.Workload.Callers;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -15,38 +13,24 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.params.SetParams;
 
-/** A Redis server, with or without a replica, and one Jedis connection per caller. */
+/** A Redis server and one Jedis connection per caller. */
 final class RedisStore implements Store {
   static final String PROGRAM = "redis-server";
   private static final int TIMEOUT_MS = 60_000;
 
-  private final List<RedisServer> servers;
+  private final RedisServer server;
   private final List<Jedis> connections;
 
-  private RedisStore(List<RedisServer> servers) {
-    this.servers = servers;
-    this.connections = Stream.generate(() -> connect(servers.get(0)))
-        .limit(Callers.SIXTEEN.count())
-        .toList();
+  private RedisStore(RedisServer server) {
+    this.server = server;
+    this.connections =
+        Stream.generate(() -> connect(server)).limit(Callers.SIXTEEN.count()).toList();
   }
 
-  /** @param withStorage whether the servers write an append-only file and sync it every second */
-  static RedisStore start(boolean withReplica, boolean withStorage) throws Exception {
-    RedisServer primary = server(withStorage, "--repl-diskless-sync-delay", "0");
-    if (!withReplica) {
-      return new RedisStore(List.of(primary));
-    }
-    RedisServer replica =
-        server(withStorage, "--replicaof", "127.0.0.1", Integer.toString(primary.port()));
-    RedisStore store = new RedisStore(List.of(primary, replica));
-    store.awaitReplica();
-    return store;
-  }
-
-  private static RedisServer server(boolean withStorage, String... options) throws IOException {
-    List<String> all = new ArrayList<>(List.of(options));
-    all.addAll(List.of("--appendonly", withStorage ? "yes" : "no", "--appendfsync", "everysec"));
-    return RedisServer.start(PROGRAM, all);
+  /** @param withStorage whether the server writes an append-only file and syncs it every second */
+  static RedisStore start(boolean withStorage) throws IOException {
+    return new RedisStore(RedisServer.start(
+        PROGRAM, List.of("--appendonly", withStorage ? "yes" : "no", "--appendfsync", "everysec")));
   }
 
   private static Jedis connect(RedisServer server) {
@@ -112,27 +96,7 @@ final class RedisStore implements Store {
 
   @Override
   public int port() {
-    return servers.get(0).port();
-  }
-
-  @Override
-  public boolean hasPeer() {
-    return servers.size() > 1;
-  }
-
-  @Override
-  public void awaitPeer(Turn turn, int[] keys) throws Exception {
-    awaitReplica();
-  }
-
-  private void awaitReplica() throws Exception {
-    Jedis redis = connections.get(0);
-    // WAIT covers the replication stream up to this connection's last write.
-    redis.incr("barrier");
-    Wait.until(
-        "the Redis replica acknowledges all writes",
-        Duration.ofMillis(20),
-        () -> redis.waitReplicas(1, 1_000) == 1);
+    return server.port();
   }
 
   @Override
@@ -140,7 +104,7 @@ final class RedisStore implements Store {
     if (keys.length == 0) {
       return new long[0]; // MGET needs a key
     }
-    try (Jedis redis = connect(servers.get(fromPeer ? 1 : 0))) {
+    try (Jedis redis = connect(server)) {
       return redis
           .mget(Arrays.stream(keys).mapToObj(turn::redisKey).toArray(String[]::new))
           .stream()
@@ -154,12 +118,12 @@ final class RedisStore implements Store {
 
   @Override
   public Duration serverCpu() {
-    return servers.stream().map(RedisServer::cpu).reduce(Duration.ZERO, Duration::plus);
+    return server.cpu();
   }
 
   @Override
   public void close() {
     connections.forEach(Jedis::close);
-    servers.forEach(RedisServer::close);
+    server.close();
   }
 }

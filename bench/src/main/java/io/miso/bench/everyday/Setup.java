@@ -19,15 +19,13 @@ import java.util.Map;
 /** Two stores to compare, and the lowest acceptable ratio of their throughputs for each workload. */
 enum Setup {
   ALONE("daemon / Redis"),
-  PEER("daemon with a peer / Redis with a replica"),
   EMBEDDED("embedded node / Redis, no storage"),
   EMBEDDED_STORAGE("embedded node with storage / without"),
   EMBEDDED_PEER("embedded node with a peer, until replicated / alone"),
-  NEW_NAMES("daemon with a peer / alone"),
   PYTHON("Python SDK / redis-py"),
   NODE("TypeScript SDK / ioredis");
 
-  static final List<Setup> DEFAULT = List.of(ALONE, PEER, EMBEDDED);
+  static final List<Setup> DEFAULT = List.of(ALONE, EMBEDDED);
 
   final String description;
 
@@ -37,8 +35,7 @@ enum Setup {
 
   Store startSubject() throws Exception {
     return switch (this) {
-      case ALONE, PYTHON, NODE -> MisoStore.daemons(1);
-      case PEER, NEW_NAMES -> MisoStore.daemons(2);
+      case ALONE, PYTHON, NODE -> MisoStore.daemon();
       case EMBEDDED -> MisoStore.embedded(1, false);
       case EMBEDDED_STORAGE -> MisoStore.embedded(1, true);
       case EMBEDDED_PEER -> MisoStore.embedded(2, true);
@@ -47,12 +44,10 @@ enum Setup {
 
   Store startBaseline() throws Exception {
     return switch (this) {
-      case ALONE, PYTHON, NODE -> RedisStore.start(false, true);
-      case PEER -> RedisStore.start(true, true);
-      case EMBEDDED -> RedisStore.start(false, false);
+      case ALONE, PYTHON, NODE -> RedisStore.start(true);
+      case EMBEDDED -> RedisStore.start(false);
       case EMBEDDED_STORAGE -> MisoStore.embedded(1, false);
       case EMBEDDED_PEER -> MisoStore.embedded(1, true);
-      case NEW_NAMES -> MisoStore.daemons(1);
     };
   }
 
@@ -61,7 +56,6 @@ enum Setup {
     return new EnumMap<>(
         switch (this) {
           case ALONE -> daemonTargets(0.9, 1.0, 0.5);
-          case PEER -> daemonTargets(0.7, 0.8, 0.4);
           case PYTHON -> pythonTargets();
           case NODE -> daemonTargets(0.9, 0.9, 0.9);
           case EMBEDDED ->
@@ -72,7 +66,6 @@ enum Setup {
                 Map.entry(OBJECTS_PIPELINED, 0.3));
           case EMBEDDED_STORAGE -> Map.of(COUNTERS_PIPELINED, 0.7);
           case EMBEDDED_PEER -> Map.of(COUNTERS_PIPELINED, 0.5);
-          case NEW_NAMES -> Map.of(Workload.NEW_NAMES, 0.6);
         });
   }
 

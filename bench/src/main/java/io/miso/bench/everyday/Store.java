@@ -10,10 +10,14 @@ interface Store extends Client, AutoCloseable {
   /** Returns the port for clients in other processes. */
   int port();
 
-  boolean hasPeer();
+  default boolean hasPeer() {
+    return false;
+  }
 
   /** Blocks until the peer has acknowledged all writes to these keys. */
-  void awaitPeer(Turn turn, int[] keys) throws Exception;
+  default void awaitPeer(Turn turn, int[] keys) throws Exception {
+    throw new IllegalStateException("the store has no peer");
+  }
 
   /** Returns the value of each counter, or the {@link #registerValue} of each register. An absent key has the value 0. */
   long[] read(Turn turn, int[] keys, boolean fromPeer);

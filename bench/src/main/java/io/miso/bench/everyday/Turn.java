@@ -1,7 +1,6 @@
 package io.miso.bench.everyday;
 
 import io.miso.bench.everyday.Workload.Action;
-import io.miso.bench.everyday.Workload.Keys;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,7 +9,6 @@ import java.util.List;
  * operations per caller, and the timed code keeps no records.
  *
  * @param prefix the start of every object id and Redis key
- * @param firstKey the lowest unused key, for {@link Keys#NEW}
  * @param seeds one per caller, from 1 to {@link #MODULUS} - 1
  */
 record Turn(
@@ -18,7 +16,6 @@ record Turn(
     String prefix,
     int keys,
     int keysPerObject,
-    int firstKey,
     List<Integer> seeds,
     Duration length) {
 
@@ -44,20 +41,13 @@ record Turn(
   /** The operations of one caller. It uses the MINSTD generator, which the Python and Node.js clients reproduce exactly. */
   final class Operations {
     private long random;
-    private int nextNewKey;
 
     private Operations(int caller) {
       random = seeds.get(caller);
-      nextNewKey = firstKey + caller;
     }
 
     /** Advances to the next operation and returns its key. */
     int nextKey() {
-      if (workload.keys == Keys.NEW) {
-        int key = nextNewKey;
-        nextNewKey += seeds.size();
-        return key;
-      }
       random = random * MULTIPLIER % MODULUS;
       return (int) (random % keys);
     }

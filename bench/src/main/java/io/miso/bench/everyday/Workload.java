@@ -15,8 +15,7 @@ enum Workload {
   TTL_PIPELINED("counters with a TTL, pipelined", Callers.PIPELINED, Keys.MANY, Action.ADD, 1_800),
   REGISTERS_PIPELINED("registers, pipelined", Callers.PIPELINED, Keys.MANY, Action.ASSIGN, 0),
   OBJECTS_PIPELINED(
-      "one object per key, pipelined", Callers.PIPELINED, Keys.OBJECT_PER_KEY, Action.ADD, 0),
-  NEW_NAMES("new names, 16 callers", Callers.SIXTEEN, Keys.NEW, Action.ADD, 0);
+      "one object per key, pipelined", Callers.PIPELINED, Keys.OBJECT_PER_KEY, Action.ADD, 0);
 
   /** Operations in flight in a pipelined workload. */
   static final int IN_FLIGHT = 800;
@@ -46,9 +45,7 @@ enum Workload {
     /** Like {@link #MANY}, but the names change before the TTL has passed. */
     WINDOWED,
     /** Random keys, each in its own object. */
-    OBJECT_PER_KEY,
-    /** Every operation uses a key that was never used before. */
-    NEW
+    OBJECT_PER_KEY
   }
 
   enum Action {

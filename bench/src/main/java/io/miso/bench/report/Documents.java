@@ -15,7 +15,14 @@ import java.util.Map;
 final class Documents {
   /** The experiments that have headlines, in the order of the summary. */
   private static final List<String> SUMMARIZED = List.of(
-      "everyday", "redis-port", "session", "allreduce", "replication", "million", "million-cut");
+      "writers",
+      "everyday",
+      "redis-port",
+      "session",
+      "allreduce",
+      "replication",
+      "million",
+      "million-cut");
 
   private final Path page;
   private final Path folder;

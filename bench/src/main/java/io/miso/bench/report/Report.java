@@ -124,6 +124,7 @@ public final class Report {
 
   /** Prints and stores the results, and returns whether all targets are met. */
   boolean write() throws IOException {
+    tables.removeIf(Table::isEmpty);
     Results results = new Results(
         variable("COMMAND"),
         variable("COMMIT"),

@@ -26,6 +26,10 @@ public final class Table {
     return this;
   }
 
+  boolean isEmpty() {
+    return rows.isEmpty();
+  }
+
   String markdown() {
     return line(head) + "\n" + "|---".repeat(head.size()) + "|\n"
         + rows.stream().map(Table::line).collect(Collectors.joining("\n"));

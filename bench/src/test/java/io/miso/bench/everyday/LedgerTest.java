@@ -62,18 +62,9 @@ final class LedgerTest {
   }
 
   @Test
-  void newNames_areNeverUsedTwice() {
-    Ledger ledger = ledger(Workload.NEW_NAMES, 10);
-    run(ledger, 3);
-    run(ledger, 2);
-
-    assertThat(ledger.keysToCheck()).hasSize(80);
-  }
-
-  @Test
   void keys_followTheMinstdSequence_whichOtherClientsReproduce() {
     Turn.Operations operations =
-        new Turn(Workload.COUNTERS, "c", 100_000, 1, 0, List.of(1), TURN).operations(0);
+        new Turn(Workload.COUNTERS, "c", 100_000, 1, List.of(1), TURN).operations(0);
 
     assertThat(IntStream.generate(operations::nextKey).limit(3))
         .containsExactly(48_271, 182_605_794 % 100_000, 1_291_394_886 % 100_000);

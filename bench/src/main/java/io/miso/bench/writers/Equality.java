@@ -1,0 +1,53 @@
+package io.miso.bench.writers;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/** Checks that nodes have the same keys, values and TTLs. */
+final class Equality {
+  private static final int BATCH = 400;
+
+  private Equality() {}
+
+  /**
+   * Returns the values that all nodes have. Keys that expire before they are compared are left out.
+   *
+   * @throws IllegalStateException if the nodes differ
+   */
+  static List<String> check(List<? extends Contents> nodes, LongSupplier clockMs) {
+    List<Set<String>> listed = nodes.parallelStream().map(Contents::keys).toList();
+    List<String> keys = listed.stream().flatMap(Set::stream).distinct().toList();
+    List<String> values = new ArrayList<>();
+    for (int from = 0; from < keys.size(); from += BATCH) {
+      List<String> batch = keys.subList(from, Math.min(from + BATCH, keys.size()));
+      // A node would fetch a key that it lacks from its peers, and so hide the difference.
+      List<Map<String, Contents.Entry>> read = IntStream.range(0, nodes.size())
+          .parallel()
+          .mapToObj(i ->
+              nodes.get(i).read(batch.stream().filter(listed.get(i)::contains).toList()))
+          .toList();
+      long nowMs = clockMs.getAsLong();
+      batch.forEach(key -> common(key, read, nowMs).ifPresent(entry -> values.add(entry.value())));
+    }
+    return values;
+  }
+
+  private static Optional<Contents.Entry> common(
+      String key, List<Map<String, Contents.Entry>> nodes, long nowMs) {
+    List<Optional<Contents.Entry>> versions = nodes.stream()
+        .map(
+            node -> Optional.ofNullable(node.get(key)).filter(entry -> entry.expiresAtMs() > nowMs))
+        .distinct()
+        .toList();
+    if (versions.size() > 1) {
+      throw new IllegalStateException(
+          "wrong result: the nodes differ in %s: %.2000s".formatted(key, versions));
+    }
+    return versions.get(0);
+  }
+}

@@ -1,0 +1,124 @@
+package io.miso.bench.writers;
+
+import io.miso.bench.comparison.Wait;
+import io.miso.bench.report.Report;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/**
+ * One workload on fresh servers, from their start to the check of their data.
+ *
+ * @param usage during the warm measurement
+ * @param syncSeconds from the end of the load until all servers had all writes
+ */
+record Run(Schedule schedule, Tally tally, Usage usage, double syncSeconds, int equalKeys) {
+
+  private record SystemTimer(long start) implements Schedule.Timer {
+    @Override
+    public long now() {
+      return System.nanoTime() - start;
+    }
+
+    @Override
+    public void sleepUntil(long nanos) {
+      for (long left = nanos - now(); left > 0; left = nanos - now()) {
+        LockSupport.parkNanos(left);
+      }
+    }
+  }
+
+  /** @param kind see {@link Cluster} */
+  static Run of(String kind, Workload workload, Options options, Schedule schedule)
+      throws Exception {
+    try (Cluster cluster = new Cluster(kind, workload)) {
+      cluster.synchronize(options.nodes());
+      if (options.isPeerOffline()) {
+        cluster.killLast();
+      }
+      List<Client> writers = cluster.writers();
+      List<Runnable> callers = IntStream.range(0, schedule.callers())
+          .mapToObj(i -> writers.get(i % writers.size()).caller(new Traffic(workload, options, i)))
+          .toList();
+      Tally tally = new Tally();
+      Usage usage = load(cluster, callers, schedule, tally);
+      long end = System.nanoTime();
+      cluster.synchronize(options.nodes());
+      double syncSeconds = Wait.millisSince(end) / 1_000;
+      List<String> values = Equality.check(cluster.clients(), System::currentTimeMillis);
+      if (workload == Workload.COUNTERS) {
+        checkSum(values, tally);
+      }
+      return new Run(schedule, tally, usage, syncSeconds, values.size());
+    }
+  }
+
+  private static Usage load(Cluster cluster, List<Runnable> callers, Schedule schedule, Tally total)
+      throws Exception {
+    // The garbage of the previous check must not pause this run's callers.
+    System.gc();
+    ExecutorService threads = Executors.newFixedThreadPool(callers.size());
+    try {
+      SystemTimer timer = new SystemTimer(System.nanoTime());
+      List<Future<Tally>> tallies = IntStream.range(0, callers.size())
+          .mapToObj(i -> threads.submit(() -> schedule.run(i, callers.get(i), timer)))
+          .toList();
+      timer.sleepUntil(TimeUnit.SECONDS.toNanos(schedule.warmupSeconds()));
+      Usage before = cluster.usage();
+      for (Future<Tally> tally : tallies) {
+        total.add(tally.get());
+      }
+      return cluster.usage().since(before);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** An increment that ended with an error may have been applied. */
+  private static void checkSum(List<String> counters, Tally tally) {
+    long sum = counters.stream().mapToLong(Long::parseLong).sum();
+    long unconfirmed = Math.max(0, Math.min(tally.errors, sum - tally.successes));
+    Report.require("the sum of the counters", sum, tally.successes + unconfirmed);
+  }
+
+  double coldPerSecond() {
+    return (double) tally.cold.getTotalCount() / schedule.coldSeconds();
+  }
+
+  double warmPerSecond() {
+    return (double) tally.warm.getTotalCount()
+        / (schedule.totalSeconds() - schedule.warmupSeconds());
+  }
+
+  double coldP99Ms() {
+    return tally.cold.getValueAtPercentile(99) / 1e6;
+  }
+
+  double warmMs(double percentile) {
+    return tally.warm.getValueAtPercentile(percentile) / 1e6;
+  }
+
+  double cpuMicros() {
+    return perRequest(usage.cpuMicros());
+  }
+
+  double clientCpuMicros() {
+    return perRequest(usage.clientCpuMicros());
+  }
+
+  double diskBytes() {
+    return perRequest(usage.diskBytes());
+  }
+
+  double residentMegabytes() {
+    return usage.residentBytes() / 1e6;
+  }
+
+  private double perRequest(long total) {
+    return (double) total / Math.max(1, tally.warm.getTotalCount());
+  }
+}

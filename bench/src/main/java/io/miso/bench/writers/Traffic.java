@@ -1,0 +1,134 @@
+package io.miso.bench.writers;
+
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Protocol.Command;
+
+/** Generates the requests of one caller. {@code docs/benchmarks.md} describes the workloads. */
+final class Traffic {
+  static final int KEYS_PER_CART = 20;
+
+  private static final int RECENT_SESSIONS = 500;
+  private static final int ITEMS = 20;
+  private static final int FEEDS = 1_000;
+  private static final Duration WINDOW = Duration.ofSeconds(10);
+  private static final double ZIPF_EXPONENT = 1.01;
+  private static final int ZIPF_OFFSET = 10;
+
+  private final Workload workload;
+  private final Options options;
+  private final Duration ttl;
+  private final SplittableRandom random;
+  private final String[] sessions = new String[RECENT_SESSIONS];
+  private int logins;
+  private @Nullable String missedKey;
+
+  Traffic(Workload workload, Options options, long seed) {
+    this.workload = workload;
+    this.options = options;
+    this.ttl = Duration.ofSeconds(options.ttl());
+    this.random = new SplittableRandom(seed);
+  }
+
+  /** Sends the next request of any workload. */
+  void sendRedis(RedisCaller redis) {
+    switch (workload) {
+      case CACHE -> cache(redis);
+      case CARTS -> cart(redis);
+      case LEADERBOARD -> leaderboard(redis);
+      case FEED -> feed(redis);
+      default -> send(redis);
+    }
+  }
+
+  /** Sends the next request of a workload that also {@linkplain Workload#runsOnSdk runs on the SDK}. */
+  void send(Caller caller) {
+    switch (workload) {
+      case SESSIONS -> session(caller);
+      case LIMITER ->
+        caller.increment(
+            "l:" + popularKey() + ":" + System.currentTimeMillis() / WINDOW.toMillis(),
+            WINDOW.multipliedBy(2));
+      case COUNTERS -> caller.increment("n:" + random.nextInt(options.keys()));
+      default -> throw new IllegalStateException(workload + " needs the Redis protocol");
+    }
+  }
+
+  private void session(Caller caller) {
+    int percent = random.nextInt(100);
+    if (percent < 20 || logins == 0) {
+      String key = "s:" + Long.toString(random.nextLong(Long.MAX_VALUE), Character.MAX_RADIX);
+      sessions[logins++ % RECENT_SESSIONS] = key;
+      caller.put(key, value(), ttl);
+      return;
+    }
+    String key = sessions[random.nextInt(Math.min(logins, RECENT_SESSIONS))];
+    if (percent < 25) {
+      caller.delete(key);
+    } else if (percent < 40) {
+      caller.put(key, value(), ttl);
+    } else {
+      caller.getAndRenew(key, ttl);
+    }
+  }
+
+  private void cache(RedisCaller redis) {
+    String missed = missedKey;
+    missedKey = null;
+    if (missed != null) {
+      redis.put(missed, value(), ttl);
+      return;
+    }
+    String key = "c:" + popularKey();
+    if (redis.add(Command.GET, key).send().get(0) == null) {
+      missedKey = key;
+    }
+  }
+
+  private void cart(RedisCaller redis) {
+    String key = "h:" + random.nextInt(options.keys() / KEYS_PER_CART);
+    int percent = random.nextInt(100);
+    if (percent < 45) {
+      redis.add(Command.HINCRBY, key, "item" + random.nextInt(ITEMS), 1);
+      redis.add(Command.EXPIRE, key, 3_600).send();
+    } else if (percent < 50) {
+      redis.delete(key);
+    } else {
+      redis.add(Command.HGETALL, key).send();
+    }
+  }
+
+  private void leaderboard(RedisCaller redis) {
+    if (random.nextInt(100) < 80) {
+      String player = "p" + random.nextInt(options.keys());
+      redis.add(Command.ZINCRBY, "board", random.nextInt(100), player).send();
+    } else {
+      redis.add(Command.ZREVRANGE, "board", 0, 9, "WITHSCORES").send();
+    }
+  }
+
+  private void feed(RedisCaller redis) {
+    String key = "f:" + random.nextInt(FEEDS);
+    if (random.nextBoolean()) {
+      redis.add(Command.LPUSH, key, value()).add(Command.LTRIM, key, 0, 99).send();
+    } else {
+      redis.add(Command.LRANGE, key, 0, 9).send();
+    }
+  }
+
+  /** Draws from a Zipf distribution, by inverting the integral of (offset + key) ^ -exponent. */
+  private long popularKey() {
+    double power = 1 - ZIPF_EXPONENT;
+    double first = Math.pow(ZIPF_OFFSET, power);
+    double last = Math.pow((double) ZIPF_OFFSET + options.keys(), power);
+    return (long) Math.pow(random.nextDouble(last, first), 1 / power) - ZIPF_OFFSET;
+  }
+
+  /** Returns random bytes, which no store can compress. */
+  private byte[] value() {
+    byte[] value = new byte[options.size()];
+    random.nextBytes(value);
+    return value;
+  }
+}

@@ -1,0 +1,163 @@
+package io.miso.bench.writers;
+
+import io.miso.bench.comparison.RedisServer;
+import io.miso.bench.comparison.Series;
+import io.miso.bench.report.Report;
+import io.miso.bench.report.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+
+/** Runs each workload on the baseline and on daemons, and reports the figures and their ratios. */
+public final class WritersBenchmark {
+  private static final int CLIENT_WARMUP_SECONDS = 5;
+
+  private record Pair(String name, Run miso, Run baseline) {
+    String both(ToDoubleFunction<Run> figure) {
+      return Table.text(figure.applyAsDouble(miso)) + " / "
+          + Table.text(figure.applyAsDouble(baseline));
+    }
+
+    /** Is empty if the baseline's figure is 0, as disk bytes are on a file system in memory. */
+    Optional<Series> ratio(ToDoubleFunction<Run> figure) {
+      return Optional.of(figure.applyAsDouble(miso) / figure.applyAsDouble(baseline))
+          .filter(Double::isFinite)
+          .map(Series::of);
+    }
+  }
+
+  private final Report report;
+  private final Options options;
+  private final String program = Objects.requireNonNull(System.getenv("BENCH_BASELINE"));
+  private final String versus = program.startsWith("valkey") ? "MISO / Valkey" : "MISO / Redis";
+  private final Table throughput;
+  private final Table latency;
+  private final Table resources;
+  private long errors;
+
+  private WritersBenchmark(Report report, Options options) {
+    this.report = report;
+    this.options = report.setting("options", options);
+    this.throughput = report.table(
+        versus,
+        "requests/s, warm",
+        "requests/s, first " + Schedule.of(options, false).coldSeconds() + " s",
+        "p99, warm, ms");
+    this.latency = report.table(
+        versus,
+        "p50, ms",
+        "p99, ms",
+        "p99.9, ms",
+        "p99, first " + Schedule.of(options, true).coldSeconds() + " s, ms");
+    this.resources = report.table(
+        versus,
+        "server CPU per request, µs",
+        "client CPU per request, µs",
+        "resident memory, MB",
+        "disk bytes per request",
+        "errors",
+        "final sync, s",
+        "equal keys");
+  }
+
+  public static void main(String[] args) {
+    Report.of(report -> new WritersBenchmark(report, Options.parse(args)).run());
+  }
+
+  private void run() throws Exception {
+    report.setting("baseline", RedisServer.version(program));
+    report.setting("MISO_JAVA_OPTS", System.getenv().getOrDefault("MISO_JAVA_OPTS", ""));
+    report.progress("warming up the load generator");
+    Run.of(
+        program,
+        Workload.SESSIONS,
+        options,
+        new Schedule(options.callers(), 0, 1, 1, CLIENT_WARMUP_SECONDS));
+    for (Workload workload : options.workloads()) {
+      compare(workload, false).forEach(pair -> reportThroughput(workload, pair));
+    }
+    for (Workload workload : options.paced()) {
+      compare(workload, true).forEach(pair -> reportLatency(workload, pair));
+    }
+    report.atMost("requests that failed", Series.of((double) errors), 0);
+  }
+
+  private List<Pair> compare(Workload workload, boolean isPaced) throws Exception {
+    List<Pair> pairs = new ArrayList<>();
+    if (options.clientsOf(workload).isEmpty()) {
+      return pairs;
+    }
+    String load = workload + (isPaced ? " at " + Table.text(options.rate()) + "/s" : "");
+    Run baseline = measure(load + ", " + program, program, workload, isPaced);
+    for (String client : options.clientsOf(workload)) {
+      String name = load + (client.equals(Options.SDK) ? ", Java SDK" : ", Redis port");
+      Pair pair = new Pair(name, measure(name, client, workload, isPaced), baseline);
+      resources.row(
+          name,
+          pair.both(Run::cpuMicros),
+          pair.both(Run::clientCpuMicros),
+          pair.both(Run::residentMegabytes),
+          pair.both(Run::diskBytes),
+          pair.both(run -> (double) run.tally().errors),
+          pair.both(Run::syncSeconds),
+          pair.both(Run::equalKeys));
+      pairs.add(pair);
+    }
+    return pairs;
+  }
+
+  private Run measure(String name, String kind, Workload workload, boolean isPaced)
+      throws Exception {
+    report.progress(name);
+    Run run = Run.of(kind, workload, options, Schedule.of(options, isPaced));
+    report.progress("  %s requests/s; %s keys are equal on all nodes"
+        .formatted(Table.text(run.warmPerSecond()), Table.text(run.equalKeys())));
+    if (run.tally().errors > 0) {
+      errors += run.tally().errors;
+      report.progress("  " + run.tally().errors + " errors, such as: " + run.tally().sampleError);
+    }
+    return run;
+  }
+
+  private void reportThroughput(Workload workload, Pair pair) {
+    throughput.row(
+        pair.name(),
+        pair.both(Run::warmPerSecond),
+        pair.both(Run::coldPerSecond),
+        pair.both(run -> run.warmMs(99)));
+    report.atLeast(
+        label(pair, "throughput"), pair.ratio(Run::warmPerSecond).orElseThrow(), workload.target);
+    report.headline(pair.both(Run::warmPerSecond) + " requests/s");
+    if (workload == Workload.SESSIONS) {
+      report.atLeast(
+          label(pair, "throughput after a start"),
+          pair.ratio(Run::coldPerSecond).orElseThrow(),
+          0.4);
+    }
+  }
+
+  private void reportLatency(Workload workload, Pair pair) {
+    ToDoubleFunction<Run> p99 = run -> run.warmMs(99);
+    latency.row(
+        pair.name(),
+        pair.both(run -> run.warmMs(50)),
+        pair.both(p99),
+        pair.both(run -> run.warmMs(99.9)),
+        pair.both(Run::coldP99Ms));
+    if (workload == Workload.SESSIONS) {
+      report.atMost(label(pair, "p99"), pair.ratio(p99).orElseThrow(), 5);
+      report.headline(pair.both(p99) + " ms");
+      report.atMost(label(pair, "p99 after a start"), pair.ratio(Run::coldP99Ms).orElseThrow(), 50);
+      pair.ratio(Run::diskBytes)
+          .ifPresent(ratio -> report.atMost(label(pair, "disk bytes"), ratio, 4));
+      report.atMost(
+          pair.name() + ", resident memory, MB", Series.of(pair.miso().residentMegabytes()), 300);
+    }
+  }
+
+  private String label(Pair pair, String figure) {
+    return pair.name() + ", " + figure + ": " + versus;
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.miso.bench.writers;
+
+import org.jspecify.annotations.NullMarked;
