@@ -83,7 +83,8 @@ public record NodeAssembly(
       LimitCounts limits) {
     NodeClock agreed = new AgreedClock(clock, settings.limits().clockSkew());
     FunctionDirectory directory = directory(kept, kept.known(), storage);
-    CrdtTable crdts = new CrdtTable();
+    HeapRoom heap = new HeapRoom();
+    CrdtTable crdts = new CrdtTable(heap);
     PeerTable peers = peers(kept, storage, new Broadcasts());
     return new NodeAssembly(
         kept,
@@ -103,7 +104,7 @@ public record NodeAssembly(
         new StreamedRows(),
         new FirstRound(),
         limits,
-        new HeapRoom(),
+        heap,
         new PeerEvents());
   }
 
@@ -123,7 +124,7 @@ public record NodeAssembly(
         .addAllSites(SiteRemoval.afterOwnRemoval(directory.view()))
         .build();
     FunctionDirectory unknown = directory(next, removed, storage);
-    CrdtTable none = new CrdtTable();
+    CrdtTable none = new CrdtTable(heap);
     return new NodeAssembly(
         next,
         storage,

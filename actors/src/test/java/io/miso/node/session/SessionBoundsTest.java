@@ -33,6 +33,7 @@ import io.miso.node.TestNodes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
@@ -199,6 +200,42 @@ final class SessionBoundsTest {
       assertThat(ended.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
       assertThat(ended.getDescription()).isEqualTo("frame: unknown kind of frame");
     }
+  }
+
+  @Test
+  void referencesOfAllSessions_areLimitedInBytes_untilAStreamEnds() throws Exception {
+    List<SessionClient> clients = new ArrayList<>();
+    try {
+      Optional<String> refusal = Optional.empty();
+      while (refusal.isEmpty() && clients.size() < 5) {
+        clients.add(new SessionClient(node).greetOnly("references"));
+        refusal = bindLongNames(clients.get(clients.size() - 1), 8000);
+      }
+      assertThat(refusal.orElse("")).contains("references of all sessions");
+
+      clients.add(new SessionClient(node).greetOnly("references"));
+      assertThat(bindLongNames(clients.get(clients.size() - 1), 1000)).isEmpty();
+    } finally {
+      clients.forEach(SessionClient::close);
+    }
+  }
+
+  /** Returns the error if the stream ends. */
+  private static Optional<String> bindLongNames(SessionClient client, int count) throws Exception {
+    String text = "n".repeat(1024);
+    CrdtName name = CrdtName.newBuilder()
+        .setObjectId(text)
+        .setName(text)
+        .setType(CrdtType.GSET)
+        .build();
+    for (int first = 0; first < count; first += 1000) {
+      Operations.Builder frame = Operations.newBuilder();
+      for (int i = first; i < first + 1000; i++) {
+        frame.addReferences(Reference.newBuilder().setCrdt(i).setName(name));
+      }
+      client.say(ClientFrame.newBuilder().setOperations(frame));
+    }
+    return client.perform(0, 1, read()).endedBefore(ServerFrame::hasResults);
   }
 
   /** One that takes little at a time. */

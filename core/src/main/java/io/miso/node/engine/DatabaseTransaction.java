@@ -6,6 +6,7 @@ import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.types.Edit;
+import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NamePage;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.Outcome.Reason;
@@ -18,6 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,9 @@ public final class DatabaseTransaction {
   private static final int NEW_NAME_WEIGHT = 80;
 
   private static final Update DELETE = new Update.Delete();
+
+  /** The estimated heap usage of a name in a list or page, without its characters. */
+  private static final long LISTED_NAME_BYTES = 80;
 
   private record EvictedNames(ObjectKey object) {}
 
@@ -257,7 +263,9 @@ public final class DatabaseTransaction {
     // The pin of the whole object stops evictions, which would hide names from both lists.
     waits().pin(object, Backlog.WHOLE_OBJECT);
     List<String> names = offloaded(
-        new EvictedNames(key), () -> shard.scope.table().scans().evictedNames(key, "", max + 1));
+        new EvictedNames(key),
+        () -> shard.scope.table().scans().evictedNames(key, "", max + 1),
+        found -> listedBytes(found.stream()));
     if (names.size() > max) {
       throw new TransactionRefusedException(
           new Refused(
@@ -277,14 +285,20 @@ public final class DatabaseTransaction {
     long nowMs = nowMs();
     return offloaded(
         new PageOf(key, prefix, cursor, limit),
-        () -> shard.scope.table().names().page(key, prefix, cursor, limit, nowMs));
+        () -> shard.scope.table().names().page(key, prefix, cursor, limit, nowMs),
+        page -> listedBytes(
+            Stream.concat(Stream.of(prefix, cursor), page.crdts().stream().map(CrdtKey::name))));
+  }
+
+  private static long listedBytes(Stream<String> names) {
+    return names.mapToLong(name -> LISTED_NAME_BYTES + name.length()).sum();
   }
 
   @SuppressWarnings("unchecked") // the class of a key determines the class of its result
-  private <T> T offloaded(Object key, Supplier<T> work) {
+  private <T> T offloaded(Object key, Supplier<T> work, ToLongFunction<T> heapBytes) {
     Object result = waits().result(key);
     if (result == null) {
-      waits().offload(key, work);
+      waits().offload(key, work, heapBytes);
       throw new NotReadyException();
     }
     return (T) result;
@@ -309,7 +323,7 @@ public final class DatabaseTransaction {
     waits().retryWhenReady(action);
   }
 
-  /** Returns the estimated heap usage of the waits for names so far. Loaded states count towards the heap limit instead. */
+  /** Returns the estimated heap usage of the waits for names so far, and of the lists of names that the next run needs. Loaded states count towards the heap limit instead. */
   public long waitingBytes() {
     return waits == null ? 0 : waits.waitingBytes();
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,11 @@ final class TransactionWaits {
   /** The estimated heap usage of waiting for a name, here and in the {@link Backlog}, without its characters. */
   private static final int NAME_BYTES = 320;
 
+  private static final Refused TOO_MANY_LISTED = new Refused(
+      Reason.LIMIT,
+      "",
+      "the script or transaction lists more keys than this node's heap can hold at once; nothing was applied. Call SCAN from the client instead");
+
   private record Name(ObjectCore object, String name) {}
 
   private final Shard shard;
@@ -62,6 +68,7 @@ final class TransactionWaits {
   private int loads;
   private long loadedBytes;
   private long waitingBytes;
+  private long resultBytes;
   private int retries;
   private int pending;
   private boolean isClosed;
@@ -101,7 +108,7 @@ final class TransactionWaits {
 
   /** See {@link DatabaseTransaction#waitingBytes}. */
   long waitingBytes() {
-    return waitingBytes;
+    return waitingBytes + resultBytes;
   }
 
   private void startLoads() {
@@ -191,11 +198,15 @@ final class TransactionWaits {
     return results.get(key);
   }
 
-  /** Starts work that may read the disk. */
-  void offload(Object key, Supplier<?> work) {
+  /** Starts work that may read the disk. Its result stays on the heap until the transaction ends. */
+  <T> void offload(Object key, Supplier<T> work, ToLongFunction<T> heapBytes) {
+    if (!shard.scope.heap().hasRoomToPin(resultBytes)) {
+      throw new TransactionRefusedException(TOO_MANY_LISTED);
+    }
     pending++;
     shard.offload(shard.workers.scanner(), work, result -> {
       results.put(key, result);
+      resultBytes += heapBytes.applyAsLong(result);
       endWait();
     });
   }

@@ -6,4 +6,7 @@ import io.miso.grpc.session.v1.Operations;
 interface OperationIntake {
 
   void take(Operations operations);
+
+  /** Releases what the stream holds, after it has closed. */
+  default void close() {}
 }

@@ -41,6 +41,9 @@ final class References implements OperationIntake {
    */
   static final int UNCONFIRMED = 2;
 
+  /** The estimated heap usage of a reference, without the characters of its names. */
+  private static final int REFERENCE_BYTES = 256;
+
   private final Session.Stream by;
   private final Session session;
   private final KeyCodec keys;
@@ -50,7 +53,9 @@ final class References implements OperationIntake {
   private final Answers answers;
   private final Deliveries deliveries;
   private final LimitCounts refusals;
+  private final ReferenceBudget budget;
   private final Map<Integer, BoundCrdt> references = new HashMap<>();
+  private boolean isClosed;
 
   /**
    * Creates an instance without references.
@@ -61,26 +66,29 @@ final class References implements OperationIntake {
   References(
       Session.Stream by,
       Session session,
+      Sessions sessions,
       KeyCodec keys,
-      Limits limits,
       NodeOperations node,
       Consumer<Runnable> inStream,
       Answers answers,
-      Deliveries deliveries,
-      LimitCounts refusals) {
+      Deliveries deliveries) {
     this.by = by;
     this.session = session;
     this.keys = keys;
-    this.limits = limits;
+    this.limits = sessions.limits();
     this.node = node;
     this.inStream = inStream;
     this.answers = answers;
     this.deliveries = deliveries;
-    this.refusals = refusals;
+    this.refusals = sessions.refusals();
+    this.budget = sessions.referenceBudget();
   }
 
   @Override
   public void take(Operations operations) {
+    if (isClosed) {
+      return; // Nothing would release the references of a late frame.
+    }
     operations.getReferencesList().forEach(this::bind);
     operations.getGroupsList().forEach(this::perform);
     for (Confirmation confirmation : operations.getConfirmationsList()) {
@@ -101,7 +109,28 @@ final class References implements OperationIntake {
               + Integer.toUnsignedString(crdt) + " " + refusals.refusedBy(Limit.REFERENCES));
     }
     // One caller's invalid name must not fail the other callers.
-    references.put(crdt, bound(reference.getName()));
+    BoundCrdt bound = bound(reference.getName());
+    release(references.remove(crdt));
+    if (!budget.reserve(session.owner(), bound.heapBytes())) {
+      throw new SessionFault(
+          Kind.LIMIT,
+          "references: the references of all sessions take too much of this node's heap. Upgrade the SDK, give the node more memory, or allow fewer per session "
+              + refusals.refusedBy(Limit.REFERENCES));
+    }
+    references.put(crdt, bound);
+  }
+
+  private void release(@Nullable BoundCrdt bound) {
+    if (bound != null) {
+      budget.release(session.owner(), bound.heapBytes());
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    references.values().forEach(this::release);
+    references.clear();
   }
 
   private BoundCrdt bound(CrdtName name) {
@@ -220,6 +249,13 @@ final class References implements OperationIntake {
     BoundCrdt(@Nullable CrdtKey key, @Nullable Refused refused) {
       this.key = key;
       this.refused = refused;
+    }
+
+    long heapBytes() {
+      int characters = key == null
+          ? Objects.requireNonNull(refused).message().length()
+          : key.object().objectId().length() + key.name().length();
+      return REFERENCE_BYTES + (long) Character.BYTES * characters;
     }
 
     void confirmed(long number) {

@@ -196,6 +196,9 @@ public final class SessionStream implements Session.Stream {
     }
     isClosed = true;
     deliveries.end();
+    if (intake != null) {
+      intake.close();
+    }
     if (watches != null) {
       watches.close();
     }
@@ -284,8 +287,7 @@ public final class SessionStream implements Session.Stream {
     keys = new KeyCodec(hello.getFunction(), sessions.names());
     intake = session.hasSequence()
         ? new Sequence(this, session, sessions, keys, node, inStream, answers, deliveries)
-        : new References(
-            this, session, keys, limits, node, inStream, answers, deliveries, sessions.refusals());
+        : new References(this, session, sessions, keys, node, inStream, answers, deliveries);
     requests = new ObjectRequests(sessions, node, session, keys, room);
     welcome = ServerFrame.newBuilder().setWelcome(begun.welcome()).build();
   }

@@ -51,6 +51,8 @@ public final class Sessions {
   private final Guard guard;
   private final Shares sessionsOf;
   private final Shares watchesOf;
+  private final ReferenceBudget referenceBudget =
+      new ReferenceBudget(Runtime.getRuntime().maxMemory() / 8);
   private final NodeClock clock;
   private final LongSupplier ids;
   private final SessionsOnDisk disk;
@@ -132,6 +134,10 @@ public final class Sessions {
   /** Returns the counts of rejections by the session limits. */
   LimitCounts refusals() {
     return refusals;
+  }
+
+  ReferenceBudget referenceBudget() {
+    return referenceBudget;
   }
 
   Names names() {

@@ -137,6 +137,23 @@ final class DatabaseLimitsCoreTest {
     assertThat(result.getNow("")).contains("keeps needing more keys");
   }
 
+  @Test
+  void pagesOfAWaitingTransaction_areCounted_andLimited() {
+    Update assign = new Update.RegisterAssign(Value.of(1));
+    assertThat(run(each -> IntStream.range(0, 100)
+            .forEach(
+                i -> each.update(DATABASE, "k".repeat(1000) + i, CrdtType.LWW_REGISTER, assign))))
+        .isCompletedWithValue(COMMITTED);
+
+    assertThat(run(each -> readPages(each, 10))).isCompletedWithValue(COMMITTED);
+    assertThat(run(each -> readPages(each, 30)).getNow("")).contains("lists more keys");
+  }
+
+  private static void readPages(DatabaseTransaction transaction, int count) {
+    IntStream.range(0, count).forEach(i -> transaction.page(DATABASE, "", "", 100 + i));
+    assertThat(transaction.waitingBytes()).isGreaterThan(count * 100_000L);
+  }
+
   private void answerFetches(CompletableFuture<String> result) {
     for (int i = 0; i < 200 && !result.isDone(); i++) {
       node.time.passes(100);

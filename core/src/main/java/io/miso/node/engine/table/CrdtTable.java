@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.Deadlines;
 import io.miso.crdt.Trie;
+import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.StoredReplicas.Digest;
 import io.miso.node.engine.watch.Watch;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class CrdtTable {
   private final ConcurrentHashMap<String, FunctionReplicas> functions = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, Integer> eras = new ConcurrentHashMap<>();
-  private final Watches watches = new Watches(this::watchedBy);
+  private final Watches watches;
   private final NameIndex names = new NameIndex(this);
   private final TableScans scans = new TableScans(this);
 
@@ -52,6 +53,15 @@ public final class CrdtTable {
   private final Map<Prefixes, Integer> prefixUsers = new ConcurrentHashMap<>();
 
   private volatile StoredReplicas stored = StoredReplicas.NONE;
+
+  /** Creates a table whose heap is never full. */
+  public CrdtTable() {
+    this(new HeapRoom());
+  }
+
+  public CrdtTable(HeapRoom heap) {
+    this.watches = new Watches(this::watchedBy, heap::isFull);
+  }
 
   /** Returns the replica if it is in memory. It may be one that was only read. */
   public @Nullable CrdtHandle here(CrdtKey key) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -25,6 +26,10 @@ import java.util.function.Function;
 public final class Watches {
   private static final int SHARE_OF_HEAP = 4;
 
+  /** A full heap has no room for the whole limit, so new watches get only this fraction of it. Open ones continue. */
+  private static final int SHARE_ON_FULL_HEAP = 8;
+
+  private final BooleanSupplier isHeapFull;
   private final long maxBytes;
   private final AtomicLong bytes = new AtomicLong();
   private final Function<Watch, Collection<? extends Watchable>> copies;
@@ -38,11 +43,16 @@ public final class Watches {
    *
    * @param copies returns the replicas that a watch covers
    */
-  public Watches(Function<Watch, Collection<? extends Watchable>> copies) {
-    this(copies, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
+  public Watches(
+      Function<Watch, Collection<? extends Watchable>> copies, BooleanSupplier isHeapFull) {
+    this(copies, isHeapFull, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
   }
 
-  Watches(Function<Watch, Collection<? extends Watchable>> copies, long maxBytes) {
+  Watches(
+      Function<Watch, Collection<? extends Watchable>> copies,
+      BooleanSupplier isHeapFull,
+      long maxBytes) {
+    this.isHeapFull = isHeapFull;
     this.copies = copies;
     this.maxBytes = maxBytes;
   }
@@ -150,11 +160,12 @@ public final class Watches {
   }
 
   private boolean hasRoomFor(long marks) {
-    return bytes.get() + marks * Watch.MARK_BYTES <= maxBytes;
+    long limit = isHeapFull.getAsBoolean() ? maxBytes / SHARE_ON_FULL_HEAP : maxBytes;
+    return bytes.get() + marks * Watch.MARK_BYTES <= limit;
   }
 
   private void enforceLimit() {
-    while (!hasRoomFor(0) && !open.isEmpty()) {
+    while (bytes.get() > maxBytes && !open.isEmpty()) {
       open.stream()
           .max(Comparator.comparingLong(Watch::bytes))
           .ifPresent(largest -> largest.evict(tooLarge()));
@@ -163,7 +174,7 @@ public final class Watches {
 
   private static LimitException tooLarge() {
     return new LimitException(
-        "watch limit reached: the watches of this node would take more than a quarter of its heap. Use fewer watches or longer prefixes,"
+        "watch limit reached: the watches of this node would take more than a quarter of its heap, or the heap is full. Use fewer watches or longer prefixes,"
             + " read their changes sooner, or give the node more memory");
   }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -292,7 +293,7 @@ final class WatchCoreTest {
   void watchBeyondTheMemoryLimit_isRefused_untilAnotherOneCloses() {
     List<CrdtHandle> all =
         IntStream.range(0, 100).mapToObj(i -> put("c" + i, 1)).toList();
-    Watches watches = new Watches(watch -> all, 150 * Watch.MARK_BYTES);
+    Watches watches = new Watches(watch -> all, () -> false, 150 * Watch.MARK_BYTES);
     Watch first = watchAll(watches);
 
     Watch refused = watchAll(watches);
@@ -307,7 +308,7 @@ final class WatchCoreTest {
 
   @Test
   void shortLivedNames_endOnlyTheWatchThatIsNotRead() {
-    Watches watches = new Watches(watch -> List.of(), 150 * Watch.MARK_BYTES);
+    Watches watches = new Watches(watch -> List.of(), () -> false, 150 * Watch.MARK_BYTES);
     Watch read = watchAll(watches);
     Watch unread = watchAll(watches);
 
@@ -325,6 +326,24 @@ final class WatchCoreTest {
     assertThat(read.failure()).isNull();
     assertThat(unread.failure()).isInstanceOf(LimitException.class);
     assertThat(taken(unread)).isEmpty();
+  }
+
+  @Test
+  void fullHeap_admitsFewerWatches_andKeepsTheOpenOnes() {
+    List<CrdtHandle> all =
+        IntStream.range(0, 100).mapToObj(i -> put("c" + i, 1)).toList();
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    Watches watches = new Watches(watch -> all, isFull::get, 1000 * Watch.MARK_BYTES);
+    Watch first = watchAll(watches);
+    assertThat(watchAll(watches).failure()).hasCauseInstanceOf(LimitException.class);
+
+    isFull.set(false);
+    Watch second = watchAll(watches);
+    isFull.set(true);
+    watches.came(put("late", 1));
+
+    assertThat(taken(first)).hasSize(101);
+    assertThat(taken(second)).hasSize(101);
   }
 
   private Watch watchAll(Watches watches) {
