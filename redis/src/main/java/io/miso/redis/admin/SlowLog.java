@@ -6,9 +6,12 @@ import io.miso.redis.command.Command;
 import io.miso.redis.command.Flag;
 import io.miso.redis.context.RuntimeConfig;
 import io.miso.redis.resp.Reply;
+import io.miso.redis.resp.ReplySizes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -25,19 +28,40 @@ final class SlowLog {
   private static final int MAX_ARGUMENT_BYTES = 128;
   private static final int DEFAULT_COUNT = 10;
 
+  /** The limit for all logs together. Beyond it, the largest log loses its oldest entries. */
+  static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
   /** The arguments of these commands can contain a password. */
   private static final Set<String> SECRET = Set.of("auth", "hello", "config|set");
 
-  private static final class Log {
+  private final class Log {
     /** The newest entry is the first. */
     private final Deque<Reply> entries = new ArrayDeque<>();
 
     private long thresholdMicros;
     private long nextId;
+    private long bytes;
+
+    private void add(Reply entry) {
+      entries.addFirst(entry);
+      account(ReplySizes.of(entry, Long.MAX_VALUE));
+    }
+
+    private void trim(int length) {
+      while (entries.size() > length) {
+        account(-ReplySizes.of(entries.removeLast(), Long.MAX_VALUE));
+      }
+    }
+
+    private void account(long growth) {
+      bytes += growth;
+      totalBytes += growth;
+    }
   }
 
   private final RuntimeConfig config;
   private final Map<String, Log> logs = new HashMap<>();
+  private long totalBytes;
 
   SlowLog(RuntimeConfig config) {
     this.config = config;
@@ -72,21 +96,30 @@ final class SlowLog {
     if (log == null) {
       return;
     }
-    log.entries.addFirst(Reply.array(
+    log.add(Reply.array(
         Reply.of(log.nextId++),
         Reply.of(nowMs / 1000),
         Reply.of(micros),
         excerpt(args, SECRET.contains(command.name())),
         Reply.text(client.address()),
         Reply.text(cut(client.name().getBytes(StandardCharsets.ISO_8859_1)))));
-    int maxLength = Integer.parseInt(config.get(client.function(), LENGTH));
-    while (log.entries.size() > maxLength) {
-      log.entries.removeLast();
+    log.trim(Integer.parseInt(config.get(client.function(), LENGTH)));
+    while (totalBytes > MAX_BYTES) {
+      Log largest = Collections.max(logs.values(), Comparator.comparingLong(each -> each.bytes));
+      largest.trim(largest.entries.size() - 1);
+    }
+  }
+
+  private void clear(String function) {
+    Log log = logs.get(function);
+    if (log != null) {
+      log.trim(0);
     }
   }
 
   private void setThreshold(String function, long micros) {
     if (micros < 0) {
+      clear(function);
       logs.remove(function);
     } else {
       logs.computeIfAbsent(function, absent -> new Log()).thresholdMicros = micros;
@@ -111,7 +144,8 @@ final class SlowLog {
   }
 
   private Reply reset(Call call) {
-    call.afterCommit(entries(call)::clear);
+    String function = call.client().function();
+    call.afterCommit(() -> clear(function));
     return Reply.OK;
   }
 

@@ -34,6 +34,8 @@ final class KeyScans {
   /** The number of functions whose cursors are kept, and of databases whose position for {@code RANDOMKEY} is kept. */
   private static final int MAX_TABLES = 256;
 
+  private static final long MAX_CURSOR_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
   private final Recent<String, ScanCursors> cursors = new Recent<>(MAX_TABLES);
   private final Recent<ObjectKey, String> randomPages = new Recent<>(MAX_TABLES);
 
@@ -77,7 +79,9 @@ final class KeyScans {
     // A script needs its next cursor before the commit. If the run is discarded, that cursor is
     // merely unused.
     known.markUsed(options.cursor());
-    return ScanOptions.reply(page.next().map(known::add).orElse(0L), keys);
+    long next = page.next().map(known::add).orElse(0L);
+    ScanCursors.trim(cursors.values(), MAX_CURSOR_BYTES);
+    return ScanOptions.reply(next, keys);
   }
 
   private static RedisType type(String label) {

@@ -1,6 +1,9 @@
 package io.miso.redis.keys;
 
 import io.miso.redis.resp.RedisException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The numeric {@code SCAN} cursors of one function. Each stands for a cursor of {@link Database#page}, which is a name. */
@@ -15,9 +18,29 @@ final class ScanCursors {
   /** Cursors fit into a double. They are random, so a cursor from another node or from before a restart is unknown here. */
   private static final long ID_BOUND = 1L << 52;
 
+  /** The estimated heap usage of a cursor, without its characters. */
+  private static final int CURSOR_BYTES = 128;
+
   // The tables are separate, so that a fast scan cannot displace the cursor of a slow one.
-  private final Recent<Long, String> open = new Recent<>(MAX_OPEN);
-  private final Recent<Long, String> used = new Recent<>(MAX_USED);
+  private final Recent<Long, String> open = new Recent<>(MAX_OPEN, ScanCursors::bytesOf);
+  private final Recent<Long, String> used = new Recent<>(MAX_USED, ScanCursors::bytesOf);
+
+  /** Drops cursors until all functions together fit into a limit. The largest function loses its oldest ones, and used ones first. */
+  static void trim(Collection<ScanCursors> functions, long maxBytes) {
+    while (functions.stream().mapToLong(ScanCursors::bytes).sum() > maxBytes) {
+      ScanCursors largest =
+          Collections.max(functions, Comparator.comparingLong(ScanCursors::bytes));
+      (largest.used.weight() > 0 ? largest.used : largest.open).removeOldest();
+    }
+  }
+
+  private long bytes() {
+    return open.weight() + used.weight();
+  }
+
+  private static long bytesOf(String position) {
+    return CURSOR_BYTES + (long) Character.BYTES * position.length();
+  }
 
   /** Returns a new cursor, which is not 0. */
   long add(String position) {

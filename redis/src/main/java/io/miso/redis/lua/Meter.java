@@ -17,9 +17,9 @@ public final class Meter {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final LongSupplier nanoTime;
-  private final long maxBytes;
   private final Consumer<Census> roots;
   private @Nullable LongConsumer observer;
+  private long maxBytes;
   private long startNanos;
   private long maxMillis = Long.MAX_VALUE;
   private long stepsUntilClockRead;
@@ -38,6 +38,11 @@ public final class Meter {
     this.maxBytes = maxBytes;
     this.roots = roots;
     nextCensusAt = maxBytes;
+  }
+
+  public void setMaxBytes(long bytes) {
+    nextCensusAt += bytes - maxBytes;
+    maxBytes = bytes;
   }
 
   /** Starts the time limit of a run. */

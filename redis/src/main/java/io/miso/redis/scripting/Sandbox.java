@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ final class Sandbox {
   private static final Object[] NO_ARGUMENTS = {};
 
   final Vm vm;
-  private final LongSupplier nanoTime;
+  private final ScriptLimits limits;
   private final Runnable resetSettings;
 
   /** The first random state of each command that has not committed, by the identity of its arguments. A repeated run gets the same numbers. */
@@ -38,8 +37,8 @@ final class Sandbox {
   private @Nullable Rand48 random;
 
   private Sandbox(ScriptLimits limits) {
-    nanoTime = limits.nanoTime();
-    vm = new Vm(nanoTime, limits.memoryBytes());
+    this.limits = limits;
+    vm = new Vm(limits.nanoTime(), limits.memoryBytes());
     resetSettings = Libraries.install(vm, this::random);
     LuaTable globals = vm.globals();
     globals.function("pcall", Sandbox::protectedCall);
@@ -110,12 +109,16 @@ final class Sandbox {
 
   private Reply execute(ScriptRun started, Supplier<Reply> body) {
     run = started;
-    vm.meter().start(ScriptLimits.RUN_TIME, TimeLimit.of(started.call, nanoTime).startNanos());
+    vm.meter().setMaxBytes(limits.runBytes());
+    vm.meter()
+        .start(
+            ScriptLimits.RUN_TIME, TimeLimit.of(started.call, limits.nanoTime()).startNanos());
     try {
       return vm.meter().observed(started.watchdog::check, body);
     } finally {
       run = null;
       random = null;
+      vm.meter().setMaxBytes(limits.memoryBytes());
       vm.reset();
     }
   }

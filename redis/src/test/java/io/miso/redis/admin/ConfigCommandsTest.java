@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.miso.redis.TestClient;
 import io.miso.redis.TestNode;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,5 +111,41 @@ final class ConfigCommandsTest {
     }
     client.call("SLOWLOG RESET");
     assertThat(client.call("SLOWLOG GET")).doesNotContain("HELLO");
+  }
+
+  @Test
+  void slowLogs_shareAMemoryLimit_thatShortensOnlyTheLargest() {
+    String enable = "CONFIG SET slowlog-log-slower-than 0 slowlog-max-len 1000";
+    String large = "EXISTS" + (" " + "k".repeat(128)).repeat(31) + "\r\n";
+    client.call(enable);
+    client.call("ECHO oldest");
+    List<TestClient> others = Stream.generate(TestClient::isolated)
+        .limit(SlowLog.MAX_BYTES / (1000L * large.length()) + 1)
+        .toList();
+
+    for (TestClient other : others) {
+      other.call(enable);
+      other.sendRaw(large.repeat(1000));
+      IntStream.range(0, 1000).forEach(i -> other.read());
+    }
+
+    assertThat(client.call("SLOWLOG GET")).contains("oldest");
+    for (TestClient other : others) {
+      try (other) {
+        assertThat(Integer.parseInt(other.call("SLOWLOG LEN"))).isBetween(100, 999);
+        other.call("CONFIG SET slowlog-log-slower-than -1");
+      }
+    }
+  }
+
+  @Test
+  void patternsThatCompileToMoreThanAQuarterOfTheHeap_areRefused() {
+    String pattern = "[a]".repeat(21_000);
+    Stream<String> patterns = Stream.generate(() -> pattern).limit(256);
+
+    assertThat(
+            client.call(Stream.concat(Stream.of("CONFIG", "GET"), patterns).toArray(String[]::new)))
+        .contains("a quarter of the node's heap");
+    assertThat(client.call("CONFIG", "GET", pattern)).isEqualTo("[]");
   }
 }

@@ -115,6 +115,23 @@ class ScanTest {
     }
   }
 
+  @Test
+  void cursorsBeyondTheMemoryLimit_expireInTheLargestFunction_oldestFirst() {
+    ScanCursors small = new ScanCursors();
+    ScanCursors large = new ScanCursors();
+    String name = "n".repeat(1000);
+    long other = small.add("other");
+    long oldest = large.add(name);
+    long newest = large.add(name);
+    large.markUsed(large.add(name));
+
+    ScanCursors.trim(List.of(small, large), 3000);
+
+    assertThat(small.position(other)).isEqualTo("other");
+    assertThat(large.position(newest)).isEqualTo(name);
+    assertThatThrownBy(() -> large.position(oldest)).isInstanceOf(RedisException.class);
+  }
+
   private static List<String> fill(TestClient client, int count) {
     List<String> keys = IntStream.range(0, count).mapToObj(i -> "key:" + i).toList();
     Stream<String> pairs = keys.stream().flatMap(key -> Stream.of(key, "v"));

@@ -251,6 +251,25 @@ final class ConnectionsTest {
     assertThat(ownMemory()).isGreaterThanOrEqualTo(before + 1000);
   }
 
+  @Test
+  void ownMessages_thatWaitForTheReply_countWithTheirHeapSize() {
+    TestClient subscriber = connect();
+    subscriber.call("HELLO 3");
+    subscriber.call("SUBSCRIBE c");
+    String publish = "for i = 1, ARGV[1] do redis.call('PUBLISH', 'c', '') end return 1";
+    subscriber.call("PSUBSCRIBE c");
+    subscriber.call("PSUBSCRIBE c*");
+    for (int round = 0; round < 2; round++) {
+      assertThat(subscriber.call("EVAL", publish, "0", "400")).isEqualTo("1");
+      IntStream.range(0, 3 * 400).forEach(i -> assertThat(subscriber.next()).contains("message"));
+    }
+
+    // Once they are encoded, these messages would fit into the output buffer.
+    subscriber.send("EVAL", publish, "0", "800");
+
+    assertThat(subscriber.isClosedByServer()).isTrue();
+  }
+
   private long ownMemory() {
     return Long.parseLong(redis.call("CLIENT INFO").replaceAll("(?s).* tot-mem=(\\d+).*", "$1"));
   }

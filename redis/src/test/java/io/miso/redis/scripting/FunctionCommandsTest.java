@@ -67,7 +67,7 @@ final class FunctionCommandsTest {
   @Test
   void libraryThatKeepsGrowing_isReset() {
     load(library("a", "f", "state[#state + 1] = string.rep('x', args[1]) return #state"));
-    String half = Long.toString(ScriptLimits.standard().retainedBytes() / 2);
+    String half = Long.toString(ScriptLimits.standard(() -> false).retainedBytes() / 2);
 
     assertThat(redis.call("FCALL", "f", "0", half)).isEqualTo("1");
     assertThat(redis.call("FCALL", "f", "0", half)).startsWith("ERR the libraries need more than");
