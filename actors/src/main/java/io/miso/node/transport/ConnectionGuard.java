@@ -5,6 +5,7 @@ import akka.http.javadsl.HttpsConnectionContext;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
 import akka.io.Inet;
+import io.miso.node.identity.NodeClock;
 import io.miso.node.security.NodeTls;
 import io.miso.node.settings.Limit;
 import io.miso.node.settings.LimitCounts;
@@ -45,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * new client authenticate during a flood. If the second is full, its largest connection is closed.
  */
 public final class ConnectionGuard extends Inet.AbstractSocketOption {
+  private static final NodeClock CLOCK = NodeClock.system();
   private static final Logger log = LoggerFactory.getLogger(ConnectionGuard.class);
 
   /** The buffers of Akka's TLS stage (92 KB) and the state of an idle HTTP/2 connection. */
@@ -156,9 +158,9 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
 
   /** Closes the connections without traffic for a time. Akka does not see a tunnel's output. */
   public void closeIdle(Duration idleTime) {
-    long now = System.nanoTime();
+    long now = CLOCK.steadyMillis();
     open().stream()
-        .filter(each -> Duration.ofNanos(now - each.lastTrafficNanos).compareTo(idleTime) >= 0)
+        .filter(each -> Duration.ofMillis(now - each.lastTrafficMs).compareTo(idleTime) >= 0)
         .forEach(Connection::shutDown);
   }
 
@@ -318,7 +320,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
     private final CompletableFuture<Boolean> terminating = new CompletableFuture<>();
     private final CompletableFuture<Boolean> outputEnded = new CompletableFuture<>();
     private volatile @Nullable GuardedEngine engine;
-    private volatile long lastTrafficNanos = System.nanoTime();
+    private volatile long lastTrafficMs = CLOCK.steadyMillis();
     private volatile boolean isAuthenticated = !needsAuthentication;
     private volatile boolean isClosed;
     private volatile long trafficBytes;
@@ -400,7 +402,7 @@ public final class ConnectionGuard extends Inet.AbstractSocketOption {
 
     /** Takes the meter's current estimates. Closes connections if a budget is then exceeded. */
     void report(long ifUnauthenticated, long ifAuthenticated) {
-      lastTrafficNanos = System.nanoTime();
+      lastTrafficMs = CLOCK.steadyMillis();
       if (applicable(ifUnauthenticated, ifAuthenticated) != trafficBytes) {
         synchronized (ConnectionGuard.this) {
           long estimate = applicable(ifUnauthenticated, ifAuthenticated);
