@@ -91,7 +91,7 @@
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
-      <version>7.5.3</version>
+      <version>${jedis.version}</version>
       <exclusions>
         <exclusion>
           <groupId>com.google.code.gson</groupId>
