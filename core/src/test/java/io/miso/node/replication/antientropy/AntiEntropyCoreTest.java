@@ -184,11 +184,15 @@ final class AntiEntropyCoreTest {
 
   @Test
   void leftoversThatThePeerHas_areComparedNoMore_untilItTurnsOutNotToHaveThem() {
-    fill(false, mine);
+    // More differences would go in a bulk transfer.
+    int tombstones = (int) mine.outbox.bounds().minBulk() / 2;
+    for (int i = 0; i < tombstones; i++) {
+      mine.put(i, 1, false);
+    }
     connect(true);
-    assertThat(mine.outbox.unacknowledgedKeys()).hasSize(COPIES);
+    assertThat(mine.outbox.unacknowledgedKeys()).hasSize(tombstones);
     mine.outbox.drop(key -> true);
-    for (int i = 0; i < COPIES; i++) {
+    for (int i = 0; i < tombstones; i++) {
       mine.outbox.known().same(key(i), 1);
     }
 
