@@ -60,10 +60,10 @@ final class NodeMetricsTest {
                   registry.get("miso.peers").tag("state", "reachable").gauge().value())
               .isEqualTo(1);
           assertThat(registry.get("miso.replication.lag").timer().count()).isPositive();
+          assertThat(registry.get("miso.replication.sent").functionCounters())
+              .anyMatch(bytes -> bytes.count() > 0);
           return null;
         });
-        assertThat(registry.get("miso.replication.sent").functionCounters())
-            .anyMatch(bytes -> bytes.count() > 0);
       }
     }
   }

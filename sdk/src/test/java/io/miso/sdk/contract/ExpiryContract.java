@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** CRDTs that are over at some time. */
 interface ExpiryContract {
-  Duration SOON = Duration.ofMillis(700);
+  Duration SOON = Duration.ofMillis(100);
   Duration LATER = Duration.ofHours(1);
 
   Pair pair();
@@ -27,7 +27,7 @@ interface ExpiryContract {
   @Test
   default void whatLasts_isOverOnAllNodes_andBeginsAnew() {
     StatefulObject object = pair().objectHere();
-    ObjectCrdts lasting = object.lasting(SOON);
+    ObjectCrdts lasting = object.lasting(LATER);
     assertThat(lasting.getPNCounter("window").add(5)).isEqualTo(5);
     assertThat(lasting.getPNCounter("window").subtract(1)).isEqualTo(4);
     lasting.getORSet("cart").add("milk");
@@ -35,6 +35,8 @@ interface ExpiryContract {
     PNCounter there = pair().objectThere().getPNCounter("window");
     assertThat(there.expiresAt()).isPresent();
 
+    object.lasting(SOON).getPNCounter("window").add(1);
+    object.lasting(SOON).getORSet("cart").add("tea");
     Wait.until("it is over", () -> there.getValue() == 0);
     Wait.until("it is over", () -> object.list().isEmpty());
 
@@ -95,7 +97,7 @@ interface ExpiryContract {
   default void fieldsThatLast_areRenewedByEachChange() {
     ORMap<String> map = pair().objectHere().getORMap("visits");
     map.getPNCounter("all").add(1);
-    Crdts<String> visits = map.lasting(SOON);
+    Crdts<String> visits = map.lasting(LATER);
     assertThat(visits.getPNCounter("ann").add(1)).isEqualTo(1);
     assertThat(visits.getPNCounter("ann").add(1)).isEqualTo(2);
     visits.getORMap("pages").getORSet("seen").add("home");
@@ -103,6 +105,8 @@ interface ExpiryContract {
     assertThat(map.getORMap("pages").expiresAt()).isPresent();
     assertThat(map.expiresAt()).isEmpty();
 
+    map.lasting(SOON).getPNCounter("ann").add(1);
+    map.lasting(SOON).getORMap("pages").getORSet("seen").add("cart");
     Wait.until("they are over", () -> map.size() == 1);
 
     assertThat(map.keys()).containsExactly("all");
