@@ -1,26 +1,14 @@
 package io.miso.node.transport;
 
-import akka.NotUsed;
-import akka.actor.ActorSystem;
-import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.Connection;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.japi.function.Function;
-import akka.stream.Attributes;
 import akka.stream.Materializer;
-import akka.stream.TLSProtocol.SessionBytes;
-import akka.stream.TLSProtocol.SslTlsInbound;
-import akka.stream.TLSProtocol.SslTlsOutbound;
-import akka.stream.javadsl.BidiFlow;
-import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Source;
-import akka.stream.javadsl.TLSPlacebo;
-import akka.util.ByteString;
-import java.net.InetSocketAddress;
-import java.util.Optional;
+import io.miso.node.endpoint.http1.Http1Layer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -36,12 +24,6 @@ public final class Http1Server {
   /** A half-close looks like a disconnect, so an endless response continues only this long. */
   private static final FiniteDuration STREAM_AFTER_INPUT =
       FiniteDuration.create(1, TimeUnit.SECONDS);
-
-  /** As in Akka's bound servers, this lets an error response overtake the cancelled request. */
-  private static final Attributes DELAYED_CANCELLATION = Attributes.apply(
-      new Attributes.CancellationStrategy(Attributes.cancellationStrategyAfterDelay(
-          FiniteDuration.create(100, TimeUnit.MILLISECONDS),
-          Attributes.cancellationStrategyFailStage())));
 
   private final Http1Tunnel tunnel;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
@@ -71,23 +53,6 @@ public final class Http1Server {
     };
   }
 
-  /** Returns a flow from the bytes of a client's requests to the bytes of the responses. */
-  public static Flow<ByteString, ByteString, NotUsed> flow(
-      Function<HttpRequest, CompletionStage<HttpResponse>> handler,
-      Optional<InetSocketAddress> client,
-      ServerSettings settings,
-      ActorSystem system) {
-    return Flow.of(HttpRequest.class)
-        .mapAsync(1, handler)
-        .join(Http.get(system)
-            .serverLayer(settings, client)
-            .atop(BidiFlow.fromFlows(
-                Flow.of(SslTlsOutbound.class),
-                Flow.<SessionBytes, SslTlsInbound>fromFunction(bytes -> bytes)))
-            .atop(TLSPlacebo.getInstance()))
-        .addAttributes(DELAYED_CANCELLATION);
-  }
-
   /** The response to the envelope is never sent. It makes Akka close the connection. */
   private CompletionStage<HttpResponse> serve(
       HttpRequest envelope, ServerSettings settings, Materializer streams) {
@@ -105,7 +70,7 @@ public final class Http1Server {
         // A reset is ordinary, and Akka would log it as a server error.
         .recoverWithRetries(1, Throwable.class, Source::empty)
         .via(new TunnelInput(bytesToRead))
-        .via(flow(this::respond, connection.address(), settings, streams.system()))
+        .via(Http1Layer.flow(this::respond, connection.address(), settings, streams.system()))
         .runWith(new SocketSink(connection), streams);
     return connection
         .outputEnded()

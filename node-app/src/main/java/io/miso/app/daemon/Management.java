@@ -12,7 +12,7 @@ import akka.stream.javadsl.Tcp;
 import io.miso.app.console.NodePage;
 import io.miso.app.terminal.UserFailure;
 import io.miso.node.endpoint.HeadRequests;
-import io.miso.node.transport.Http1Server;
+import io.miso.node.endpoint.http1.Http1Layer;
 import io.miso.surroundings.Address;
 import java.time.Duration;
 import java.util.Optional;
@@ -89,7 +89,7 @@ final class Management {
       ServerSettings settings,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler,
       ActorSystem<?> system) {
-    Http1Server.flow(
+    Http1Layer.flow(
             HeadRequests.asGet(handler),
             Optional.of(connection.remoteAddress()),
             settings,
