@@ -169,9 +169,17 @@ public final class UplinkRows {
   }
 
   /** Returns why the other end's record is invalid, to complete "sent a record that". */
+  public Optional<String> fault(FunctionRow row) {
+    return fault(row, MAX_ROW_BYTES);
+  }
+
+  /** Like {@link #fault(FunctionRow)}, with the lower limit for the child of a region. */
   public Optional<String> fault(FunctionRow row, FunctionView site) {
+    return fault(row, share(MAX_ROW_BYTES, site));
+  }
+
+  private Optional<String> fault(FunctionRow row, int maxBytes) {
     SiteOutline outline = row.getSummary().getOutline();
-    int maxBytes = share(MAX_ROW_BYTES, site);
     if (row.getSerializedSize() > maxBytes) {
       return Optional.of("has more than " + maxBytes + " bytes");
     }
