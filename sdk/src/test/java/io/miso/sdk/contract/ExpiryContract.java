@@ -37,6 +37,7 @@ interface ExpiryContract {
 
     object.lasting(SOON).getPNCounter("window").add(1);
     object.lasting(SOON).getORSet("cart").add("tea");
+    pair().syncHere();
     Wait.until("it is over", () -> there.getValue() == 0);
     Wait.until("it is over", () -> object.list().isEmpty());
 
