@@ -158,7 +158,7 @@ warm_up() {
     mv -f "$made" "$classes"
   else
     rm -f "$made"
-    fail "Java $java_release could not create the class archive, so nodes will start more slowly: $(printf '%s\n' "$said" | sed -n '$p')"
+    fail "Java $java_release could not create the class archive, so nodes will start more slowly: $(printf '%s\n' "$said" | sed -n '/^[a-z][A-Za-z.]*Exception/{p;q;}; $p')"
   fi
 }
 

@@ -13,6 +13,7 @@ import io.miso.sdk.Miso;
 import io.miso.sdk.StatefulObject;
 import io.miso.surroundings.HostName;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -27,6 +28,9 @@ final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
   private static final String LOOPBACK = "127.0.0.1";
   private static final int COUNTERS = 1000;
+
+  /** A cold JVM on a slow or busy machine can exceed the SDK's default timeouts. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The settings of a private node that no peer can discover. */
   private static final String SETTINGS = """
@@ -86,6 +90,8 @@ final class Rehearsal {
             .host(LOOPBACK)
             .port(node.port())
             .function("rehearsal")
+            .connectTimeout(TIMEOUT)
+            .callTimeout(TIMEOUT)
             .connect()) {
       StatefulObject object = miso.statefulObject();
       CompletableFuture.allOf(IntStream.range(0, COUNTERS)
