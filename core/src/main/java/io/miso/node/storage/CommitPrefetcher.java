@@ -2,6 +2,7 @@ package io.miso.node.storage;
 
 import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
+import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.RecordPrefetcher;
 import io.miso.node.engine.table.Unsaved;
 import java.util.List;
@@ -19,34 +20,37 @@ final class CommitPrefetcher {
   @SuppressWarnings("UnusedVariable")
   private long sink;
 
-  /** Prefetches what {@link CrdtHandle#takeUnsaved} reads, if a group begins at the index. */
-  void beforeTaking(List<CrdtHandle> replicas, int index) {
+  /** Prefetches what {@link QueuedChange#take} reads, if a group begins at the index. */
+  void beforeTaking(List<QueuedChange> changes, int index) {
     if (index % GROUP != 0) {
       return;
     }
-    int end = Math.min(replicas.size(), index + GROUP);
+    int end = Math.min(changes.size(), index + GROUP);
     long sum = 0;
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).checkpointState().lastEntry()
-          + replicas.get(i).published().version();
+      sum += touch(changes.get(i).replica()) + changes.get(i).latest().version();
     }
     for (int i = index; i < end; i++) {
-      sum += replicas.get(i).published().isHeavierThan(Unsaved.MAX_SMALL_WEIGHT) ? 1 : 0;
+      sum += changes.get(i).latest().isHeavierThan(Unsaved.MAX_SMALL_WEIGHT) ? 1 : 0;
     }
     sink = sum;
   }
 
   /** Prefetches what is updated after the write, if a group begins at the index. */
-  void beforeCompleting(List<CrdtHandle> replicas, int index) {
+  void beforeCompleting(List<Unsaved.Change> changes, int index) {
     if (index % GROUP != 0) {
       return;
     }
     long sum = 0;
-    for (int i = index; i < Math.min(replicas.size(), index + GROUP); i++) {
-      CheckpointState state = replicas.get(i).checkpointState();
-      sum += state.lastEntry() + (state.isReleased() ? 1 : 0);
+    for (int i = index; i < Math.min(changes.size(), index + GROUP); i++) {
+      sum += touch(changes.get(i).replica());
     }
     sink = sum;
+  }
+
+  private static long touch(CrdtHandle replica) {
+    CheckpointState state = replica.checkpointState();
+    return state.lastEntry() + (state.isReleased() ? 1 : 0);
   }
 
   /** Prefetches what a checkpoint is made of, if a group begins at the index. */
@@ -54,22 +58,24 @@ final class CommitPrefetcher {
     if (index % GROUP != 0) {
       return;
     }
-    beforeCompleting(replicas, index);
+    long sum = 0;
     for (int i = index; i < Math.min(replicas.size(), index + GROUP); i++) {
+      sum += touch(replicas.get(i));
       records.add(replicas.get(i).key(), replicas.get(i).durable());
     }
+    sink = sum;
     records.prefetch();
   }
 
   /** Prefetches what a journal record is made of, if a group begins at the index. */
-  void beforeEncoding(List<CrdtHandle> replicas, List<Unsaved.Change> changes, int index) {
+  void beforeEncoding(List<Unsaved.Change> changes, int index) {
     if (index % GROUP != 0) {
       return;
     }
-    int end = Math.min(replicas.size(), index + GROUP);
-    beforeCompleting(replicas, index);
+    int end = Math.min(changes.size(), index + GROUP);
+    beforeCompleting(changes, index);
     for (int i = index; i < end; i++) {
-      records.add(replicas.get(i).key(), changes.get(i).published());
+      records.add(changes.get(i).replica().key(), changes.get(i).published());
     }
     records.prefetch();
   }

@@ -6,6 +6,7 @@ import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.CheckpointState;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
+import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.StoredReplicas;
 import io.miso.node.engine.table.Unsaved;
 import io.miso.node.identity.Births;
@@ -28,11 +29,17 @@ final class LifeStorage implements Durability {
   /** Reported by {@link #unsaved} to delay writes while the journal is too long. */
   private static final int BACKPRESSURE = Integer.MAX_VALUE / 2;
 
-  /** The replicas that have changed or left since the last commit began. */
-  private static final class Queued {
-    private final List<CrdtHandle> changed = new ArrayList<>();
+  /** The replicas that change or leave in one commit. */
+  private static final class Queued implements QueuedChange.Commit {
+    private final List<QueuedChange> changed = new ArrayList<>();
     private final List<CrdtHandle> dropped = new ArrayList<>();
     private final List<CrdtKey> discarded = new ArrayList<>();
+    private volatile boolean isClosed;
+
+    @Override
+    public boolean isOpen() {
+      return !isClosed;
+    }
   }
 
   final long number;
@@ -91,9 +98,10 @@ final class LifeStorage implements Durability {
   }
 
   @Override
-  public void changed(CrdtHandle handle) {
+  public void changed(QueuedChange change) {
     synchronized (queueLock) {
-      queued.changed.add(handle);
+      change.assignTo(queued);
+      queued.changed.add(change);
       queuedChanges = queued.changed.size();
     }
     storage.commitSoon();
@@ -209,20 +217,25 @@ final class LifeStorage implements Durability {
     return dirty.size();
   }
 
-  /** Takes the changes for the next commit. No transaction may commit meanwhile. */
-  void take() {
+  /** Closes the open commit and opens the next. No transaction may publish changes meanwhile. */
+  void closeCommit() {
     synchronized (queueLock) {
       taken = queued;
+      taken.isClosed = true;
       queued = new Queued();
       takenChanges = taken.changed.size();
       queuedChanges = 0;
       takenBytes = queuedBytes.get();
       queuedBytes.addAndGet(-takenBytes);
     }
+  }
+
+  /** Takes the changes of the closed commit. */
+  void take() {
     changes = new ArrayList<>(taken.changed.size());
     for (int i = 0; i < taken.changed.size(); i++) {
       prefetcher.beforeTaking(taken.changed, i);
-      changes.add(taken.changed.get(i).takeUnsaved());
+      changes.add(taken.changed.get(i).take());
     }
   }
 
@@ -231,10 +244,10 @@ final class LifeStorage implements Durability {
     // Removals come first, because a new replica may have the same key.
     stageRemovals(entry, write);
     for (int i = 0; i < changes.size(); i++) {
-      prefetcher.beforeEncoding(taken.changed, changes, i);
-      CrdtHandle replica = taken.changed.get(i);
+      prefetcher.beforeEncoding(changes, i);
+      CrdtHandle replica = changes.get(i).replica();
       Published published = changes.get(i).published();
-      if (isRecorded(replica, changes.get(i))) {
+      if (isRecorded(changes.get(i))) {
         Crdt<?> delta = changes.get(i).delta();
         entry.add(
             number,
@@ -276,8 +289,8 @@ final class LifeStorage implements Durability {
     write.whenWritten(() -> index.repaired(changed.repaired()));
   }
 
-  private static boolean isRecorded(CrdtHandle replica, Unsaved.Change change) {
-    return change.isNewVersion() && !replica.checkpointState().isReleased();
+  private static boolean isRecorded(Unsaved.Change change) {
+    return change.isNewVersion() && !change.replica().checkpointState().isReleased();
   }
 
   /** Sessions survive a restart only in mode {@code sync}. */
@@ -297,21 +310,20 @@ final class LifeStorage implements Durability {
       state.checkpointed(0, 0, 0, 0);
     }
     for (int i = 0; i < changes.size(); i++) {
-      prefetcher.beforeCompleting(taken.changed, i);
-      CrdtHandle replica = taken.changed.get(i);
+      prefetcher.beforeCompleting(changes, i);
       Unsaved.Change change = changes.get(i);
-      if (isRecorded(replica, change)) {
-        journaled(replica, change, position);
+      if (isRecorded(change)) {
+        journaled(change, position);
       }
-      replica.saved(change.published());
+      change.replica().saved(change.published());
     }
     forgetTaken();
   }
 
-  private void journaled(CrdtHandle replica, Unsaved.Change change, long position) {
-    CheckpointState state = replica.checkpointState();
+  private void journaled(Unsaved.Change change, long position) {
+    CheckpointState state = change.replica().checkpointState();
     if (!state.isDirty()) {
-      dirty.add(replica);
+      dirty.add(change.replica());
     }
     if (state.lastEntry() < journal.youngStart()) {
       journal.countReplica(change.delta() == null ? change.published().weight() : 0);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -118,7 +119,9 @@ public final class Storage implements AutoCloseable {
   /** Is its own lock. */
   private final StoreWriter writer;
 
-  private final Object transactions = new Object();
+  /** Transactions share the read lock. The write lock keeps the end of a commit out of a transaction. */
+  private final ReentrantReadWriteLock transactions = new ReentrantReadWriteLock();
+
   private final CommitWaiters waiters = new CommitWaiters();
   private final AtomicInteger asked = new AtomicInteger(NOW);
   private volatile @Nullable Committer committer;
@@ -457,8 +460,11 @@ public final class Storage implements AutoCloseable {
   }
 
   void atOnce(Runnable decision) {
-    synchronized (transactions) {
+    transactions.readLock().lock();
+    try {
       decision.run();
+    } finally {
+      transactions.readLock().unlock();
     }
   }
 
@@ -587,9 +593,15 @@ public final class Storage implements AutoCloseable {
   }
 
   private void takeChanges() {
-    synchronized (transactions) {
-      lives.forEach(LifeStorage::take);
+    assert transactions.getReadHoldCount() == 0 : "a commit begins within a transaction";
+    List<LifeStorage> snapshot = List.copyOf(lives);
+    transactions.writeLock().lock();
+    try {
+      snapshot.forEach(LifeStorage::closeCommit);
+    } finally {
+      transactions.writeLock().unlock();
     }
+    snapshot.forEach(LifeStorage::take);
   }
 
   /** Takes one short step that writes checkpoints or frees disk space. Returns true if another step may be due. */

@@ -20,6 +20,7 @@ import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.ForwardingDurability;
 import io.miso.node.engine.table.ForwardingStoredReplicas;
 import io.miso.node.engine.table.LocalChange;
+import io.miso.node.engine.table.QueuedChange;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.engine.table.SavedCrdt;
@@ -328,8 +329,8 @@ final class BrokenCores {
         }
 
         @Override
-        public void changed(CrdtHandle handle) {
-          sound.changed(handle);
+        public void changed(QueuedChange change) {
+          sound.changed(change);
         }
 
         @Override

@@ -184,9 +184,7 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
     if (delta != null && delta.weight() > Unsaved.MAX_SMALL_WEIGHT) {
       durability().addUnsavedBytes(addedBytes(previous, latest, delta.weight()));
     }
-    if (unsaved.add(delta, before, latest)) {
-      durability().changed(this);
-    }
+    unsaved.add(this, delta, before, latest);
     if (!durability().isStrict()) {
       notifyWatches();
     }
@@ -199,9 +197,8 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
         : deltaWeight;
   }
 
-  /** Returns what storage has to write. Storage calls {@link #saved} once that is on disk. */
-  public final Unsaved.Change takeUnsaved() {
-    return requireNonNull(unsaved).take(this);
+  final Unsaved unsaved() {
+    return requireNonNull(unsaved);
   }
 
   /** Returns true if the next commit will include this replica. */
@@ -210,12 +207,12 @@ public class CrdtHandle implements DigestIndex.Source, Watchable, TombstoneRule.
   }
 
   public final CheckpointState checkpointState() {
-    return requireNonNull(unsaved);
+    return unsaved();
   }
 
   public final void saved(Published latest) {
     assert latest.version() >= durable().version() : "a commit undoes a saved change of " + key;
-    requireNonNull(unsaved).savedVersion = latest.version();
+    unsaved().savedVersion = latest.version();
     durable = latest;
     notifyDigests();
     if (durability().isStrict()) {

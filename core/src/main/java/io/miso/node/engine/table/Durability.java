@@ -20,7 +20,7 @@ public interface Durability extends HybridClock.HighWater {
     }
 
     @Override
-    public void changed(CrdtHandle handle) {}
+    public void changed(QueuedChange change) {}
 
     @Override
     public void dropped(CrdtHandle handle) {}
@@ -44,8 +44,8 @@ public interface Durability extends HybridClock.HighWater {
     return false;
   }
 
-  /** Reports that a replica has changes for {@link CrdtHandle#takeUnsaved}. */
-  void changed(CrdtHandle handle);
+  /** Adds a replica to the open commit. */
+  void changed(QueuedChange change);
 
   /** Returns the number of replicas that wait for a commit, or a very large number while checkpoints lag behind. */
   default int unsaved() {

@@ -33,8 +33,8 @@ public class ForwardingDurability implements Durability {
   }
 
   @Override
-  public void changed(CrdtHandle handle) {
-    sound.changed(handle);
+  public void changed(QueuedChange change) {
+    sound.changed(change);
   }
 
   @Override

@@ -32,9 +32,10 @@ final class RightsFetchCoreTest {
 
   private final Births births = new Births(TestNodes.id(1));
   private final Asked asked = new Asked();
+  private final WrittenDisk disk = new WrittenDisk();
   private final RecordedTarget handle = new RecordedTarget(
       KEY,
-      new WrittenDisk(),
+      disk,
       new Published(
           BoundedCounter.empty()
               .increment(RICH, 1_000)
@@ -181,11 +182,11 @@ final class RightsFetchCoreTest {
       large = large.increment(new ReplicaId(6, 6, birth), 1).state();
     }
     copy.join(large);
-    handle.saved(handle.takeUnsaved().published());
+    handle.saved(disk.closeCommit().get(0).take().published());
     copy.join(large.increment(RICH, 2_000).state());
     ReplicaId claimed = copy.claim();
 
-    assertThat(handle.takeUnsaved().published().replica()).isEqualTo(claimed);
+    assertThat(disk.closeCommit().get(0).take().published().replica()).isEqualTo(claimed);
   }
 
   /** Resumes a subtraction without a deadline after each timeout, as the engine does. */
