@@ -2,6 +2,7 @@ package io.miso.node.engine;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.Deadlines;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtHandle;
@@ -18,6 +19,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ public final class DatabaseTransaction {
   private static final int NEW_NAME_WEIGHT = 80;
 
   private static final Update DELETE = new Update.Delete();
+  private static final Update NO_TTL = new Update.Expire(Deadlines.NEVER, false);
 
   /** The estimated heap usage of a name in a list or page, without its characters. */
   private static final long LISTED_NAME_BYTES = 80;
@@ -185,8 +188,22 @@ public final class DatabaseTransaction {
     changes.count(wasLive, replica);
     if (wasLive && !replica.visible().isLive()) {
       delete(changes, name);
+    } else if (!wasLive && isDeletedWithoutTtl(before)) {
+      require(replica.make(NO_TTL));
+    } else if (wasLive && changes.hasNamesakes(name) && isRemoval(replica.delta())) {
+      // Otherwise the removals of several nodes could together uncover a hidden value.
+      delete(changes, name, type -> type != before.type());
     }
     return replica.visible();
+  }
+
+  /** A new value must not take a TTL that a peer gave the deleted one. The data types ensure that only if the deletion has seen a TTL. */
+  private static boolean isDeletedWithoutTtl(Crdt<?> before) {
+    return before.deadlines().isEmpty() && !before.context().isEmpty();
+  }
+
+  private static boolean isRemoval(@Nullable Crdt<?> delta) {
+    return delta != null && !delta.isLive() && !delta.context().isEmpty();
   }
 
   /** A short command can write a large value, and the commit of a transaction cannot be split. */
@@ -207,10 +224,15 @@ public final class DatabaseTransaction {
   }
 
   private static boolean delete(UncommittedChanges changes, String name) {
+    return delete(changes, name, type -> true);
+  }
+
+  private static boolean delete(
+      UncommittedChanges changes, String name, Predicate<CrdtType> types) {
     boolean found = false;
     for (CrdtHandle each : changes.object.replicas.ofName(name)) {
       Crdt<?> visible = changes.visible(each);
-      if (visible.isLive() || visible.isEmptyWithDeadline()) {
+      if (types.test(each.key().type()) && (visible.isLive() || visible.isEmptyWithDeadline())) {
         Changes replica = changes.of(name, each.key().type());
         require(replica.make(DELETE));
         changes.count(visible.isLive(), replica);

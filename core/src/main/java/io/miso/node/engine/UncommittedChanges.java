@@ -103,6 +103,11 @@ final class UncommittedChanges {
     return lastFound;
   }
 
+  boolean hasNamesakes(String name) {
+    CrdtHandle any = any(name);
+    return any != null && !any.namesakes().isEmpty();
+  }
+
   /** Returns the visible state under a name, whatever its type, or null if the name has no content. */
   @Nullable
   Crdt<?> lookup(String name) {

@@ -12,6 +12,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The merge rules for keys, strings, hashes and sets. The two nodes exchange writes only when a test says so. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -118,6 +121,57 @@ class ConcurrentWritesTest {
     expect("TYPE k => set", "KEYS * => [k]");
     given("SREM k a");
     expect("EXISTS k => 0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SADD k a b, SREM k a, SREM k b",
+    "HSET k a 1 b 2, HDEL k a, HDEL k b",
+    "ZADD k 1 a 2 b, ZREM k a, ZPOPMAX k",
+    "RPUSH k a b, LPOP k, RPOP k"
+  })
+  void removalsThatTogetherEmptyAKey_uncoverNoHiddenValue(String served, String one, String other) {
+    given("SET k v");
+    given("DEL k");
+    concurrently(served, "PFADD k hidden");
+
+    concurrently(one, other);
+
+    expect("EXISTS k => 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "HSET $k f v",
+        "INCR $k",
+        "SADD $k a",
+        "ZADD $k 1 a",
+        "RPUSH $k a",
+        "XADD $k * f v",
+        "PFADD $k a"
+      })
+  void keyThatIsDeletedAndCreatedAgain_takesNoTtlOfItsPredecessor(String command) {
+    String key = "again-" + command.substring(0, 4);
+    String write = command.replace("$k", key);
+    given(write);
+
+    Transcript.check(there, "EXPIRE " + key + " 1000 => 1");
+    Transcript.check(here, "DEL " + key + " => 1");
+    given(write);
+
+    expect("TTL " + key + " => -1");
+  }
+
+  @Test
+  void keyThatExpiredAndIsCreatedAgain_takesAConcurrentTtl() {
+    given("INCR window", "PEXPIRE window 1");
+    here.callUntil("EXISTS window", "0"::equals);
+    there.callUntil("EXISTS window", "0"::equals);
+
+    concurrently("INCR window", "SET window 5 EXAT 4000000000");
+
+    expect("EXPIRETIME window => 4000000000");
   }
 
   private static void given(String... commands) {
