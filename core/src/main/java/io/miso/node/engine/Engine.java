@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ReplicaId;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.rights.GiveRights;
 import io.miso.node.engine.rights.Rights;
@@ -590,9 +591,24 @@ public final class Engine {
       if (known == null) {
         flushed.run();
       } else {
-        Shard.route(
-            known, object -> object.flush(crdt, () -> scope.durability().whenSaved(flushed)));
+        Shard.route(known, object -> {
+          object.flush(crdt);
+          scope.durability().whenSaved(flushed);
+        });
       }
+    });
+  }
+
+  /**
+   * Like {@link #flush(ObjectKey, CrdtKey, Runnable)}, for all types under a name.
+   *
+   * @param flushed receives the name's states in memory at the time of the flush, which are then on disk
+   */
+  public void flushName(ObjectKey key, String name, Consumer<Map<CrdtKey, Published>> flushed) {
+    onObject(key, object -> {
+      Map<CrdtKey, Published> states = object.flushName(name);
+      object.release();
+      scope.durability().whenSaved(() -> flushed.accept(states));
     });
   }
 
@@ -602,8 +618,8 @@ public final class Engine {
     Runnable next =
         countdown(shards.length, () -> scope.durability().whenSaved(() -> flushed.complete(null)));
     for (Shard shard : shards) {
-      shard.tell(() ->
-          shard.walk(function, ObjectCore::hasUnsent, slice -> Debouncer.send(shard, slice), next));
+      shard.tell(() -> shard.walk(
+          function, ObjectCore::hasUnsent, slice -> UnsentChanges.send(shard, slice), next));
     }
     return flushed;
   }
@@ -620,7 +636,7 @@ public final class Engine {
         for (int index = 0; index < ObjectKey.DATABASES; index++) {
           ObjectCore database = shard.find(ObjectKey.database(function, index));
           if (database != null) {
-            Debouncer.sendAll(shard, database);
+            UnsentChanges.sendAll(database);
           }
         }
       }

@@ -25,11 +25,10 @@ import io.miso.node.operation.Update;
 import io.miso.node.settings.Limit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +50,8 @@ final class ObjectCore {
   /** See {@link Usage}. */
   int usage;
 
-  /** The start of a linked list of the pending changes of this object's replicas. */
-  Debouncer.@Nullable Pending newestUnsent;
+  @Nullable
+  UnsentChanges unsent;
 
   /** The number of CRDTs with content, including evicted ones once their number is known. */
   private int crdts;
@@ -65,9 +64,6 @@ final class ObjectCore {
 
   private @Nullable ObjectActor actor;
   private @Nullable Backlog backlog;
-
-  /** The replicas that transactions changed together, and whose deltas have not been sent. */
-  private @Nullable Set<Replica> joint;
 
   ObjectCore(Shard.Function function, ObjectKey key) {
     this.function = function;
@@ -230,30 +226,36 @@ final class ObjectCore {
     replica.updater().resend();
   }
 
-  /** Joins states of a peer. No transaction sees only some of them. The callbacks are those of {@link Engine#join}. */
+  /** Joins states of a peer. Neither a transaction nor a commit has only some of them. The callbacks are those of {@link Engine#join}. */
   void join(List<Incoming> states, JoinReport report, Runnable joined) {
-    Consumer<List<LargeJoin>> joinAll = prepared -> {
-      boolean all = true;
-      List<Incoming> expired = new ArrayList<>(0);
-      for (Incoming state : states) {
-        all &= joinNow(state, prepared, report);
-        if (state.state().expires() && isAbsent(find(state.key()))) {
-          expired.add(state);
-        }
-      }
-      // An expired state creates no replica, but a later state may have renewed it.
-      for (Incoming state : expired) {
-        all &= isAbsent(find(state.key())) || joinNow(state, prepared, report);
-      }
-      if (all) {
-        joined.run();
-      }
-    };
     List<String> names = new ArrayList<>(states.size());
     for (Incoming state : states) {
       names.add(state.key().name());
     }
-    whenLoaded(names, () -> LargeJoin.prepare(this, states, joinAll));
+    Consumer<List<LargeJoin>> inOneCommit = prepared -> {
+      boolean[] succeeded = {false};
+      scope().durability().atOnce(() -> succeeded[0] = joinAll(states, prepared, report));
+      if (succeeded[0]) {
+        joined.run();
+      }
+    };
+    whenLoaded(names, () -> LargeJoin.prepare(this, states, inOneCommit));
+  }
+
+  private boolean joinAll(List<Incoming> states, List<LargeJoin> prepared, JoinReport report) {
+    boolean all = true;
+    List<Incoming> expired = new ArrayList<>(0);
+    for (Incoming state : states) {
+      all &= joinNow(state, prepared, report);
+      if (state.state().expires() && isAbsent(find(state.key()))) {
+        expired.add(state);
+      }
+    }
+    // An expired state creates no replica, but a later state may have renewed it.
+    for (Incoming state : expired) {
+      all &= isAbsent(find(state.key())) || joinNow(state, prepared, report);
+    }
+    return all;
   }
 
   private boolean joinNow(Incoming theirs, List<LargeJoin> prepared, JoinReport report) {
@@ -323,8 +325,8 @@ final class ObjectCore {
       Consumer<LocalChange> changed = report.changed();
       if (changed != null && replica.published().version() != before) {
         Versions versions = new Versions(before, replica.published().version());
-        changed.accept(new LocalChange(
-            replica, new Delta(theirs.state(), shard().clock.steadyMillis(), versions), false));
+        Delta delta = new Delta(theirs.state(), shard().clock.steadyMillis(), versions);
+        changed.accept(new LocalChange(replica, delta, replica.published(), false));
       }
       return true;
     } catch (RuntimeException bug) {
@@ -551,8 +553,7 @@ final class ObjectCore {
   }
 
   /** Returns the innermost debouncer that has an actor: the CRDT's, the object's or the shard's. */
-  Debouncer debouncerFor(Replica replica) {
-    Duration interval = scope().intervals().of(replica.key());
+  Debouncer debouncerFor(Replica replica, Duration interval) {
     if (replica.actor != null) {
       return replica.actor.debouncer(interval);
     }
@@ -560,35 +561,27 @@ final class ObjectCore {
     return own != null ? own : shard().debouncer(interval);
   }
 
-  /** Makes the pending changes of these replicas reach peers in one frame. */
-  void changedTogether(Collection<Replica> changed) {
-    if (joint == null) {
-      joint = new LinkedHashSet<>();
-    }
-    changed.stream().filter(replica -> replica.pending != null).forEach(joint::add);
-  }
-
-  /** Returns the replicas whose pending changes must be sent with those of this one, including itself. */
-  List<Replica> takeJointChanges(Replica replica) {
-    if (joint == null || !joint.contains(replica)) {
-      return List.of(replica);
-    }
-    List<Replica> together = List.copyOf(joint);
-    joint = null;
-    return together;
-  }
-
-  /** Sends the pending changes of one CRDT, or all if the key is null, and then runs an action. */
-  void flush(@Nullable CrdtKey crdt, Runnable done) {
-    if (crdt == null && key().isDatabase()) {
-      Debouncer.sendAll(shard(), this);
-      done.run();
-    } else if (crdt == null) {
-      walk(ObjectCore::hasUnsent, slice -> Debouncer.send(shard(), slice), done);
+  /** Sends the pending changes of one CRDT, or all if the key is null. */
+  void flush(@Nullable CrdtKey crdt) {
+    if (crdt == null) {
+      UnsentChanges.sendAll(this);
     } else {
-      Debouncer.send(shard(), Optional.ofNullable(find(crdt)).stream().toList());
-      done.run();
+      UnsentChanges.send(shard(), Optional.ofNullable(find(crdt)).stream().toList());
     }
+  }
+
+  /** Sends the pending changes under a name. Returns the states to which they lead. */
+  Map<CrdtKey, Published> flushName(String name) {
+    List<Replica> ofName =
+        replicas.ofName(name).stream().map(Replica.class::cast).toList();
+    UnsentChanges.send(shard(), ofName);
+    Map<CrdtKey, Published> states = new HashMap<>();
+    for (Replica replica : ofName) {
+      replica.share();
+      Published latest = replica.published();
+      states.put(replica.key(), replica.isFetched() ? latest : latest.restored(false));
+    }
+    return states;
   }
 
   /** Returns true if the object has no tombstones and no absent replicas. A name with two live types can hide one. */
@@ -602,7 +595,7 @@ final class ObjectCore {
   }
 
   boolean hasUnsent() {
-    return newestUnsent != null;
+    return unsent != null;
   }
 
   /**

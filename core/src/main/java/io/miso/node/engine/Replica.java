@@ -47,7 +47,8 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   private volatile short era;
 
   /** The local changes that have not been handed to replication. */
-  Debouncer.@Nullable Pending pending;
+  @Nullable
+  PendingDelta pending;
 
   @Nullable
   CrdtCore actor;
@@ -201,7 +202,7 @@ final class Replica extends CrdtHandle implements ReplicaUpdater.Target {
   /** Returns true if peers need the next delta. The replica then waits for a debouncer. */
   private boolean isReplicated() {
     if (pending == null && object.needsDeltas(this)) {
-      object.debouncerFor(this).add(this);
+      UnsentChanges.add(this);
     }
     return pending != null;
   }

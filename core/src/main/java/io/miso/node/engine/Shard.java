@@ -55,7 +55,7 @@ final class Shard {
     /** The current {@link CrdtTable#era}. Fetches of earlier eras are void. Any thread reads it. */
     volatile int era;
 
-    /** The number of replicas whose changes wait in a debouncer. */
+    /** The number of objects whose changes wait in a debouncer. */
     int unsent;
 
     private Function(Shard shard, String name, FunctionUse use) {
@@ -74,6 +74,7 @@ final class Shard {
   final Actor actor;
   final Mailbox<Runnable> mailbox;
   final ExpiryQueue expiries;
+  final SendSchedule schedule;
   final Throttle throttle;
   final Sweeper sweeper;
   private final RecentObjects recent = new RecentObjects();
@@ -113,6 +114,7 @@ final class Shard {
     this.updates = scope.forLoop(clock);
     this.actor = new Actor(clock, null, this::onStop);
     this.expiries = new ExpiryQueue(clock);
+    this.schedule = new SendSchedule(scope, clock);
     this.throttle = new Throttle(this);
     this.evictor = new Evictor(this);
     this.sweeper = new Sweeper(this);

@@ -50,6 +50,6 @@ final class SkippedDeltas {
         .filter(replica -> replica.quietAtMs() >= sinceMs && replica.hasContent())
         .toList();
     changed.forEach(replica -> replica.updater().resend());
-    Debouncer.send(shard, changed);
+    UnsentChanges.send(shard, changed);
   }
 }

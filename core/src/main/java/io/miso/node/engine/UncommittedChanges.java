@@ -234,7 +234,7 @@ final class UncommittedChanges {
     publish(part -> !part.wasHidden && !part.changes.visible().isLive(), changed);
     publish(part -> !part.wasHidden && part.changes.visible().isLive(), changed);
     if (changed.size() > 1) {
-      object.changedTogether(changed);
+      UnsentChanges.changedTogether(changed);
     }
   }
 

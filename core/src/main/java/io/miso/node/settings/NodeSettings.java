@@ -498,6 +498,7 @@ public record NodeSettings(
    * @param resendAfter time after which an unacknowledged batch is resent
    * @param repairInterval time between two anti-entropy rounds with one peer
    * @param collectAfter minimum time for which a tombstone is kept
+   * @param isIntervalDefault true if the configuration does not set the interval; databases then have a shorter one
    */
   public record Replication(
       Duration interval,
@@ -509,13 +510,40 @@ public record NodeSettings(
       int batchesPerSecond,
       Duration resendAfter,
       Duration repairInterval,
-      Duration collectAfter) {
+      Duration collectAfter,
+      boolean isIntervalDefault) {
 
     /** A longer interval is rejected as a likely mistake. */
     public static final Duration LONGEST_INTERVAL = Duration.ofHours(1);
 
     /** Peers reject a node with a lower frame size limit. */
     public static final long LEAST_FRAME_BYTES = 64 * 1024;
+
+    /** Creates settings whose interval also applies to databases. */
+    public Replication(
+        Duration interval,
+        Map<String, Duration> intervals,
+        int window,
+        long batchBytes,
+        long pendingBytes,
+        long maxFrameBytes,
+        int batchesPerSecond,
+        Duration resendAfter,
+        Duration repairInterval,
+        Duration collectAfter) {
+      this(
+          interval,
+          intervals,
+          window,
+          batchBytes,
+          pendingBytes,
+          maxFrameBytes,
+          batchesPerSecond,
+          resendAfter,
+          repairInterval,
+          collectAfter,
+          false);
+    }
 
     /**
      * Returns the settings for an uplink. Its batches are small, because the link may be slow, so more of them are in flight. Its queue is short, because a
@@ -534,7 +562,8 @@ public record NodeSettings(
           batchesPerSecond,
           resendAfter.multipliedBy(4),
           repairs.compareTo(ofTerms) > 0 ? repairs : ofTerms,
-          collectAfter);
+          collectAfter,
+          isIntervalDefault);
     }
   }
 

@@ -166,7 +166,8 @@ final class SettingsReader extends SectionReader {
         count("replication.batches-per-second"),
         positive("replication.resend-after"),
         positive("replication.repair-interval"),
-        positive("replication.tombstone-retention"));
+        positive("replication.tombstone-retention"),
+        "reference.conf".equals(miso.getValue("replication.interval").origin().resource()));
   }
 
   private Map<String, Duration> intervals() {

@@ -177,6 +177,12 @@ public final class SimulatedObjects {
     objects.intervalChanged(function);
   }
 
+  /** Sets the interval of one CRDT. */
+  public void setInterval(CrdtKey key, Duration interval) {
+    intervals.set(key, interval);
+    objects.intervalChanged(key);
+  }
+
   /** What was on disk; peers may know more of it. */
   public void load(SavedCopies saved) {
     objects.load(saved);

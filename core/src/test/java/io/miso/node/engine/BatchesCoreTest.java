@@ -45,6 +45,7 @@ final class BatchesCoreTest {
   /** Else peers would be asked about one of them and the other in turns, for ever. */
   @Test
   void nameThatIsGone_whilePeersAreAskedAboutAnother_isNotAskedAboutAgain() {
+    replication.hasTargets = false;
     objects.update(DELETED, new Update.CounterAdd(1), answered -> {});
     replication.asked.get(0).proceed().run();
     List<CrdtKey> applied = new ArrayList<>();

@@ -82,13 +82,11 @@ final class LongWorkCoreTest {
     assertThat(fetchedCounters(node)).isZero();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, MANY})
-  void flush_sendsEveryChangeInSlices(int objects) {
+  @Test
+  void flush_sendsTheChangesOfManyObjectsInSlices() {
     TestEngine node = new TestEngine("");
     for (int i = 0; i < MANY; i++) {
-      node.increment(
-          new CrdtKey(new ObjectKey("f", "o" + i % objects), "n" + i, CrdtType.PNCOUNTER));
+      node.increment(new CrdtKey(new ObjectKey("f", "o" + i), "n" + i, CrdtType.PNCOUNTER));
     }
     List<CompletableFuture<Integer>> sent = new ArrayList<>();
 

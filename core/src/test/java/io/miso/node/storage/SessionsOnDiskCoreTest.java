@@ -230,8 +230,8 @@ final class SessionsOnDiskCoreTest {
         .assign(new ReplicaId(9, 9, 1), 1, Value.of("10"))
         .state();
     Node node = new Node(new MemoryDisk());
-    node.objects.way().join(List.of(new Incoming(string, ten)), () -> {});
     node.writeBetweenMessages();
+    node.objects.way().join(List.of(new Incoming(string, ten)), () -> {});
     int before = node.crashes.size();
     node.perform(COUNTER, 1, add(5));
     node.perform(COUNTER, 2, add(2));

@@ -27,6 +27,7 @@ public final class ReplicationIntervals {
 
   private final LimitCounts limits;
   private final Duration ofNode;
+  private final boolean isNodeDefault;
   private final int mostFunctions;
   private final int mostCrdtsPerFunction;
   private final ConcurrentHashMap<String, Duration> ofFunctions;
@@ -40,6 +41,7 @@ public final class ReplicationIntervals {
   public ReplicationIntervals(NodeSettings settings, LimitCounts limits) {
     this.limits = limits;
     ofNode = settings.replication().interval();
+    isNodeDefault = settings.replication().isIntervalDefault();
     ofFunctions = new ConcurrentHashMap<>(settings.replication().intervals());
     configured = settings.replication().intervals().keySet();
     mostFunctions = settings.limits().functions();
@@ -47,13 +49,25 @@ public final class ReplicationIntervals {
   }
 
   public Duration of(CrdtKey key) {
-    if (ofCrdts.isEmpty() && ofFunctions.isEmpty()) {
-      return ofNode;
-    }
-    String function = key.object().function();
-    Map<CrdtKey, Duration> ofItsCrdts = ofCrdts.get(function);
-    Duration own = ofItsCrdts == null ? null : ofItsCrdts.get(key);
-    return own != null ? own : ofFunctions.getOrDefault(function, ofNode);
+    Duration own = own(key);
+    return own != null ? own : of(key.object().function());
+  }
+
+  /** Returns the interval of the function's CRDTs that have none of their own. */
+  public Duration of(String function) {
+    return ofFunctions.isEmpty() ? ofNode : ofFunctions.getOrDefault(function, ofNode);
+  }
+
+  /** Returns null if the CRDT has no interval of its own. */
+  public @Nullable Duration own(CrdtKey key) {
+    Map<CrdtKey, Duration> ofItsCrdts =
+        ofCrdts.isEmpty() ? null : ofCrdts.get(key.object().function());
+    return ofItsCrdts == null ? null : ofItsCrdts.get(key);
+  }
+
+  /** Returns true if an operator or a program has set the interval of the node or of the function. */
+  public boolean isConfigured(String function) {
+    return !isNodeDefault || ofFunctions.containsKey(function);
   }
 
   /**

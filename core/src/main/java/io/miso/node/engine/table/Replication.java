@@ -25,12 +25,17 @@ public interface Replication {
     }
   }
 
-  /** Sends local changes, of any functions, to the peers that run them. Those of one transaction leave in one batch if they fit. */
+  /** Sends local changes, of any functions, to the peers that run them. A peer joins adjacent changes of one object in one step if they fit into a batch. */
   void publish(List<LocalChange> changes);
 
   /** Returns false if {@link #publish} would send a delta of the function to no peer. */
   default boolean hasTargets(String function) {
     return true;
+  }
+
+  /** Returns true if {@link #publish} would send a delta of the function to a peer that is connected and near. */
+  default boolean hasNearTarget(String function) {
+    return false;
   }
 
   /**

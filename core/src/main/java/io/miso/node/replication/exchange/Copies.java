@@ -96,6 +96,11 @@ public interface Copies extends LogReview.Replicas {
     return true;
   }
 
+  /** Returns true if a name has changes that may still be on their way to peers. */
+  default boolean isRecent(CrdtAddress asked, long nowMs) {
+    return false;
+  }
+
   /** Returns the digests of the function's replicas, for anti-entropy. */
   FunctionDigests digests(String function);
 

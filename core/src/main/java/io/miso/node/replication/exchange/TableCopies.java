@@ -122,6 +122,12 @@ sealed class TableCopies implements Copies permits UplinkCopies {
   }
 
   @Override
+  public boolean isRecent(CrdtAddress asked, long nowMs) {
+    return table.here(Frames.object(asked), asked.getName()).stream()
+        .anyMatch(replica -> nowMs < replica.quietAtMs());
+  }
+
+  @Override
   public boolean isTombstone(CrdtKey key) {
     CrdtHandle handle = table.here(key);
     return handle != null && handle.isTombstone();

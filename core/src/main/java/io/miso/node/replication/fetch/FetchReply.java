@@ -20,8 +20,9 @@ import java.util.Set;
 public record FetchReply(RestoreAnswer answer, Set<CrdtKey> left) {
   private static final long MAX_BYTES = 1 << 20;
 
-  public static FetchReply of(RestoreRequest request, Copies copies, long maxFrameBytes) {
-    return of(request.getRequest(), copies.asked(request.getAddress()), room(maxFrameBytes));
+  public static FetchReply of(
+      RestoreRequest request, List<Copies.Copy> replicas, long maxFrameBytes) {
+    return of(request.getRequest(), replicas, room(maxFrameBytes));
   }
 
   /** Returns the total weight of the states in one frame. */

@@ -14,7 +14,7 @@ import io.miso.node.replication.outbox.PeerTraffic;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Answers a peer's {@link FetchRequest} at once. A name that needs a commit or a transfer is deferred, so that it does not delay the others. */
+/** Answers a peer's {@link FetchRequest} at once. A name that needs a commit, a shipment or a transfer is deferred, so that it does not delay the others. */
 record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link) {
   static final int MAX_NAMES = 1_024;
 
@@ -38,7 +38,7 @@ record FetchResponder(Copies copies, PeerTraffic traffic, PeerFetches.Link link)
           continue;
         }
         FetchReply reply = FetchReply.of(0, replicas, room);
-        if (reply.left().isEmpty()) {
+        if (reply.left().isEmpty() && !link.mayOvertake(address, nowMs)) {
           room -= reply.answer().getSerializedSize();
           add(reply, i, answer);
           continue;

@@ -46,6 +46,10 @@ public final class FetchTarget {
     return near && !silent;
   }
 
+  public boolean isNearAndConnected() {
+    return near && connected && !suspected;
+  }
+
   /** Returns true if the peer has no name of the function that this node lacks, and says so before it creates one. */
   boolean isPassive(String function) {
     return passive.contains(function) && connected && !suspected && isCaughtUp(function);

@@ -1,5 +1,6 @@
 package io.miso.node.replication.fetch;
 
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.FunctionRow;
@@ -50,6 +51,11 @@ public final class PeerFetches {
 
     /** Returns true if this node has to ask others before it answers the peer about the object. */
     default boolean mustRelay(ObjectKey object) {
+      return false;
+    }
+
+    /** Returns true if the answer about a name could overtake changes that this node sends to the peer. */
+    default boolean mayOvertake(CrdtAddress address, long nowMs) {
       return false;
     }
 

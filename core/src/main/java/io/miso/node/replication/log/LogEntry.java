@@ -19,10 +19,16 @@ import java.util.List;
  */
 public final class LogEntry {
 
-  /** A receiver joins an entry in one step, during which its event loop serves no local call. */
+  /** The usual limit of an entry. A receiver joins an entry in one step, during which its event loop serves no local call. */
   public static final int MAX_RECORDS = 1_000;
 
   private static final long MAX_WEIGHT = 256 * 1024;
+
+  /** The limit of an entry that keeps the changes of one object together. */
+  public static final int MAX_ATOMIC_RECORDS = 10_000;
+
+  /** Like {@link #MAX_ATOMIC_RECORDS}. Encoded text may be three times as large, and a receiver accepts 4 MiB. */
+  public static final long MAX_ATOMIC_WEIGHT = 1 << 20;
 
   /** The heap of an entry apart from its encoding, and of each record in it. */
   private static final int ENTRY_BYTES = 200;
@@ -82,7 +88,7 @@ public final class LogEntry {
         compressed.toBuilder().setBulk(progress).build());
   }
 
-  /** Returns the largest {@link #weight} of an entry that fits into batches of a size. */
+  /** Returns the usual limit of the {@link #weight} of an entry that fits into batches of a size. */
   public static long maxWeight(long batchBytes) {
     return Math.min(MAX_WEIGHT, batchBytes);
   }

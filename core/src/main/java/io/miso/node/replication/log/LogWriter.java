@@ -6,17 +6,27 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/** Cuts the records of one function into entries. The records of a transaction stay in one entry. */
+/** Cuts the records of one function into entries. Adjacent records of one object stay in one entry if they fit, and otherwise those of each transaction. */
 public final class LogWriter {
+  private final String function;
+  private final long maxWeight;
+  private final Consumer<LogEntry> entries;
+  private final List<LogRecord> entry = new ArrayList<>();
+  private long entryWeight;
 
-  private LogWriter() {}
+  private LogWriter(String function, long maxWeight, Consumer<LogEntry> entries) {
+    this.function = function;
+    this.maxWeight = maxWeight;
+    this.entries = entries;
+  }
 
   /**
    * Encodes records.
    *
-   * @param tooLarge receives the deltas of each transaction that is heavier than an entry may be
+   * @param tooLarge receives the deltas of each transaction that is larger than an entry may be
    */
   public static void write(
       String function,
@@ -24,50 +34,72 @@ public final class LogWriter {
       long maxWeight,
       Consumer<LogEntry> entries,
       Consumer<Map<CrdtKey, Delta>> tooLarge) {
-    List<LogRecord> entry = new ArrayList<>();
-    long entryWeight = 0;
-    for (int from = 0, to; from < records.size(); from = to) {
-      to = endOfTransaction(records, from);
-      long weight = 0;
-      for (int i = from; i < to; i++) {
-        weight += records.get(i).weight();
+    LogWriter writer = new LogWriter(function, maxWeight, entries);
+    forEachRun(records, LogWriter::areOfOneObject, ofObject -> {
+      if (!writer.tryAdd(ofObject)) {
+        forEachRun(ofObject, LogWriter::areOfOneTransaction, transaction -> {
+          if (!writer.tryAdd(transaction)) {
+            writer.finishEntry();
+            tooLarge.accept(deltas(transaction));
+          }
+        });
       }
-      boolean fits =
-          entryWeight + weight <= maxWeight && entry.size() + to - from <= LogEntry.MAX_RECORDS;
-      if (!fits && !entry.isEmpty()) {
-        entries.accept(LogEntry.of(function, entry));
-        entry.clear();
-        entryWeight = 0;
-      }
-      if (weight > maxWeight) {
-        tooLarge.accept(deltas(records.subList(from, to)));
-      } else {
-        for (int i = from; i < to; i++) {
-          entry.add(records.get(i));
-        }
-        entryWeight += weight;
-      }
+    });
+    writer.finishEntry();
+  }
+
+  /** Adds records to one entry. Returns false if they are too large for that. */
+  private boolean tryAdd(List<LogRecord> records) {
+    long weight = 0;
+    for (int i = 0; i < records.size(); i++) {
+      weight += records.get(i).weight();
     }
+    if (weight > maxWeight || records.size() > LogEntry.MAX_ATOMIC_RECORDS) {
+      return false;
+    }
+    if (entryWeight + weight > LogEntry.maxWeight(maxWeight)
+        || entry.size() + records.size() > LogEntry.MAX_RECORDS) {
+      finishEntry();
+    }
+    entry.addAll(records);
+    entryWeight += weight;
+    return true;
+  }
+
+  private void finishEntry() {
     if (!entry.isEmpty()) {
       entries.accept(LogEntry.of(function, entry));
+      entry.clear();
+      entryWeight = 0;
     }
   }
 
   /** Visits the deltas of records, those of one transaction together. */
   public static void forEachTransaction(
       List<LogRecord> records, Consumer<Map<CrdtKey, Delta>> visitor) {
-    for (int from = 0, to; from < records.size(); from = to) {
-      to = endOfTransaction(records, from);
-      visitor.accept(deltas(records.subList(from, to)));
+    forEachRun(records, LogWriter::areOfOneTransaction, run -> visitor.accept(deltas(run)));
+  }
+
+  /** Visits the longest sublists in which each record belongs to the previous one. */
+  private static void forEachRun(
+      List<LogRecord> records,
+      BiPredicate<LogRecord, LogRecord> belongTogether,
+      Consumer<List<LogRecord>> visitor) {
+    int from = 0;
+    for (int to = 1; to <= records.size(); to++) {
+      if (to == records.size() || !belongTogether.test(records.get(to - 1), records.get(to))) {
+        visitor.accept(records.subList(from, to));
+        from = to;
+      }
     }
   }
 
-  private static int endOfTransaction(List<LogRecord> records, int from) {
-    int to = from + 1;
-    while (to < records.size() && records.get(to).joinsPrevious()) {
-      to++;
-    }
-    return to;
+  private static boolean areOfOneObject(LogRecord previous, LogRecord next) {
+    return previous.key().object().equals(next.key().object());
+  }
+
+  private static boolean areOfOneTransaction(LogRecord previous, LogRecord next) {
+    return next.joinsPrevious() && areOfOneObject(previous, next);
   }
 
   private static Map<CrdtKey, Delta> deltas(List<LogRecord> records) {

@@ -42,7 +42,7 @@ final class Fanout {
   Fanout(FunctionDirectory directory, PeerTable table, NodeSettings.Replication settings) {
     this.directory = directory;
     this.table = table;
-    this.maxEntryWeight = LogEntry.maxWeight(settings.batchBytes());
+    this.maxEntryWeight = Math.min(settings.batchBytes(), LogEntry.MAX_ATOMIC_WEIGHT);
   }
 
   private Connections connections() {
@@ -111,7 +111,7 @@ final class Fanout {
       long room = 0;
       for (LocalChange each : ofObject) {
         long weight = LogRecord.weight(each.replica().key(), each.delta().state());
-        chained.add(new LocalChange(each.replica(), each.delta(), weight <= room));
+        chained.add(each.joiningPrevious(weight <= room));
         room = (weight <= room ? room : UplinkTerms.MIN_BATCH_BYTES) - weight;
       }
     }
@@ -169,9 +169,7 @@ final class Fanout {
       if (!change.joinsPrevious()) {
         inTransaction.clear();
       }
-      group
-          .changes()
-          .add(new LocalChange(change.replica(), change.delta(), !inTransaction.add(group)));
+      group.changes().add(change.joiningPrevious(!inTransaction.add(group)));
     }
     return groups;
   }
@@ -209,7 +207,7 @@ final class Fanout {
   private static LogRecord toRecord(LocalChange change) {
     CrdtHandle replica = change.replica();
     replica.share();
-    Published saved = replica.durable();
+    Published saved = change.after();
     if (!saved.isTombstone() || saved.state().isEmpty()) {
       return new LogRecord(
           replica.key(), LogRecord.Kind.DELTA, change.delta(), change.joinsPrevious());

@@ -4,6 +4,7 @@ import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.node.v1.PeerStatus.Reachability;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
+import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -11,6 +12,7 @@ import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.debounce.Versions;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.function.FunctionView;
@@ -88,6 +90,15 @@ public final class Peer {
      * @param action receives true if they are as durable as the settings require
      */
     void whenSafe(Consumer<Boolean> action);
+
+    /**
+     * See {@link io.miso.node.engine.Engine#flushName}. The action runs in the actor, after the changes have reached the outbox. Returns false, and does
+     * nothing, if the disk cannot be written.
+     */
+    default boolean flushName(
+        ObjectKey object, String name, Consumer<Map<CrdtKey, Published>> flushed) {
+      return false;
+    }
 
     /** Whether the heap of this node is full. */
     default boolean isFull() {
@@ -235,6 +246,11 @@ public final class Peer {
     @Override
     public boolean mustRelay(ObjectKey object) {
       return effects.mustRelay(object);
+    }
+
+    @Override
+    public boolean mayOvertake(CrdtAddress address, long nowMs) {
+      return Peer.this.mayOvertake(address, nowMs);
     }
 
     @Override
@@ -703,13 +719,43 @@ public final class Peer {
   }
 
   private void answerWhenSaved(RestoreRequest request, long nowMs) {
-    if (copies.areSaved(request.getAddress())) {
-      shipping.answer(request, antiEntropy::unsettled, this::send);
+    CrdtAddress address = request.getAddress();
+    if (mayOvertake(address, nowMs) && answerAfterChanges(request, nowMs)) {
+      return;
+    }
+    if (copies.areSaved(address)) {
+      shipping.answer(request, copies.asked(address), antiEntropy::unsettled, this::send);
       return;
     }
     whenSafe(isSaved -> {
-      shipping.answer(request, antiEntropy::unsettled, this::send);
+      shipping.answer(request, copies.asked(address), antiEntropy::unsettled, this::send);
       ship(nowMs);
+    });
+  }
+
+  /** An uplink keeps its interval, so its answers may overtake changes. */
+  private boolean mayOvertake(CrdtAddress address, long nowMs) {
+    return uplink == null
+        && !address.getName().isEmpty()
+        && copies.isRecent(address, nowMs)
+        && !isUnwanted(address.getFunction());
+  }
+
+  /** Sends the object's changes, and then the name's states as of those changes, so that the peer sees no part of a transaction. */
+  private boolean answerAfterChanges(RestoreRequest request, long nowMs) {
+    CrdtAddress address = request.getAddress();
+    StreamLink from = stream.link();
+    return effects.flushName(Frames.object(address), address.getName(), states -> {
+      if (from == stream.link()) {
+        ship(nowMs, true);
+        List<Copies.Copy> replicas = copies.asked(address).stream()
+            .filter(copy -> states.isEmpty() || states.containsKey(copy.key()))
+            .map(
+                copy -> new Copies.Copy(copy.key(), states.getOrDefault(copy.key(), copy.latest())))
+            .toList();
+        shipping.answer(request, replicas, antiEntropy::unsettled, this::send);
+        ship(nowMs);
+      }
     });
   }
 
@@ -804,14 +850,20 @@ public final class Peer {
     return antiEntropy.isUnwanted(function);
   }
 
-  /** Sends nothing before the peer's row arrives, because its functions may have changed since the last stream. */
   private void ship(long nowMs) {
+    ship(nowMs, false);
+  }
+
+  /** Sends nothing before the peer's row arrives, because its functions may have changed since the last stream. */
+  private void ship(long nowMs, boolean isUrgent) {
     boolean isReady = stream.isOpen() && antiEntropy.isPeerKnown();
     boolean continues = evicted.advance();
     if (isReady) {
       continues |= advanceBulk(nowMs);
     }
-    while (isReady && stream.isOpen() && !pace.waits(nowMs, outbox.isAwaited(), effects)) {
+    while (isReady
+        && stream.isOpen()
+        && !pace.waits(nowMs, isUrgent || outbox.isAwaited(), effects)) {
       Optional<PeerFrame> frame = shipping.next(nowMs);
       if (frame.isEmpty()) {
         if (!outbox.isWindowFull() && !bulk.isRunning()) {

@@ -14,6 +14,7 @@ import io.miso.node.engine.Engine;
 import io.miso.node.engine.JoinReport;
 import io.miso.node.engine.debounce.Delta;
 import io.miso.node.engine.heap.HeapRoom;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.CrdtTable;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake;
@@ -716,6 +717,18 @@ public final class PeerCore implements Core<PeerCore.Command> {
       } else {
         action.accept(true);
       }
+    }
+
+    @Override
+    public boolean flushName(
+        ObjectKey object, String name, Consumer<Map<CrdtKey, Published>> flushed) {
+      boolean canSave = scope.durability().refusal().isEmpty();
+      if (canSave) {
+        scope
+            .objects()
+            .flushName(object, name, states -> runner.tell(core -> flushed.accept(states)));
+      }
+      return canSave;
     }
 
     @Override

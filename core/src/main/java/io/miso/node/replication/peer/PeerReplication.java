@@ -124,6 +124,17 @@ public final class PeerReplication implements Replication {
   }
 
   @Override
+  public boolean hasNearTarget(String function) {
+    for (NodeId peer : directory.view().interestedPeers(function)) {
+      FetchTarget target = table.fetchTarget(peer);
+      if (target != null && target.isNearAndConnected()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
   public void confirm(NodeId node, CrdtKey key) {
     @Nullable Mailbox<PeerCore.Command> peer = table.get(node);
     if (peer != null) {

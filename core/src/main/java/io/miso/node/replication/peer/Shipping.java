@@ -30,6 +30,7 @@ import io.miso.node.replication.outbox.PeerTraffic;
 import io.miso.node.replication.outbox.Undelivered;
 import io.miso.node.replication.stream.PeerIdentity;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -189,9 +190,10 @@ final class Shipping {
    */
   void answer(
       RestoreRequest request,
+      List<Copies.Copy> replicas,
       Function<ObjectKey, Optional<LongPredicate>> unsettled,
       Consumer<PeerFrame> peer) {
-    FetchReply reply = FetchReply.of(request, copies, to.maxFrameBytes());
+    FetchReply reply = FetchReply.of(request, replicas, to.maxFrameBytes());
     ObjectKey object = Frames.object(request.getAddress());
     Optional<LongPredicate> mayLack =
         request.getAddress().getName().isEmpty() ? unsettled.apply(object) : Optional.empty();

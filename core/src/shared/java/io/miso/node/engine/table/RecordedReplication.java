@@ -26,6 +26,7 @@ public final class RecordedReplication implements Replication {
   public final List<AskedForRights> askedForRights = new CopyOnWriteArrayList<>();
   public final List<Crdt<?>> published = new CopyOnWriteArrayList<>();
   public final List<Map<CrdtKey, Delta>> together = new CopyOnWriteArrayList<>();
+  public final List<List<LocalChange>> calls = new CopyOnWriteArrayList<>();
   public final List<NodeId> confirming = new CopyOnWriteArrayList<>();
   public final List<Asked> asked = new CopyOnWriteArrayList<>();
   public final List<String> held = new CopyOnWriteArrayList<>();
@@ -47,6 +48,8 @@ public final class RecordedReplication implements Replication {
   /** False if no peer runs the function. */
   public volatile boolean hasTargets = true;
 
+  public volatile boolean hasNearTarget;
+
   private final boolean answering;
 
   /** @param answering whether a restore is over at once, as on a node without peers */
@@ -63,6 +66,7 @@ public final class RecordedReplication implements Replication {
       }
       transactions.get(transactions.size() - 1).put(change.replica().key(), change.delta());
     }
+    calls.add(changes);
     together.addAll(transactions);
     changes.forEach(change -> published.add(change.delta().state()));
   }
@@ -70,6 +74,11 @@ public final class RecordedReplication implements Replication {
   @Override
   public boolean hasTargets(String function) {
     return hasTargets;
+  }
+
+  @Override
+  public boolean hasNearTarget(String function) {
+    return hasNearTarget;
   }
 
   @Override

@@ -89,7 +89,7 @@ final class FetchReplyCoreTest {
         .setRequest(7)
         .setAddress(Frames.address(OBJECT, name))
         .build();
-    return FetchReply.of(request, copies, maxFrameBytes);
+    return FetchReply.of(request, copies.asked(request.getAddress()), maxFrameBytes);
   }
 
   private static List<String> names(FetchReply reply) {

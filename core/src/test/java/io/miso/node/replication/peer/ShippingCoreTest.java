@@ -256,7 +256,10 @@ final class ShippingCoreTest {
     RestoreRequest request =
         RestoreRequest.newBuilder().setAddress(Frames.address(OBJECT, "")).build();
     shipping.answer(
-        request, object -> Optional.empty(), frame -> answers.add(frame.getRestoreAnswer()));
+        request,
+        copies.asked(request.getAddress()),
+        object -> Optional.empty(),
+        frame -> answers.add(frame.getRestoreAnswer()));
   }
 
   private CrdtUpdate onlyUpdate(long nowMs) {

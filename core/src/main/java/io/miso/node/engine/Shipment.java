@@ -1,0 +1,108 @@
+package io.miso.node.engine;
+
+import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.table.LocalChange;
+import io.miso.node.engine.table.RecordPrefetcher;
+import io.miso.node.engine.table.Replication;
+import io.miso.node.replication.log.LogEntry;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The changes that leave an event loop in one step. Replication gets them once they are on disk:
+ * if a crash undid a change that peers have seen, this node would reuse its dots.
+ */
+final class Shipment {
+  /** Deltas are built and encoded in groups of about this size, so that a group stays in the CPU's cache until it is encoded. */
+  private static final int GROUP = 256;
+
+  /** The changes of one object stay in one group up to this size. No log entry could take more. */
+  private static final int MAX_GROUP = LogEntry.MAX_ATOMIC_RECORDS;
+
+  /** @param after the replica's state when the shipment took the delta; the replica may have changed again since */
+  private record Item(PendingDelta delta, Published after) {}
+
+  private final Shard shard;
+  private final List<Item> items = new ArrayList<>();
+  private final List<Replica> tombstones = new ArrayList<>();
+
+  Shipment(Shard shard) {
+    this.shard = shard;
+  }
+
+  /** Takes the deltas of one object from their replicas. Those of transactions come first, so that they stay together even if the others do not fit. */
+  void add(ObjectCore object, List<PendingDelta> deltas) {
+    boolean hasTargets = shard.scope.replication().hasTargets(object.function.name);
+    for (PendingDelta delta : deltas) {
+      if (delta.isOfTransaction) {
+        take(delta, hasTargets);
+      }
+    }
+    for (PendingDelta delta : deltas) {
+      if (!delta.isOfTransaction) {
+        take(delta, hasTargets);
+      }
+    }
+  }
+
+  private void take(PendingDelta delta, boolean hasTargets) {
+    Replica replica = delta.replica;
+    replica.pending = null;
+    Published after = replica.published();
+    if (after.isTombstone()) {
+      tombstones.add(replica);
+    } else if (hasTargets) {
+      // Peers get this content even if it is deleted before the commit, so they need the deletion.
+      replica.share();
+    }
+    items.add(new Item(delta, after));
+  }
+
+  void send() {
+    if (items.isEmpty()) {
+      return;
+    }
+    shard.scope.durability().whenSaved(() -> {
+      publish(shard.scope.replication());
+      if (!tombstones.isEmpty()) {
+        shard.tell(() -> tombstones.forEach(each -> each.object.reconsider(each)));
+      }
+    });
+  }
+
+  /** Runs on any thread. Building the deltas only now spares the event loop, and they become garbage at once. */
+  private void publish(Replication replication) {
+    RecordPrefetcher records = items.size() < Prefetcher.MIN_BATCH ? null : new RecordPrefetcher();
+    List<LocalChange> group = new ArrayList<>();
+    PendingDelta previous = null;
+    for (int i = 0; i < items.size(); i++) {
+      if (records != null && i % RecordPrefetcher.GROUP == 0) {
+        prefetch(i, records);
+      }
+      PendingDelta delta = items.get(i).delta();
+      Published after = items.get(i).after();
+      if (after.isTombstone() && delta.replica.withholdIfOnlyHere()) {
+        continue;
+      }
+      boolean isSameObject =
+          previous != null && previous.replica.object.equals(delta.replica.object);
+      boolean joinsPrevious = isSameObject && delta.isOfTransaction;
+      if (!joinsPrevious && group.size() >= (isSameObject ? MAX_GROUP : GROUP)) {
+        replication.publish(group);
+        group = new ArrayList<>();
+      }
+      group.add(new LocalChange(delta.replica, delta.toDelta(), after, joinsPrevious));
+      previous = delta;
+    }
+    if (!group.isEmpty()) {
+      replication.publish(group);
+    }
+  }
+
+  private void prefetch(int from, RecordPrefetcher records) {
+    for (Item item : items.subList(from, Math.min(items.size(), from + RecordPrefetcher.GROUP))) {
+      records.add(item.delta().replica.key(), item.after());
+    }
+    records.prefetch();
+  }
+}
