@@ -164,6 +164,40 @@ final class RedisValuesCommandLineTest {
     }
   }
 
+  @Test
+  void export_namesTheValuesThatATypeConflictHides(@TempDir Path directory) throws IOException {
+    try (RedisNode one = new RedisNode(Map.of());
+        RedisNode two = new RedisNode(Map.of())) {
+      one.client("f").call("SET", "text", "served");
+      two.client("f").call("RPUSH", "text", "hidden");
+      one.client("f").call("HSET", "set", "field", "hidden");
+      two.client("f").call("SADD", "set", "served");
+      List<String> seeds =
+          List.of("127.0.0.1:" + one.node().peerPort(), "127.0.0.1:" + two.node().peerPort());
+      try (RedisNode both = new RedisNode(Map.of("miso.discovery.seeds", seeds))) {
+        RedisNode.Client redis = both.client("f");
+        while (!redis.call("INFO", "miso").toString().contains("miso_type_conflicts:2")) {
+          assertThat(Thread.interrupted()).isFalse();
+        }
+        String file = directory.resolve("export").toString();
+
+        CommandResult export = miso(both, "export", "f", "-o", file);
+
+        assertThat(export.status()).isEqualTo(1);
+        assertThat(export.output())
+            .contains("'set' in object 'db0' of 'f' has a type conflict: its CountingMap was not")
+            .contains("'text' in object 'db0' of 'f' has a type conflict: its List was not");
+        assertThat(Files.readAllLines(Path.of(file + ".incomplete")))
+            .filteredOn(line -> line.contains("\"served\""))
+            .hasSize(2);
+
+        redis.call("DEL", "set", "text");
+        redis.call("SET", "text", "kept");
+        assertThat(miso(both, "export", "f", "-o", file).status()).isZero();
+      }
+    }
+  }
+
   private static String portOf(RedisNode node) {
     return node.url("any").replaceFirst(".*@", "");
   }

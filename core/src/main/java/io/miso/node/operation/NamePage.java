@@ -8,12 +8,19 @@ import java.util.Optional;
  *
  * @param crdts sorted by the code points of their names
  * @param next the cursor for the next page, which may turn out to be empty; absent on the last page
+ * @param hidden the values that a type conflict hides under the names of this page
  */
-public record NamePage(List<CrdtKey> crdts, Optional<String> next) {
+public record NamePage(List<CrdtKey> crdts, Optional<String> next, List<CrdtKey> hidden) {
   /** The largest page size. */
   public static final int MAX_SIZE = 10_000;
 
   public NamePage {
     crdts = List.copyOf(crdts);
+    hidden = List.copyOf(hidden);
+  }
+
+  /** Creates a page without type conflicts. */
+  public NamePage(List<CrdtKey> crdts, Optional<String> next) {
+    this(crdts, next, List.of());
   }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class NameCursorCoreTest {
@@ -64,18 +65,30 @@ final class NameCursorCoreTest {
   }
 
   @Test
-  void nameWithTwoTypes_isListedOnce_alsoAfterARestart() throws IOException {
+  void nameWithTwoTypes_isListedOnce_withItsHiddenValue_alsoAfterARestart() throws IOException {
     MemoryDisk disk = new MemoryDisk();
     node = new TestEngine("", TestEngine.storage(disk.mount(), false));
     create("a", "b");
-    node.join(
-        new CrdtKey(OBJECT, "a", CrdtType.EW_FLAG), EWFlag.empty().enable(PEER).state());
-    assertThat(page("", "", 1).crdts()).containsExactly(counter("a"));
+    CrdtKey flag = new CrdtKey(OBJECT, "a", CrdtType.EW_FLAG);
+    node.join(flag, EWFlag.empty().enable(PEER).state());
+    NamePage first = new NamePage(List.of(counter("a")), Optional.of("a"), List.of(flag));
+    assertThat(page("", "", 1)).isEqualTo(first);
     node.commit();
 
     node = new TestEngine("", TestEngine.storage(disk.mount(), false));
 
-    assertThat(page("", "", 1).crdts()).containsExactly(counter("a"));
+    assertThat(page("", "", 1)).isEqualTo(first);
+    assertThat(page("", "a", 1).hidden()).isEmpty();
+  }
+
+  @Test
+  void deletedValueOfAnotherType_isNotHidden() {
+    CrdtKey flag = new CrdtKey(OBJECT, "a", CrdtType.EW_FLAG);
+    node.join(flag, EWFlag.empty().enable(PEER).state());
+    node.apply(flag, new Update.Delete());
+    create("a");
+
+    assertThat(page("", "", 9)).isEqualTo(new NamePage(List.of(counter("a")), Optional.empty()));
   }
 
   @Test

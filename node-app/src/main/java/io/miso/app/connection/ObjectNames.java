@@ -21,11 +21,23 @@ public record ObjectNames(NodeConnection node, StatefulObject object) {
 
   /** Returns all CRDTs, sorted by name. The stream requests a page at a time. */
   public Stream<CrdtEntry> all() {
+    return pages().flatMap(ObjectNames::entries);
+  }
+
+  /** Like {@link #all}, but each CRDT is followed by those that it hides in a type conflict. */
+  public Stream<CrdtEntry> allWithHidden() {
+    return pages()
+        .flatMap(page -> page.getCrdtsList().stream())
+        .flatMap(
+            entry -> Stream.concat(Stream.of(entry.getType()), entry.getHiddenTypesList().stream())
+                .map(type -> new CrdtEntry(entry.getName(), type)));
+  }
+
+  private Stream<ListResponse> pages() {
     return Stream.iterate(
-            page("", PAGE),
-            Objects::nonNull,
-            page -> page.getNext().isEmpty() ? null : page(page.getNext(), PAGE))
-        .flatMap(ObjectNames::entries);
+        page("", PAGE),
+        Objects::nonNull,
+        page -> page.getNext().isEmpty() ? null : page(page.getNext(), PAGE));
   }
 
   public boolean isEmpty() {

@@ -134,30 +134,25 @@ final class Exporter {
 
   private void export(ObjectNames names, RedisExport redis) throws IOException {
     List<CrdtEntry> group = new ArrayList<>();
-    Iterator<CrdtEntry> all = names.all().iterator();
-    CrdtEntry next = all.hasNext() ? all.next() : null;
-    while (next != null) {
-      String name = next.name();
-      List<CrdtEntry> types = new ArrayList<>();
-      for (; next != null && next.name().equals(name); next = all.hasNext() ? all.next() : null) {
-        types.add(next);
-      }
-      // A name has one line, even if it was created with several types.
-      List<CrdtEntry> ofSdk =
-          types.stream().filter(each -> TypeViews.named(each.type()).isEmpty()).toList();
-      if (ofSdk.isEmpty()) {
-        if (CollectionAccess.isRedisValue(names.object(), types.get(0))) {
-          redis.add(types.get(0));
-        } else {
-          writeCollection(names, name, ValueLines.kind(types.get(0).type()).orElseThrow());
-        }
+    CrdtEntry served = null;
+    for (Iterator<CrdtEntry> all = names.allWithHidden().iterator(); all.hasNext(); ) {
+      CrdtEntry entry = all.next();
+      if (served != null && served.name().equals(entry.name())) {
+        leaveOutHidden(names.object(), entry, served);
         continue;
       }
-      if (group.size() >= ObjectSnapshot.MAX_CRDTS) {
+      served = entry;
+      if (CollectionAccess.isRedisValue(names.object(), entry)) {
+        redis.add(entry);
+      } else if (TypeViews.named(entry.type()).isPresent()) {
+        writeCollection(names, entry.name(), ValueLines.kind(entry.type()).orElseThrow());
+      } else {
+        group.add(entry);
+      }
+      if (group.size() == ObjectSnapshot.MAX_CRDTS) {
         write(names, group);
         group.clear();
       }
-      group.addAll(ofSdk);
     }
     write(names, group);
     redis.flush();
@@ -236,9 +231,27 @@ final class Exporter {
     }
   }
 
+  private void leaveOutHidden(StatefulObject object, CrdtEntry hidden, CrdtEntry served) {
+    reportLoss(
+        object,
+        hidden.name(),
+        "has a type conflict: its " + label(hidden) + " was not exported, because its "
+            + label(served) + " hides it. Delete the name, and write the value that you want to keep");
+  }
+
+  private static String label(CrdtEntry entry) {
+    return TypeViews.named(entry.type())
+        .map(TypeViews.StoredType::label)
+        .orElseGet(() -> ValueLines.label(entry.type()));
+  }
+
   private void leaveOut(StatefulObject object, String name, String reason) {
+    reportLoss(object, name, "was not exported: " + reason);
+  }
+
+  private void reportLoss(StatefulObject object, String name, String loss) {
     untold++;
-    progress.note("'" + name + "' in object '" + object.id() + "' of '" + object.function()
-        + "' was not exported: " + reason);
+    progress.note(
+        "'" + name + "' in object '" + object.id() + "' of '" + object.function() + "' " + loss);
   }
 }

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,13 +86,25 @@ record NodeEndpoint(
       return permitted
           .names(object, "", request.getAfter(), request.getLimit())
           .thenCompose(page -> listed(permitted, request, page.crdts())
-              .thenApply(response -> response.setNext(page.next().orElse("")).build()));
+              .thenApply(response -> withPaging(response, page)));
     }
     return (request.getNamesCount() == 0
             ? permitted.list(object)
             : find(permitted, object, request.getNamesList()))
         .thenCompose(keys -> listed(permitted, request, keys))
         .thenApply(ListResponse.Builder::build);
+  }
+
+  /** Adds what only a page has: its cursor and its hidden values. */
+  private static ListResponse withPaging(ListResponse.Builder response, NamePage page) {
+    Map<String, List<CrdtKey>> hidden =
+        page.hidden().stream().collect(Collectors.groupingBy(CrdtKey::name));
+    for (CrdtEntry.Builder entry : response.getCrdtsBuilderList()) {
+      for (CrdtKey key : hidden.getOrDefault(entry.getName(), List.of())) {
+        entry.addHiddenTypes(key.type().name());
+      }
+    }
+    return response.setNext(page.next().orElse("")).build();
   }
 
   /** Looks up one name after the other. A name is the first of all that start with it. */

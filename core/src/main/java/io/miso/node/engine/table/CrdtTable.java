@@ -159,9 +159,13 @@ public final class CrdtTable {
 
   /** Returns true if a list of names includes the replica. */
   public static boolean isListed(CrdtHandle replica, long nowMs) {
+    return replica.ownsName() && hasValue(replica, nowMs);
+  }
+
+  /** Returns true if the replica has a value, even one that a type conflict hides. */
+  static boolean hasValue(CrdtHandle replica, long nowMs) {
     Published latest = replica.published();
-    return replica.ownsName()
-        && (latest.isPacked() ? latest.isLive() : replica.visible().isLive())
+    return (latest.isPacked() ? latest.isLive() : replica.visible().isLive())
         && (!latest.expires() || latest.asOf(nowMs).isLive());
   }
 

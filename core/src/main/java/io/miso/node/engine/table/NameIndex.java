@@ -38,6 +38,7 @@ public final class NameIndex {
   public NamePage page(ObjectKey object, String prefix, String after, int limit, long nowMs) {
     NavigableSet<String> names = indexOf(object).names;
     List<CrdtKey> found = new ArrayList<>();
+    List<CrdtKey> hidden = new ArrayList<>();
     String last = after;
     String from = ORDER.compare(after, prefix) < 0 ? prefix : MergedCursor.after(after);
     while (true) {
@@ -50,21 +51,23 @@ public final class NameIndex {
       merged.addAll(table.scans().storedNames(object, from, limit + 1));
       for (String name : merged.stream().limit(limit + 1L).toList()) {
         if (!name.startsWith(prefix)) {
-          return new NamePage(found, Optional.empty());
+          return new NamePage(found, Optional.empty(), hidden);
         }
         if (found.size() == limit) {
-          return new NamePage(found, Optional.of(last));
+          return new NamePage(found, Optional.of(last), hidden);
         }
         last = name;
-        table.scans().keys(object, name, replica -> CrdtTable.isListed(replica, nowMs)).stream()
-            .limit(1)
-            .forEach(found::add);
+        List<CrdtKey> keys = table.scans().listedAndHidden(object, name, nowMs);
+        if (!keys.isEmpty()) {
+          found.add(keys.get(0));
+          hidden.addAll(keys.subList(1, keys.size()));
+        }
       }
       if (merged.size() <= limit) {
         if (names.isEmpty()) {
           indexes.remove(object);
         }
-        return new NamePage(found, Optional.empty());
+        return new NamePage(found, Optional.empty(), hidden);
       }
       from = MergedCursor.after(last);
     }

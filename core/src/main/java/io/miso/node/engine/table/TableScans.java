@@ -78,6 +78,20 @@ public final class TableScans {
     }
   }
 
+  /** Returns the key under which a name is listed, if there is one, followed by those of the values that it hides. A damaged name hides none. */
+  List<CrdtKey> listedAndHidden(ObjectKey object, String name, long nowMs) {
+    try {
+      return table.ofName(object, name).stream()
+          .sorted(Comparator.comparingInt(replica -> replica.key().type().number()))
+          .dropWhile(replica -> !CrdtTable.isListed(replica, nowMs))
+          .filter(replica -> CrdtTable.hasValue(replica, nowMs))
+          .map(CrdtHandle::key)
+          .toList();
+    } catch (DamagedReplicaException damage) {
+      return table.read(object, name).keys().stream().limit(1).toList();
+    }
+  }
+
   /**
    * Returns the keys of an object's replicas that pass a test, sorted by name and type.
    *
